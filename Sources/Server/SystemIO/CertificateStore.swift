@@ -18,7 +18,7 @@ final class CertificateStore: @unchecked Sendable {
             func function<Function>(_ name: String) -> Function {
                 unsafeBitCast(dlsym(library, name), to: Function.self)
             }
-            // The newest of the four, from OpenSSL 1.1.1.
+            // Check for the newest of the four functions, which came with OpenSSL 1.1.1.
             guard dlsym(library, "SSL_CTX_set1_cert_store") != nil else { return nil }
             get = function("SSL_CTX_get_cert_store")
             set = function("SSL_CTX_set1_cert_store")
@@ -39,7 +39,7 @@ final class CertificateStore: @unchecked Sendable {
     /// Written only during the first connection, before other threads get this object.
     private var store: OpaquePointer?
 
-    /// The authorities that have last verified a server.
+    /// The authorities that last verified a server, unless they have expired.
     static var current: CertificateStore? {
         kept.withLock { $0 }.flatMap { SystemClock.monotonicNow() < $0.expiry ? $0 : nil }
     }
@@ -55,7 +55,8 @@ final class CertificateStore: @unchecked Sendable {
     /// Makes this object `current`.
     func keep() { if store != nil { Self.kept.withLock { $0 = self } } }
 
-    /// This object must live until the handle has connected.
+    /// Makes a connection use these authorities, or store those that it loads. This object must
+    /// live until the handle has connected.
     func attach(to handle: Curl.Handle, of curl: Curl) {
         if store != nil {
             curl.set(.certificateFile, of: handle, to: 0)

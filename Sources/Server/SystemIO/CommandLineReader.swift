@@ -1,3 +1,5 @@
+// Parses command lines for all of Holdfast's programs, and defines their exit codes.
+
 /// An error type that can describe an invalid command line.
 package protocol CommandLineFailure: Error {
     static func usage(_ reason: String) -> Self
@@ -22,13 +24,13 @@ package enum ExitCode {
 
 /// Whether a command's arguments ask for help, regardless of what else they contain.
 package func asksForHelp(_ arguments: some Sequence<String>) -> Bool {
-    // Everything after `--` is a plain word, such as a seat's id.
+    // Everything after `--` is a positional argument, such as a seat's id.
     arguments.prefix { $0 != "--" }.contains { ["--help", "-h"].contains($0) }
 }
 
 /// Reads a command's arguments, option by option. Every program uses it, so they all accept
-/// `--name value`, `--name=value`, `--name`, and plain words anywhere in between. A single `-` is a
-/// plain word, and so is everything after `--`.
+/// `--name value`, `--name=value`, `--name`, and positional arguments anywhere in between. A single
+/// `-` is positional, and so is everything after `--`.
 package struct CommandLineReader<Failure: CommandLineFailure> {
     private var rest: ArraySlice<String>
     /// If one of these appears in place of a value, the value is missing.
@@ -36,15 +38,16 @@ package struct CommandLineReader<Failure: CommandLineFailure> {
     private let names: [String]
     /// The option that `next` has returned.
     package private(set) var option = ""
+    /// The value after the option's equals sign, until it is read.
     private var attached: String?
 
-    /// The plain words so far. Complete once `next` has returned nil.
+    /// The positional arguments so far. Complete once `next` has returned nil.
     package private(set) var words: [String] = []
 
-    /// - Parameters:
-    ///   - names: the plain words' names, in order. A name in brackets is optional, and the last
-    ///     one may be repeated if it has a `…`.
-    ///   - options: names that can't be another option's value, except after an equals sign.
+    /// - Parameter names: the positional arguments' names, in order. A name in brackets is
+    ///   optional, and the last one may be repeated if it has a `…`.
+    /// - Parameter options: names that can't be another option's value, except after an equals
+    ///   sign.
     package init(
         _ arguments: some Sequence<String>, words names: [String] = [], options: Set<String> = []
     ) {
@@ -97,9 +100,11 @@ package struct CommandLineReader<Failure: CommandLineFailure> {
     package var unknownOption: Failure { .usage("\(option): unknown argument") }
 
     private func checkWords() throws(Failure) {
-        let least = names.count { !$0.hasPrefix("[") }
-        let isOpen = names.last?.contains("…") ?? false
-        guard words.count < least || words.count > names.count && !isOpen else { return }
+        let requiredCount = names.count { !$0.hasPrefix("[") }
+        let isVariadic = names.last?.contains("…") ?? false
+        guard words.count < requiredCount || words.count > names.count && !isVariadic else {
+            return
+        }
         throw .usage(
             names.isEmpty
                 ? "\(words[0]): unknown argument"

@@ -1,4 +1,7 @@
-/// The cgroups(7) that limit this process, in both versions of their file system.
+import CLinux
+
+/// Reads this process's limits on memory and processor time from its cgroups(7), in both versions
+/// of their file system.
 package struct ControlGroups {
     private let contents: (String) -> String?
 
@@ -51,3 +54,12 @@ extension String {
         ).map { String(decoding: $0, as: UTF8.self) }
     }
 }
+
+/// How many processors this process can keep busy. A container often sees all of its host's
+/// processors, but has a quota for only a few.
+package let usableProcessorCount: Int = {
+    // One bit for each of the 8,192 processors that Linux supports. After an error, all stay zero.
+    var mask = [UInt](repeating: 0, count: 8_192 / UInt.bitWidth)
+    _ = holdfast_affinity(0, 8_192 / 8, &mask)
+    return max(1, min(mask.reduce(0) { $0 + $1.nonzeroBitCount }, ControlGroups().processorsMax))
+}()

@@ -88,7 +88,8 @@ struct Curl: Sendable {
         return socket
     }
 
-    /// When the server's certificate expires, in seconds since 1970. Needs `certificateInfo`.
+    /// When the server's certificate expires, in seconds since 1970. The connection must have been
+    /// made with the option `certificateInfo`.
     func certificateEnd(of handle: Handle) -> Int? {
         // A `curl_certinfo` has a count, and a `curl_slist` of fields for each certificate.
         var chain: UnsafeRawPointer?
@@ -97,12 +98,13 @@ struct Curl: Sendable {
                 getInfo, .init(handle), Self.certificateChain, Int(bitPattern: $0))
         }
         guard let chain, chain.load(as: Int32.self) > 0 else { return nil }
-        let (second, name) = (MemoryLayout<UnsafeRawPointer>.stride, "Expire date:")
-        var next = chain.load(fromByteOffset: second, as: UnsafePointer<UnsafeRawPointer?>.self)[0]
+        let (secondFieldOffset, name) = (MemoryLayout<UnsafeRawPointer>.stride, "Expire date:")
+        var next = chain.load(
+            fromByteOffset: secondFieldOffset, as: UnsafePointer<UnsafeRawPointer?>.self)[0]
         while let field = next {
             let text = field.load(as: UnsafePointer<CChar>.self)
             if String(cString: text).hasPrefix(name) { return parseDate(text + name.count, nil) }
-            next = field.load(fromByteOffset: second, as: UnsafeRawPointer?.self)
+            next = field.load(fromByteOffset: secondFieldOffset, as: UnsafeRawPointer?.self)
         }
         return nil
     }

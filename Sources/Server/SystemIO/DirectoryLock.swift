@@ -73,6 +73,7 @@ package struct DirectoryLock: ~Copyable, Sendable {
         if ftruncate(file, 0) == 0 { _ = pwrite(file, text, text.count, 0) }
     }
 
+    /// The process id in the lock file, or nil if there is none, or that process has ended.
     private static func holder(_ file: Int32) -> Int32? {
         var text = [UInt8](repeating: 0, count: 16)
         let count = pread(file, &text, text.count, 0)

@@ -7,7 +7,7 @@ extension DiskError {
 
 // Operations on whole files.
 extension Disk {
-    /// Reads the whole file in small pieces.
+    /// Returns a file's size and CRC-32C. Reads the file in small pieces.
     package mutating func checksum(of path: String) throws(DiskError) -> (
         bytes: Int, checksum: UInt32
     ) {

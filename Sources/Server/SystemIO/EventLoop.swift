@@ -2,6 +2,9 @@ import CLinux
 import Glibc
 package import Primitives
 
+// The event loop on which a thread waits for its sockets and timers. `EventLoop` below shows how to
+// use it.
+
 /// The events that a handler wants for its descriptor. Errors and hang-ups are always reported.
 package struct Interest: OptionSet, Hashable, Sendable {
     package let rawValue: UInt32
@@ -67,7 +70,8 @@ package final class EventLoop {
     private static let wakeupData = UInt64.max
 
     private let epoll: Descriptor
-    /// Has the descriptors that may not wait once more. It is asked only after a full iteration.
+    /// A second epoll set, with only the descriptors that must not queue behind clients (`mayWait`
+    /// is false). It is polled only if the main set has filled an iteration.
     private let urgent: Descriptor
     /// Ends this loop's wait when signalled.
     package let wakeup: Wakeup
@@ -113,6 +117,7 @@ package final class EventLoop {
     /// The time since the last wait ended.
     package var nanosecondsInIteration: UInt64 { clock.monotonicNow.nanoseconds - now.nanoseconds }
 
+    /// The running measurement of the backlog: the events served since it began, and when it began.
     private var probe: (count: Int, sentAt: MonotonicTime)?
     private var measuredBacklog = (count: 0, wait: Milliseconds.zero)
     /// About how many ready descriptors wait for an iteration, and for how long.
@@ -235,8 +240,9 @@ package final class EventLoop {
         }
     }
 
-    /// The kernel reports descriptors in the order in which they became ready. So the wakeup waits
-    /// for as long as a request that arrives at the same time.
+    /// Measures the backlog while iterations are full, by making the wakeup ready and seeing when
+    /// it is served. The kernel reports descriptors in the order in which they became ready, so the
+    /// wakeup waits for as long as a request that arrives at the same time.
     private func probeBacklog(afterServing count: Int) {
         guard count == Self.eventsPerIterationMax else {
             return (probe, measuredBacklog) = (nil, (0, .zero))

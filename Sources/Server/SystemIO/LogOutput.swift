@@ -44,3 +44,34 @@ package struct LogOutput: Sendable {
         }
     }
 }
+
+/// The priorities of syslog(3), by which `journalctl -p` selects lines.
+package enum JournalPriority: Int, Sendable {
+    case error = 3
+    case warning = 4
+    case info = 6
+
+    /// The prefix that gives a line on standard error this priority (sd-daemon(3)). Empty unless
+    /// standard error goes to systemd's journal.
+    package var prefix: String { Self.isJournal ? "<\(rawValue)>" : "" }
+
+    /// Whether standard error goes to the journal. Children inherit `JOURNAL_STREAM` even if their
+    /// output is redirected, so systemd.exec(5) says to compare it with the stream.
+    private static let isJournal: Bool = {
+        var status = stat()
+        guard let stream = getenv("JOURNAL_STREAM"), fstat(STDERR_FILENO, &status) == 0 else {
+            return false
+        }
+        return String(cString: stream) == "\(status.st_dev):\(status.st_ino)"
+    }()
+
+    /// Puts the prefix before a logger's line, whose second field is its `level`.
+    static func marked(json line: [UInt8]) -> [UInt8] {
+        guard isJournal else { return line }
+        let field = line.split(separator: UInt8(ascii: ","), maxSplits: 2).dropFirst().first ?? []
+        let priorities: [String: Self] = [
+            #""level":"error""#: .error, #""level":"warn""#: .warning,
+        ]
+        return (priorities[String(decoding: field, as: UTF8.self)] ?? .info).prefix.utf8 + line
+    }
+}

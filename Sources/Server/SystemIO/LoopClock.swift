@@ -14,7 +14,7 @@ package enum LoopClock {
         }
     }
 
-    /// A third of the cost of `now`.
+    /// The monotonic clock alone, which costs a third of `now`.
     var monotonicNow: MonotonicTime {
         switch self {
         case .system: SystemClock.monotonicNow()

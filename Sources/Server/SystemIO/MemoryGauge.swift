@@ -1,12 +1,17 @@
 import CLinux
 import Glibc
 package import Primitives
+import Synchronization
 
-/// Measures this process's memory against its nearest limit. Limits may change while it runs.
+// This process's memory: how much it uses (`MemoryGauge`), how much it may use (`MemoryLimits`),
+// and how much large pieces of work may still reserve (`MemoryBudget`).
+
+/// Measures this process's memory against the limit that it is closest to. Limits may change while
+/// it runs.
 ///
-/// Malloc's free memory isn't counted, or a node would never recover. But malloc measures it by
-/// visiting every free block while other threads wait. So it is asked only near the limit, and for
-/// at most 1% of the time.
+/// Memory that malloc holds but has free isn't counted, because otherwise a node would never
+/// recover from a peak. But malloc measures it by visiting every free block while other threads
+/// wait. So malloc is asked only above half of the limit, and for at most 1% of the time.
 package struct MemoryGauge {
     private static let interval = Milliseconds.seconds(1)
 
@@ -28,39 +33,43 @@ package struct MemoryGauge {
         if now >= limitsReadAt + Self.interval {
             (limits, limitsReadAt) = (MemoryLimits(configured: configured), now)
         }
-        guard var taken = Taken() else { return nil }
-        let gross = nearest(taken, free: (0, 0))
+        guard var counts = Taken() else { return nil }
+        let gross = nearest(counts, free: (0, 0))
         if gross.usedBytes + reservedBytes < gross.bytesMax / 2 {
             free = (0, 0)
         } else if now >= mayAskMallocAt {
-            askMalloc(&taken)
+            askMalloc(&counts)
             let end = SystemClock.monotonicNow()
             mayAskMallocAt =
                 end + max(Self.interval, Milliseconds(end.milliseconds(since: now).rawValue * 100))
         }
-        return nearest(taken, free: free)
+        return nearest(counts, free: free)
     }
 
-    private mutating func askMalloc(_ taken: inout Taken) {
+    /// Updates `free`. If free memory has grown by over 1/32 of the limit, first returns it to the
+    /// kernel.
+    private mutating func askMalloc(_ counts: inout Taken) {
         let heap = holdfast_heap_now()
-        let used = Int(clamping: heap.uordblks + heap.hblkhd) + taken.shared
-        if taken.resident - used - free.resident > limits.residentBytes / 32 {
+        let used = Int(clamping: heap.uordblks + heap.hblkhd) + counts.shared
+        if counts.resident - used - free.resident > limits.residentBytes / 32 {
             trimMalloc()
-            taken = Taken() ?? taken
+            counts = Taken() ?? counts
         }
-        free = (resident: max(0, taken.resident - used), mapped: Int(clamping: heap.fordblks))
+        free = (resident: max(0, counts.resident - used), mapped: Int(clamping: heap.fordblks))
     }
 
-    private func nearest(_ taken: Taken, free: (resident: Int, mapped: Int)) -> MemoryUse {
-        // Only some free memory counts, because it may be fragmented or belong to another thread.
-        func use(_ taken: Int, _ free: Int, of limit: Int) -> MemoryUse {
-            MemoryUse(usedBytes: max(0, taken - min(free, limit / 5)), bytesMax: limit)
+    /// The use of the limit that has the least room left.
+    private func nearest(_ counts: Taken, free: (resident: Int, mapped: Int)) -> MemoryUse {
+        // Free memory counts only up to a fifth of the limit, because it may be fragmented or
+        // belong to another thread.
+        func use(_ counts: Int, _ free: Int, of limit: Int) -> MemoryUse {
+            MemoryUse(usedBytes: max(0, counts - min(free, limit / 5)), bytesMax: limit)
         }
         let others = [
-            use(taken.data, free.mapped, of: limits.dataBytes),
-            use(taken.mapped, free.mapped, of: limits.mappedBytes),
+            use(counts.data, free.mapped, of: limits.dataBytes),
+            use(counts.mapped, free.mapped, of: limits.mappedBytes),
         ]
-        return others.reduce(use(taken.resident, free.resident, of: limits.residentBytes)) {
+        return others.reduce(use(counts.resident, free.resident, of: limits.residentBytes)) {
             $1.scarceBytes - $1.usedBytes < $0.scarceBytes - $0.usedBytes ? $1 : $0
         }
     }
@@ -80,5 +89,71 @@ private struct Taken {
             .map { $0 * sysconf(Int32(_SC_PAGESIZE)) }
         guard bytes.count > 5 else { return nil }
         (mapped, resident, shared, data) = (bytes[0], bytes[1], bytes[2], bytes[5])
+    }
+}
+
+/// The limits that the system puts on this process's memory. Each counts something else.
+package struct MemoryLimits: Hashable, Sendable {
+    /// The machine's memory, and the limits of the process's cgroup and of its parents.
+    package var residentBytes = Int.max
+    /// `RLIMIT_DATA`, which counts private mappings that can be written, even if they never are.
+    package var dataBytes = Int.max
+    /// `RLIMIT_AS`, which counts all mappings.
+    package var mappedBytes = Int.max
+
+    package var lowest: Int { min(residentBytes, dataBytes, mappedBytes) }
+
+    /// - Parameter configured: a further limit on resident memory.
+    package init(configured: Int?) {
+        let machine = sysconf(Int32(_SC_PHYS_PAGES)) * sysconf(Int32(_SC_PAGESIZE))
+        let group = ControlGroups().memoryBytesMax
+        residentBytes = min(machine > 0 ? machine : .max, group, configured ?? .max)
+        dataBytes = Self.limit(RLIMIT_DATA)
+        mappedBytes = Self.limit(RLIMIT_AS)
+    }
+
+    private static func limit(_ resource: __rlimit_resource) -> Int {
+        var limit = rlimit()
+        let isKnown = getrlimit(__rlimit_resource_t(resource.rawValue), &limit) == 0
+        return isKnown ? Int(clamping: limit.rlim_cur) : .max
+    }
+}
+
+/// The memory that large pieces of work, such as decoding a venue, may still take. Thread-safe.
+package final class MemoryBudget: Sendable {
+    /// Memory that is set aside for as long as this object lives.
+    package final class Grant: Sendable {
+        private let budget: MemoryBudget
+        private let bytes: Int
+
+        fileprivate init(_ bytes: Int, of budget: MemoryBudget) {
+            self.budget = budget
+            self.bytes = bytes
+        }
+
+        deinit { budget.reservedBytes.subtract(bytes, ordering: .relaxed) }
+    }
+
+    private let measuredBytes = Atomic(Int.max)
+    private let reservedBytes = Atomic(0)
+
+    /// Without a limit, until `update` is called.
+    package init() {}
+
+    /// Records a new measurement.
+    package func update(spareBytes: Int) { measuredBytes.store(spareBytes, ordering: .relaxed) }
+
+    /// The spare memory at the last measurement, minus grants. May be negative.
+    package var spareBytes: Int {
+        measuredBytes.load(ordering: .relaxed) - reservedBytes.load(ordering: .relaxed)
+    }
+
+    package func hasSpace(for bytes: Int) -> Bool { bytes <= spareBytes }
+
+    /// Sets memory aside until the grant is released. Nil if there is no space.
+    package func reserve(_ bytes: Int) -> Grant? {
+        reservedBytes.add(bytes, ordering: .relaxed)
+        let grant = Grant(bytes, of: self)
+        return hasSpace(for: 0) ? grant : nil
     }
 }

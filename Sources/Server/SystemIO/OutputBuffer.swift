@@ -14,8 +14,8 @@ package enum Flushed: Hashable, Sendable {
 @usableFromInline package struct OutputBuffer: Sendable {
     /// Chunks up to this size are copied to the end of the last one while that stays small.
     private static let gatherBytesMax = 4_096
-    /// Fits the response to a hold. With an array's header, it is the largest block that malloc's
-    /// thread cache keeps.
+    /// The capacity of a new chunk. It fits the response to a hold, and with an array's header, it
+    /// is the largest block that malloc's thread cache keeps.
     private static let messageBytesUsual = 992
     private static let vectorsMax = 16
 
@@ -169,7 +169,7 @@ package enum Flushed: Hashable, Sendable {
 
     private mutating func reset() {
         if chunks.capacity > Self.vectorsMax { chunks = [] }
-        // There is usually just one, and `removeAll` would cost ten times as much.
+        // There is usually just one chunk, and `removeAll` would cost ten times as much.
         while let chunk = chunks.popLast() {
             if chunk.capacity <= Self.gatherBytesMax { spare = chunk }
         }

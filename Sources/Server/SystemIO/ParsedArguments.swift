@@ -1,6 +1,6 @@
 /// The arguments that a command accepts.
 package struct CommandSyntax {
-    /// Names of its plain words, in order, as `CommandLineReader` takes them.
+    /// The names of its positional arguments, in order, as `CommandLineReader` takes them.
     package var words: [String]
     /// Options that have a value and are given once.
     package var options: Set<String>

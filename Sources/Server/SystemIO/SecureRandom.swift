@@ -12,7 +12,7 @@ package struct SecureRandom: ~Copyable {
     package init() {}
 
     package mutating func nextUInt64() -> UInt64 {
-        if let word = reserve.popLast() { return word }
+        if let number = reserve.popLast() { return number }
         reserve = [UInt64](repeating: 0, count: Self.reserveBytes / MemoryLayout<UInt64>.size)
         reserve.withUnsafeMutableBytes(Self.fill)
         return reserve.removeLast()

@@ -2,7 +2,8 @@ import CLinux
 import Glibc
 package import Primitives
 
-/// What a TLS handshake shows of a server's certificate. The authorities are those of `Tunnel`.
+/// What a TLS handshake shows of a server's certificate. It is verified against the same
+/// authorities as in `Tunnel`.
 package enum ServerCertificate: Sendable {
     case valid(until: WallTime)
     case invalid(reason: String)

@@ -1,6 +1,8 @@
-import Primitives
 import CLinux
 import Glibc
+import Primitives
+
+// How the process stops: the signals that ask for it, and the calls that end or restart it.
 
 /// The signals that ask a process to stop. It reads them on its loop, and stops gracefully.
 package enum StopSignal: Hashable, Sendable, CaseIterable {
@@ -36,7 +38,8 @@ package enum StopSignal: Hashable, Sendable, CaseIterable {
 
     /// Makes these signals end the process until they are blocked. That is their default, but a
     /// container's first process gets only signals that it has a handler for (pid_namespaces(7)).
-    /// Call it first of all, because signals that arrive during `restartProcess` wait for it.
+    /// Call it before anything else, because signals that arrived during `restartProcess` stay
+    /// pending until then.
     package static func endProcess() {
         if getpid() == 1 {
             for signal in [terminate, interrupt] {
@@ -80,4 +83,34 @@ package struct SignalReader: ~Copyable, Sendable {
         }
         return StopSignal.allCases.first { $0.number == Int32(info.ssi_signo) }
     }
+}
+
+/// Ends the process at once, without flushing buffers or running exit handlers.
+package func exitAtOnce(_ code: Int32) -> Never { Glibc._exit(code) }
+
+/// Ends the process as `kill -9` does.
+package func killProcess() -> Never {
+    Glibc.kill(getpid(), SIGKILL)
+    Glibc._exit(137)
+}
+
+/// Restarts the program in this process, with the same id and arguments, closed files and fresh
+/// memory (execve(2)). Returns only on failure. It runs the current program, even if its file has
+/// been replaced. Signals that arrive meanwhile wait for its `StopSignal.endProcess`.
+package func restartProcess(_ arguments: [String]) -> SystemError {
+    var pointers: [UnsafeMutablePointer<CChar>?] = arguments.map { strdup($0) }
+    defer { for pointer in pointers { free(pointer) } }
+    pointers.append(nil)
+    StopSignal.block()
+    execv("/proc/self/exe", pointers)
+    let code = errno
+    StopSignal.unblock()
+    return systemError("execv", code)
+}
+
+/// Whether systemd started this process as a unit's command. If so, it wasn't started by hand, and
+/// it runs again at each start (systemd.exec(5), SYSTEMD_EXEC_PID, since version 248).
+package func isSystemdUnitCommand() -> Bool {
+    guard let pid = getenv("SYSTEMD_EXEC_PID") else { return false }
+    return String(cString: pid) == "\(getpid())"
 }

@@ -13,7 +13,7 @@ package func writeToStandardError(_ text: String) {
 /// Whether standard input is a terminal, so that a person can answer.
 package var isStandardInputTerminal: Bool { isatty(STDIN_FILENO) == 1 }
 
-/// Whether a person reads standard output.
+/// Whether standard output is a terminal, so that a person reads it.
 package var isReadByPerson: Bool { isatty(STDOUT_FILENO) == 1 }
 
 /// Writes to standard output. If the write is incomplete, the process exits with status 1, because

@@ -1,5 +1,8 @@
-import Primitives
 import Glibc
+import Primitives
+
+// The basis of all system calls in this module: their errors, their retries after a signal, and the
+// descriptors that they work on.
 
 /// A system call that failed for an external reason, with its address or path and the error number.
 /// A call that fails because of a bug (a closed descriptor, a bad pointer) ends the process instead
@@ -54,4 +57,30 @@ func systemError(_ operation: String, _ errno: Int32) -> SystemError {
         errno != EBADF && errno != EFAULT && errno != EINVAL && errno != ENOTSOCK,
         "\(operation): the program passed a bad argument: \(SystemError.text(errno))")
     return SystemError(operation: operation, errno: errno)
+}
+
+/// An open file descriptor with one owner, closed when the owner releases it. The type can't be
+/// copied, so a descriptor is never closed twice, or used after its number has been reassigned.
+package struct Descriptor: ~Copyable, Sendable {
+    /// The number, for system calls while this value exists.
+    package let rawValue: Int32
+
+    /// Takes ownership of an open descriptor.
+    package init(owning rawValue: Int32) {
+        invariant(rawValue >= 0, "descriptor \(rawValue) is not open")
+        self.rawValue = rawValue
+    }
+
+    /// Gives up ownership without closing, for handing the descriptor to another thread.
+    package consuming func release() -> Int32 {
+        let number = rawValue
+        discard self
+        return number
+    }
+
+    deinit {
+        // Linux frees the number even when close(2) is interrupted, so it is never retried.
+        let result = Glibc.close(rawValue)
+        invariant(result == 0 || errno != EBADF, "descriptor \(rawValue) was closed elsewhere")
+    }
 }

@@ -6,7 +6,7 @@ package struct TimerID: Hashable, Sendable {
     var sequence: UInt64
 }
 
-/// Actions by deadline: a binary heap in which each timer knows its place, so that cancelling costs
+/// Actions by deadline: a binary heap in which each timer knows its index, so that cancelling costs
 /// as little as scheduling. Timers with equal deadlines fire in the order of scheduling.
 struct TimerHeap {
     private struct Entry {
@@ -22,7 +22,7 @@ struct TimerHeap {
 
     private struct Timer {
         var sequence: UInt64
-        var place: Int
+        var heapIndex: Int
         var action: () -> Void
     }
 
@@ -39,7 +39,7 @@ struct TimerHeap {
     mutating func insert(at deadline: MonotonicTime, _ action: @escaping () -> Void) -> TimerID {
         let sequence = nextSequence
         nextSequence += 1
-        let timer = Timer(sequence: sequence, place: heap.count, action: action)
+        let timer = Timer(sequence: sequence, heapIndex: heap.count, action: action)
         let slot: Int
         if let free = freeSlots.popLast() {
             slot = free
@@ -56,7 +56,7 @@ struct TimerHeap {
     /// Removes a timer. Does nothing if it has fired or was cancelled.
     mutating func remove(_ id: TimerID) {
         guard let timer = timers[id.slot], timer.sequence == id.sequence else { return }
-        removeEntry(at: timer.place)
+        removeEntry(at: timer.heapIndex)
     }
 
     /// Removes the next timer that is due at `now`, among those with a sequence number below
@@ -70,45 +70,45 @@ struct TimerHeap {
         return action
     }
 
-    private mutating func removeEntry(at place: Int) {
-        let slot = heap[place].slot
+    private mutating func removeEntry(at index: Int) {
+        let slot = heap[index].slot
         timers[slot] = nil
         freeSlots.append(slot)
         let last = heap.removeLast()
-        guard place < heap.count else { return }
-        put(last, at: place)
-        siftUp(place)
-        siftDown(place)
+        guard index < heap.count else { return }
+        put(last, at: index)
+        siftUp(index)
+        siftDown(index)
     }
 
-    private mutating func put(_ entry: Entry, at place: Int) {
-        heap[place] = entry
-        timers[entry.slot]?.place = place
+    private mutating func put(_ entry: Entry, at index: Int) {
+        heap[index] = entry
+        timers[entry.slot]?.heapIndex = index
     }
 
     private mutating func siftUp(_ start: Int) {
-        var place = start
-        let entry = heap[place]
-        while place > 0 {
-            let parent = (place - 1) / 2
+        var index = start
+        let entry = heap[index]
+        while index > 0 {
+            let parent = (index - 1) / 2
             guard entry.isBefore(heap[parent]) else { break }
-            put(heap[parent], at: place)
-            place = parent
+            put(heap[parent], at: index)
+            index = parent
         }
-        put(entry, at: place)
+        put(entry, at: index)
     }
 
     private mutating func siftDown(_ start: Int) {
-        var place = start
-        let entry = heap[place]
+        var index = start
+        let entry = heap[index]
         while true {
-            var child = 2 * place + 1
+            var child = 2 * index + 1
             guard child < heap.count else { break }
             if child + 1 < heap.count, heap[child + 1].isBefore(heap[child]) { child += 1 }
             guard heap[child].isBefore(entry) else { break }
-            put(heap[child], at: place)
-            place = child
+            put(heap[child], at: index)
+            index = child
         }
-        put(entry, at: place)
+        put(entry, at: index)
     }
 }

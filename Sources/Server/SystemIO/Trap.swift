@@ -1,24 +1,27 @@
 import Glibc
 
-/// Lets a thread say what it was doing when it trapped.
+/// Lets a thread report what it was doing when it trapped, which means crashed on a failed check or
+/// a bad memory access.
 package enum Trap {
     private static let signals = [SIGILL, SIGTRAP, SIGSEGV, SIGBUS, SIGFPE]
-    /// A bad pointer may have struck inside malloc, and then the last words would wait for ever.
-    private static let patienceSeconds: UInt32 = 5
+    /// The time limit for `onTrap`. If the trap happened inside malloc, `onTrap` may wait for
+    /// malloc's lock for ever.
+    private static let timeoutSeconds: UInt32 = 5
     private static let stackBytes = 256 * 1_024
 
-    // Proof: a program calls `watch` from one thread only. Another thread reads this only while
-    // it traps, and then merely finds that it isn't the watched one.
-    nonisolated(unsafe) private static var watched: (thread: pthread_t, lastWords: () -> Void)?
-    // Proof: complete before the handler is installed, and only read from then on.
+    // Proof: a program calls `watch` from one thread only. Another thread reads this
+    // only while it traps, and then merely finds that it isn't the watched one.
+    nonisolated(unsafe) private static var watched: (thread: pthread_t, onTrap: () -> Void)?
+    // Proof: it is complete before the handler is installed, and only read from then
+    // on.
     nonisolated(unsafe) private static var formerActions: [Int32: sigaction] = [:]
 
-    /// Runs `lastWords` if the calling thread traps or touches bad memory, but not if somebody
+    /// Runs `onTrap` if the calling thread traps or touches bad memory, but not if somebody
     /// sends the process such a signal. Afterwards the process ends as it would have, with its
     /// backtrace. A later call replaces this one.
-    package static func watch(_ lastWords: @escaping () -> Void) {
+    package static func watch(_ onTrap: @escaping () -> Void) {
         let isInstalled = watched != nil
-        watched = (pthread_self(), lastWords)
+        watched = (pthread_self(), onTrap)
         guard !isInstalled else { return }
         provideStack()
         for signal in signals {
@@ -43,13 +46,14 @@ package enum Trap {
         sigaltstack(&stack, nil)
     }
 
-    /// On return, the instruction traps again, and the former handler takes over.
+    /// The signal handler. When it returns, the instruction traps again, and the former handler
+    /// takes over.
     private static func handle(_ signal: Int32, wasSent: Bool) {
         for case (let signal, var former) in formerActions { sigaction(signal, &former, nil) }
         guard !wasSent else { return _ = raise(signal) }
         guard let watched, pthread_equal(watched.thread, pthread_self()) != 0 else { return }
-        alarm(patienceSeconds)
-        watched.lastWords()
+        alarm(timeoutSeconds)
+        watched.onTrap()
         alarm(0)
     }
 }

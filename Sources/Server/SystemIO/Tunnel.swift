@@ -12,7 +12,8 @@ package enum Tunnel {
     /// reason as text.
     package static let established: UInt8 = 0
 
-    /// Lets a long-running program fail at its start, instead of at each request.
+    /// Throws if a URL needs libcurl and it is missing, so that a long-running program fails at
+    /// startup instead of at each request.
     package static func requireLibrary(for urls: [String]) throws(SystemError) {
         if urls.contains(where: { $0.lowercased().hasPrefix("https:") }) { _ = try library() }
     }
@@ -99,13 +100,14 @@ package enum Tunnel {
         if let store = CertificateStore.current {
             code = withExtendedLifetime(store) { connect { store.attach(to: handle, of: curl) } }
         }
-        // The server's authority may have been installed since the store was loaded.
+        // Without a cached store, or if it doesn't verify the server, load the authorities. The
+        // server's authority may have been installed since the store was loaded.
         if code == Curl.unverifiedPeer {
             if let file = secure_getenv("SSL_CERT_FILE"), file.pointee != 0 {
                 code = connectLoading { curl.set(.certificateFile, of: handle, toText: file) }
             } else {
                 // Besides the file of all authorities, Debian's libcurl has a folder of them, from
-                // which it reads only the one that it needs.
+                // which it reads only the one that it needs. Try that alone first.
                 code = connectLoading { curl.set(.certificateFile, of: handle, to: 0) }
                 if code == Curl.unverifiedPeer { code = connectLoading {} }
             }

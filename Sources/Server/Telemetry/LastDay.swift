@@ -22,7 +22,7 @@ package final class LastDay: Sendable {
 
     package init() {}
 
-    /// Adds a minute, or updates the one that is under way.
+    /// Adds a minute, or updates the current one.
     func keep(_ minute: Minute) {
         minutes.withLock { minutes in
             if minutes.last?.start == minute.start { minutes.removeLast() }
@@ -98,8 +98,8 @@ package struct DayRecorder {
             if elapsed <= Self.pauseMax {
                 minute.leaders[self.leader, default: 0] += elapsed.rawValue
             }
-            // A node is late to notice that its leader is gone, so the preceding silence counts
-            // too.
+            // A node is late to notice that its leader is gone. So the silence before the change
+            // counts as time without a leader.
             if leader != self.leader, let last = self.leader, let confirmedAt,
                 elapsed <= Self.pauseMax, let led = minute.leaders[last]
             {

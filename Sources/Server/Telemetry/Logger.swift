@@ -83,3 +83,69 @@ private struct Timestamp: JSONEncodable {
         bytes.append(UInt8(ascii: "\""))
     }
 }
+
+/// Which requests a node logs. Raw values are the names in the configuration.
+package enum RequestLogMode: String, CaseIterable, Sendable {
+    /// Every request, at any rate and any `LogLevel`.
+    case all
+    /// Failed, slow, abandoned and rate-limited requests, at a limited rate.
+    case slow
+    case none
+}
+
+/// How important a log line is. A logger writes lines of its own level and of those before it. Raw
+/// values are the names in the line and in the configuration.
+package enum LogLevel: String, Comparable, CaseIterable, Sendable {
+    /// Something failed that an operator must look into.
+    case error
+    /// Something failed that recovers by itself, unless it keeps happening.
+    case warn
+    /// Normal activity: a few lines a minute in quiet times.
+    case info
+    /// For debugging. May be one line per request.
+    case debug
+
+    package static func < (a: LogLevel, b: LogLevel) -> Bool { a.rank < b.rank }
+
+    private var rank: Int {
+        switch self {
+        case .error: 0
+        case .warn: 1
+        case .info: 2
+        case .debug: 3
+        }
+    }
+}
+
+/// Limits how often the log repeats a line. Each reason is written at once, and then at intervals
+/// that begin with a minute and double up to a limit.
+package struct LogThrottle {
+    private struct Reason {
+        var nextAt = MonotonicTime.zero
+        var interval = Milliseconds.seconds(60)
+        var count = 0
+    }
+
+    private let intervalMax: Milliseconds
+    private var reasons: [String: Reason] = [:]
+
+    private static var reasonsMax: Int { 256 }
+
+    package init(intervalMax: Milliseconds) { self.intervalMax = intervalMax }
+
+    /// Counts occurrences of a reason, and decides whether to log it now.
+    /// - Returns: how often the reason has occurred since it was last written, or nil if it is too
+    ///   early to write it again.
+    package mutating func admit(_ text: String, count: Int = 1, at now: MonotonicTime) -> Int? {
+        var reason = reasons[text] ?? Reason()
+        if reasons.count >= Self.reasonsMax { reasons = [:] }
+        defer { reasons[text] = reason }
+        reason.count += count
+        guard now >= reason.nextAt else { return nil }
+        let total = reason.count
+        reason = Reason(
+            nextAt: now + reason.interval,
+            interval: min(reason.interval + reason.interval, intervalMax))
+        return total
+    }
+}

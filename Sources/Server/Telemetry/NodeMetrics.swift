@@ -135,14 +135,14 @@ package enum JoinOutcome: Int, MetricLabel {
     package static var name: String { "outcome" }
 }
 
-/// Whether a buyer's turn is still to come.
+/// Whether a buyer in a waiting room still waits, or has been admitted to choose seats.
 package enum WaitingRoomStage: Int, MetricLabel {
     case waiting, admitted
 
     package static var name: String { "stage" }
 }
 
-/// How a request to commit a hold was answered. `pending` is a 202: the payment is still under way.
+/// How a request to commit a hold was answered. `pending` is a 202: the payment is still in flight.
 package enum PurchaseOutcome: Int, MetricLabel {
     case confirmed, replayed, pending, declined, gone, refused, redirected, unavailable, unknown
     /// A guest will pay at the box office.
@@ -153,7 +153,7 @@ package enum PurchaseOutcome: Int, MetricLabel {
     package static var name: String { "outcome" }
 }
 
-/// The calls that are limited together.
+/// The classes of calls that each share a rate limit.
 package enum LimitedCalls: Int, MetricLabel {
     case holds, commits, reads, queue, backOffice, joins, wishes, payments, door, unpaidSeats
     case orders, resends
@@ -227,5 +227,120 @@ package struct RaftMetrics: Sendable {
         leaderChanges = registry.counter(
             "raft_leader_changes_total", "Leader changes that this node has seen.")
         isLeader = registry.gauge("raft_is_leader", "1 on the leader, 0 elsewhere.")
+    }
+}
+
+/// How full a node's memory is.
+package struct MemoryMetrics: Sendable {
+    package let neededBytes: Gauge
+    package let bytesMax: Gauge
+    package let isFull: Gauge
+    package let endedHoldsBytes: Gauge
+    package let orders: Gauge
+
+    init(in registry: inout MetricsRegistry) {
+        neededBytes = registry.gauge(
+            "memory_needed_bytes", "Memory in use, or kept for open holds' orders and for a start.")
+        bytesMax = registry.gauge(
+            "memory_max_bytes", "The memory limit that this node is nearest to.")
+        isFull = registry.gauge(
+            "memory_full", "1 while new holds are refused because a member is low on memory.")
+        endedHoldsBytes = registry.gauge(
+            "ended_holds_bytes", "Memory used by remembered holds that ended without an order.")
+        orders = registry.gauge("orders_in_memory", "Orders that this node has in memory.")
+    }
+}
+
+/// Metrics of the things that may need an operator's attention.
+package struct NeedMetrics: Sendable {
+    /// One gauge for each code of `GET /health`, in the order of the codes.
+    package let incidents: [Gauge]
+    package let refundsDue: Gauge
+    package let refundsDueByHand: Gauge
+    package let paymentsOverdue: Gauge
+
+    init(_ codes: [String], in registry: inout MetricsRegistry) {
+        incidents = registry.gauges(
+            "problems", "Problems that GET /health lists, by code.",
+            labels: codes.map { [MetricLabelPair("code", $0)] })
+        refundsDue = registry.gauge("refunds_due", "Refunds not confirmed yet.")
+        refundsDueByHand = registry.gauge(
+            "refunds_due_by_hand", "Due refunds that a person pays out, such as cash.")
+        paymentsOverdue = registry.gauge(
+            "payments_overdue", "Payments that have been open for too long.")
+    }
+}
+
+/// Metrics of a node's connections with its peers.
+package struct PeerMetrics: Sendable {
+    /// Peers that frames can be sent to now.
+    package let connected: Gauge
+    package let framesSent: Counter
+    package let framesReceived: Counter
+    package let framesDropped: Labeled<FrameDrop, Counter>
+    package let framesMalformed: Counter
+    package let bytesSent: Counter
+    package let bytesReceived: Counter
+    package let connectionsLost: Counter
+    package let dialsFailed: Counter
+    package let peersRejected: Counter
+
+    init(in registry: inout MetricsRegistry) {
+        connected = registry.gauge(
+            "peers_connected", "Peers with an open connection from this node.")
+        framesSent = registry.counter(
+            "peer_frames_sent_total", "Frames accepted for sending to peers.")
+        framesReceived = registry.counter(
+            "peer_frames_received_total", "Complete frames received from peers.")
+        framesDropped = registry.counters(
+            "peer_frames_dropped_total", "Frames that were not sent.", by: FrameDrop.self)
+        framesMalformed = registry.counter(
+            "peer_frames_malformed_total",
+            "Frames from peers that could not be read. Must stay 0.")
+        bytesSent = registry.counter("peer_sent_bytes_total", "Bytes of frames sent to peers.")
+        bytesReceived = registry.counter(
+            "peer_received_bytes_total", "Bytes of frames received from peers.")
+        connectionsLost = registry.counter(
+            "peer_connections_lost_total",
+            "Authenticated connections that ended, in either direction.")
+        dialsFailed = registry.counter(
+            "peer_dials_failed_total", "Failed attempts to connect to peers.")
+        peersRejected = registry.counter(
+            "peer_connections_refused_total",
+            "Accepted connections that failed to authenticate as a peer.")
+    }
+}
+
+/// Why a frame for a peer was not sent.
+package enum FrameDrop: Int, MetricLabel {
+    case notConnected, queueFull, tooLong
+
+    package static var name: String { "reason" }
+}
+
+/// The process's resource use, under the names of Prometheus's client libraries.
+package struct ProcessMetrics: Sendable {
+    package let residentBytes: Gauge
+    package let virtualBytes: Gauge
+    package let openDescriptors: Gauge
+    package let descriptorsMax: Gauge
+    /// In milliseconds since 1970.
+    package let startedAt: Gauge
+    /// In nanoseconds.
+    package let processorTime: Counter
+
+    init(in registry: inout MetricsRegistry) {
+        residentBytes = registry.gauge(
+            "resident_memory_bytes", "Resident memory size in bytes.", in: .process)
+        virtualBytes = registry.gauge(
+            "virtual_memory_bytes", "Virtual memory size in bytes.", in: .process)
+        openDescriptors = registry.gauge("open_fds", "Open file descriptors.", in: .process)
+        descriptorsMax = registry.gauge(
+            "max_fds", "Maximum number of open file descriptors.", in: .process)
+        startedAt = registry.milliseconds(
+            "start_time_seconds", "Start time of the process since unix epoch in seconds.",
+            in: .process)
+        processorTime = registry.nanoseconds(
+            "cpu_seconds_total", "Total user and system CPU time spent in seconds.", in: .process)
     }
 }

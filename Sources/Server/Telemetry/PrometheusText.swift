@@ -1,3 +1,4 @@
+/// Renders a registry's metrics for `GET /metrics`.
 extension MetricsRegistry {
     /// The content type of `prometheusText()`.
     package static let contentType = "text/plain; version=0.0.4; charset=utf-8"
@@ -84,4 +85,16 @@ private struct PrometheusText {
 
 private func decimalSeconds(nanoseconds: UInt64) -> String {
     decimal(nanoseconds, fractionDigits: 9)
+}
+
+/// Formats `value` divided by ten to the power of `fractionDigits` (1…18), exactly and without
+/// trailing zeros: 2,500,000 with 9 fraction digits is `0.0025`.
+func decimal(_ value: UInt64, fractionDigits: Int) -> String {
+    let divisor = (0..<fractionDigits).reduce(1) { power, _ in power * 10 } as UInt64
+    let (whole, fraction) = value.quotientAndRemainder(dividingBy: divisor)
+    guard fraction > 0 else { return String(whole) }
+    // Adding the divisor puts a 1 in front, which preserves the fraction's leading zeros.
+    var digits = String(divisor + fraction).dropFirst()
+    while digits.last == "0" { digits.removeLast() }
+    return "\(whole).\(digits)"
 }

@@ -11,6 +11,7 @@ package struct StorageMetrics: Sendable {
     package let snapshotBytesReceived: Counter
     /// 1 once a copy of the node's own files was found damaged.
     package let filesDamaged: Gauge
+    /// The number of cold orders: those of archived events, which are kept only on disk.
     package let shelvedOrders: Gauge
     package let backups: Labeled<BackupOutcome, Counter>
     /// In milliseconds since 1970. Zero until a backup program has asked this node.

@@ -2,8 +2,9 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// One of a client's connections. It carries one round trip at a time.
+/// One of an `HTTPClient`'s connections. It carries one request and its response at a time.
 final class ClientConnection {
+    /// In the comments, an arrow names the phases that can follow.
     enum Phase {
         /// Abandoned at the deadline. → idle, closed
         case connecting(until: MonotonicTime)
@@ -14,12 +15,13 @@ final class ClientConnection {
         case closed
     }
 
-    /// Nil for a tunnel.
+    /// Nil for a `Tunnel`, which is a connection that libcurl makes.
     let address: SocketAddress?
     /// The server's addresses that are tried next if this one fails.
     let others: ArraySlice<SocketAddress>
     let socket: StreamSocket
-    /// Ends with the socket, which stays open for as long as this object lives.
+    /// The borrowed right to a descriptor. It ends with the socket, which stays open for as long as
+    /// this object lives.
     var loan: ConnectionAllowance.Loan?
     /// Its index among its client's connections.
     var slot = 0
@@ -58,7 +60,9 @@ final class ClientConnection {
         }
     }
 
-    /// Replaces a malformed response with its status alone. It does so only once per response.
+    /// Replaces a malformed response with one that has its status and nothing else. This is done
+    /// only once per response.
+    /// - Returns: whether the response was replaced.
     func keepOnlyStatus() -> Bool {
         guard firstBytes.count == Self.statusBytes else { return false }
         let response = firstBytes + " \r\nContent-Length: 0\r\nConnection: close\r\n\r\n".utf8
@@ -85,7 +89,7 @@ final class ClientConnection {
         }
     }
 
-    /// Whether another round trip may follow: then nothing of this one is left to send or to read.
+    /// Whether another request may follow. That needs keep-alive, and nothing left to send or read.
     func isReusable(after head: ResponseHead) -> Bool {
         head.persistence == .keepAlive && parser.isIdle && output.isEmpty
     }

@@ -13,7 +13,7 @@ package final class HTTPClient {
     package var addresses: [SocketAddress]
     /// The address that accepted the last connection. It is tried first.
     private var lastAddress: SocketAddress?
-    /// Nil if the owner provides `addresses`.
+    /// How to find the server. Nil if the owner provides `addresses`.
     private var route: ServerURL.Route?
     /// Whether a request is sent again if a kept connection closes before any byte of the response.
     /// The server has then most likely closed it as idle. Set this only for idempotent requests.
@@ -43,16 +43,16 @@ package final class HTTPClient {
     /// How often deadlines are checked.
     private static var sweepInterval: Milliseconds { Milliseconds(50) }
 
-    /// Hundreds of connects in one iteration would hold up the loop's other work, such as
-    /// heartbeats. And if the server is fast, the first connections can take the waiting requests.
+    /// The limit on connections that are being opened. Hundreds in one iteration would hold up the
+    /// loop's other work, such as heartbeats. And a fast server may not need them all.
     private static var connectingMax: Int { 64 }
 
-    /// A tunnel also has to resolve a name and to make a TLS handshake.
+    /// A tunnel (a connection through libcurl) also has to resolve a name and do a TLS handshake.
     private static var tunnelTimeout: Milliseconds { .seconds(15) }
 
-    /// A handshake takes several milliseconds of processor time. If hundreds share the processor,
-    /// none ends soon, and they slow down the connections that could do the work. But a large pool
-    /// in which every connection is busy has a slow server, and has to grow in larger steps.
+    /// The limit on TLS handshakes at once. Each takes several milliseconds of processor time. If
+    /// hundreds share the processor, none ends soon, and they slow down the open connections. But a
+    /// large pool that is all busy has a slow server, and has to grow in larger steps.
     private var tunnelsOpeningMax: Int {
         max(8, (connections.count - connectingCount) / 16)
     }
@@ -121,7 +121,7 @@ package final class HTTPClient {
         waiting.count + connections.count - connectingCount - idle.count
     }
 
-    /// Whether every request that is under way still waits for a connection.
+    /// Whether every request that is in flight still waits for a connection.
     package var hasSentNothing: Bool { requestsUnderWay == waiting.count }
 
     // MARK: connections
@@ -150,7 +150,7 @@ package final class HTTPClient {
         return opening < tunnelsOpeningMax
     }
 
-    /// - Returns: the reason, if that is impossible.
+    /// Begins to open a connection. Returns the reason if that is impossible.
     private func beginConnection(on loan: ConnectionAllowance.Loan?) -> String? {
         do {
             switch route {
@@ -189,8 +189,8 @@ package final class HTTPClient {
         return nil
     }
 
-    /// Begins to connect to the first address that has a route. If that fails, the later addresses
-    /// are tried.
+    /// Begins to connect to the first address that doesn't fail at once. If that attempt fails
+    /// later, the remaining addresses are tried.
     private func connect(
         to addresses: ArraySlice<SocketAddress>
     ) throws(SystemError) -> ClientConnection? {
@@ -244,7 +244,7 @@ package final class HTTPClient {
             connected(connection)
         case .idle:
             // The server has closed it, or sent bytes without a request.
-            if let place = idle.firstIndex(where: { $0 === connection }) { idle.remove(at: place) }
+            if let index = idle.firstIndex(where: { $0 === connection }) { idle.remove(at: index) }
             close(connection)
         case .exchanging:
             if readiness.intersects(.write) { flush(connection) }
@@ -279,7 +279,7 @@ package final class HTTPClient {
         setInterest(connection)
     }
 
-    /// The caller must already have removed the connection from `idle`.
+    /// Closes a connection. The caller must already have removed it from `idle`.
     private func close(_ connection: ClientConnection) {
         switch connection.phase {
         case .closed: return
@@ -298,7 +298,7 @@ package final class HTTPClient {
         loop.modify(registration, for: connection.output.isEmpty ? .read : [.read, .write])
     }
 
-    // MARK: trips
+    // MARK: round trips
 
     private func start(_ trip: RoundTrip, on connection: ClientConnection) {
         trip.deadline = loop.now + trip.timeout
@@ -402,7 +402,7 @@ package final class HTTPClient {
         dispatch()
     }
 
-    /// Does nothing if the round trip has ended.
+    /// Fails the connection's request. Does nothing if that has already ended.
     private func fail(_ connection: ClientConnection, _ error: HTTPClientError) {
         guard case .exchanging(let trip) = connection.phase else { return }
         close(connection)
@@ -449,7 +449,7 @@ package final class HTTPClient {
         for _ in 0..<max(0, min(owed, idle.count)) { close(idle.removeFirst()) }
     }
 
-    /// Closes everything before the first completion, which may send again.
+    /// Fails all requests. Closes everything before the first completion, which may send again.
     private func abandonAll(reason: String) {
         var sent: [RoundTrip] = []
         idle = []
@@ -467,7 +467,8 @@ package final class HTTPClient {
             abandonAll(reason: "it is silent")
         }
         closeSurplus()
-        // Taken one by one, so that each socket is closed before many others have replaced it.
+        // Remove them from the list one by one, so that each socket is closed before many others
+        // have replaced it.
         let now = loop.now
         var overdue = Array(connections.filter { $0.isOverdue(at: now) }.reversed())
         while let connection = overdue.popLast() {

@@ -1,7 +1,7 @@
 package import HTTPProtocol
 package import Primitives
 
-/// One request and its completion handler.
+/// One request of an `HTTPClient`, with its deadline and its completion handler.
 final class RoundTrip {
     let request: HTTPRequest
     /// Applies to the wait for a free connection, and again to the response.
@@ -62,7 +62,7 @@ package enum HTTPClientError: Error, Hashable, Sendable {
     }
 }
 
-/// Exchanges that wait for a connection, oldest first.
+/// The requests that wait for a connection, oldest first.
 struct WaitingTrips {
     private var trips = Ring<RoundTrip>()
     /// A lower bound on all deadlines. It may belong to a round trip that was already removed.

@@ -2,18 +2,19 @@ package import HTTPProtocol
 package import Primitives
 package import SystemIO
 
-/// Posts a message until its author is satisfied. Each attempt is signed anew, because signatures
-/// expire, and each retry goes to the next receiver. A message may arrive twice.
+/// Posts a webhook, and repeats it for as long as the message asks for that. Each attempt is signed
+/// anew, because signatures expire, and each retry goes to the next receiver. A message may arrive
+/// twice.
 package final class WebhookSender {
     package struct Message {
         let body: [UInt8]
         let sign: () throws -> HeaderBlock
         let judge: (Result<ClientResponse, HTTPClientError>, Int) -> Milliseconds?
 
-        /// - Parameters:
-        ///   - sign: returns the headers of an attempt. An error counts as a failed attempt.
-        ///   - judge: gets an attempt's result and the number of earlier attempts. It returns the
-        ///     pause before the next attempt, or nil to end the delivery.
+        /// - Parameter sign: returns the headers of an attempt. An error counts as a failed
+        ///   attempt.
+        /// - Parameter retryDelay: gets an attempt's result and the number of earlier attempts. It
+        ///   returns the pause before the next attempt, or nil to end the delivery.
         package init(
             body: [UInt8], sign: @escaping () throws -> HeaderBlock,
             judge: @escaping (Result<ClientResponse, HTTPClientError>, Int) -> Milliseconds?
@@ -45,49 +46,50 @@ package final class WebhookSender {
         }
     }
 
-    /// For receivers that are nodes: gives up a silent one early, and avoids it for a while.
+    /// Use this if the receivers are nodes. A request to a silent node is then given up early, and
+    /// that node is avoided for a while.
     package func avoidSilentNodes() {
         guard receivers.count > 1 else { return }
-        for (place, (url, client)) in receivers.enumerated() {
+        for (index, (url, client)) in receivers.enumerated() {
             client.silenceWatch = SilenceWatch(loop: loop, server: url) { [weak self] in
-                self?.receiver(after: place) ?? place != place
+                self?.receiver(after: index) ?? index != index
             }
         }
     }
 
     /// The next receiver that isn't silent. It is the same one if all others are.
-    private func receiver(after place: Int) -> Int {
-        (1..<receivers.count).lazy.map { (place + $0) % self.receivers.count }
-            .first { receivers[$0].client.silenceWatch?.isSilent != true } ?? place
+    private func receiver(after index: Int) -> Int {
+        (1..<receivers.count).lazy.map { (index + $0) % self.receivers.count }
+            .first { receivers[$0].client.silenceWatch?.isSilent != true } ?? index
     }
 
-    /// There must be at least one receiver.
+    /// Begins to deliver a message. There must be at least one receiver.
     package func deliver(_ message: Message) { attempt(message, at: preferred, after: 0) }
 
-    private func attempt(_ message: Message, at place: Int, after failures: Int) {
-        let (url, client) = receivers[place]
+    private func attempt(_ message: Message, at index: Int, after failures: Int) {
+        let (url, client) = receivers[index]
         do {
             let request = HTTPRequest(
                 .post, url.target, host: url.host, headers: try message.sign(), body: message.body)
             client.send(request, timeout: timeout) { [weak self] result in
-                self?.finish(message, result, at: place, after: failures)
+                self?.finish(message, result, at: index, after: failures)
             }
         } catch {
             loop.schedule(after: .zero) { [weak self] in
                 let failure = HTTPClientError.notSent(reason: "\(error)")
-                self?.finish(message, .failure(failure), at: place, after: failures)
+                self?.finish(message, .failure(failure), at: index, after: failures)
             }
         }
     }
 
     private func finish(
-        _ message: Message, _ result: Result<ClientResponse, HTTPClientError>, at place: Int,
+        _ message: Message, _ result: Result<ClientResponse, HTTPClientError>, at index: Int,
         after failures: Int
     ) {
-        let next = receiver(after: place)
+        let next = receiver(after: index)
         if case .success(let response) = result, response.isSuccess {
-            preferred = place
-        } else if preferred == place {
+            preferred = index
+        } else if preferred == index {
             preferred = next
         }
         guard let pause = message.judge(result, failures) else { return }

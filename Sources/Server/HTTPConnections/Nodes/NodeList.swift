@@ -1,10 +1,14 @@
 import HTTPProtocol
 
-/// Decides whether a program's list of nodes is running out: some of its addresses no longer lead
-/// to members, and one more failure or replacement would cut the program off.
+/// Decides whether a program's configured list of nodes is running out: some of its addresses no
+/// longer lead to members, and one more failure or replacement would cut the program off.
 ///
-/// The program only says so. It never uses the members' addresses, because an operator's key can
-/// set them, and could then send the program's key anywhere.
+/// For example, a program lists the nodes 1, 2 and 3, but 2 and 3 have been replaced by 4 and 5. It
+/// still works, but only through node 1. The input is a series of *surveys*, in each of which all
+/// addresses are asked for their status.
+///
+/// The program only warns about this. It never uses the members' addresses, because an operator's
+/// key can set them, and could then send the program's key anywhere.
 struct NodeList {
     /// What an address has answered in one survey.
     enum Sighting {
@@ -17,9 +21,9 @@ struct NodeList {
     private struct Address {
         /// `host:port`
         let name: String
-        /// The node that answered last. The name may differ from the node's `http_url`.
+        /// The id of the node that answered last. `name` may differ from that node's `http_url`.
         var node: String?
-        /// Whether it leads to several nodes, as an edge does.
+        /// Whether it leads to several nodes, as a load balancer does.
         var isBalancer = false
         var unreadySurveys = 0
     }
@@ -33,30 +37,34 @@ struct NodeList {
     private var addresses: [Address]
     /// As of the last survey in which a node knew a leader.
     private var members: [Member] = []
+    /// The number of surveys in a row that have found a shortage.
     private var shortSurveys = 0
     /// Nil while the list is long enough.
     private(set) var shortage: NodeShortage?
 
-    /// A shortage has to last, because the nodes learn of a change at different moments.
+    /// A shortage has to last this many surveys, because the nodes learn of a change at different
+    /// moments.
     static let shortSurveysMin = 3
-    /// Without the status, a removed node looks like one that restarts, until three minutes pass.
+    /// Without the status, a removed node looks like one that restarts. So an address counts as
+    /// lost once it hasn't been ready for this many surveys, which is three minutes.
     static let unreadySurveysMax = 36
 
     init(_ names: [String]) { addresses = names.map { Address(name: $0.lowercased()) } }
 
-    /// - Parameter sightings: one for each address, in order.
-    mutating func note(_ sightings: [Sighting]) {
+    /// Records a survey.
+    /// - Parameter results: one for each address, in order.
+    mutating func note(_ results: [Sighting]) {
         var statuses: [JSONValue] = []
         var isUndisclosed = false
-        for (place, sighting) in sightings.enumerated() {
-            addresses[place].unreadySurveys += 1
-            switch sighting {
+        for (index, result) in results.enumerated() {
+            addresses[index].unreadySurveys += 1
+            switch result {
             case .status(let status):
                 statuses.append(status)
-                identify(place, by: status)
+                identify(index, by: status)
             case .undisclosed(let isReady):
                 isUndisclosed = true
-                if isReady { addresses[place].unreadySurveys = 0 }
+                if isReady { addresses[index].unreadySurveys = 0 }
             case .nothing: break
             }
         }
@@ -66,22 +74,24 @@ struct NodeList {
         shortage = shortSurveys >= Self.shortSurveysMin ? found : nil
     }
 
-    /// A new node may take over the address of a dead one, but not that of a healthy one.
-    private mutating func identify(_ place: Int, by status: JSONValue) {
-        let (former, node) = (addresses[place].node, status["node_id"]?.text)
+    /// Records which node answers at an address. A new node may take over the address of a dead
+    /// one. If the former node is still healthy, the address must be a load balancer's.
+    private mutating func identify(_ index: Int, by status: JSONValue) {
+        let (former, node) = (addresses[index].node, status["node_id"]?.text)
         let isFormerHealthy = Self.members(in: status).contains { $0.id == former && $0.isHealthy }
-        if former != node, isFormerHealthy { addresses[place].isBalancer = true }
-        addresses[place].node = node
+        if former != node, isFormerHealthy { addresses[index].isBalancer = true }
+        addresses[index].node = node
     }
 
-    /// A removed node knows only the members of its time, so it is believed last.
+    /// Takes the members from the most advanced node that knows a leader. A removed node knows only
+    /// the members of its time, so it is believed only if there is nothing else.
     private mutating func learnMembers(from statuses: [JSONValue]) {
         let removed = statuses.filter { $0["removed"] == .boolean(true) }
-        let witnesses =
+        let sources =
             members.isEmpty && removed.count == addresses.count
             ? removed : statuses.filter { $0["leader_id"]?.text != nil }
         let commit = { (status: JSONValue) in status["commit_index"]?.integer ?? 0 }
-        if let newest = witnesses.max(by: { commit($0) < commit($1) }) {
+        if let newest = sources.max(by: { commit($0) < commit($1) }) {
             members = Self.members(in: newest)
         }
         members.removeAll { member in removed.contains { $0["node_id"]?.text == member.id } }

@@ -2,7 +2,8 @@ package import HTTPProtocol
 import Primitives
 package import SystemIO
 
-/// Keeps asking a program's nodes for their status, and says when its list of them is running out.
+/// Asks a program's nodes for their status every few seconds, and warns when too few of the
+/// configured addresses still lead to members (see `NodeList`).
 package final class NodeListWatch {
     private let loop: EventLoop
     private let nodes: [ServerURL]
@@ -11,11 +12,12 @@ package final class NodeListWatch {
     private let describe: (NodeShortage) -> String
     private let warn: (String) -> Void
     private var list: NodeList
-    /// Those of the current survey. An edge may send a new connection to another node.
+    /// The clients of the current survey. Each survey has new ones, because a load balancer may
+    /// send a new connection to another node.
     private var clients: [HTTPClient] = []
     private var sightings: [Int: NodeList.Sighting] = [:]
 
-    /// Says what to do. Nil while the list is long enough.
+    /// The current warning, which says what to do. Nil while the list is long enough.
     package private(set) var incident: String?
 
     private static let interval = Milliseconds.seconds(5)
@@ -47,41 +49,41 @@ package final class NodeListWatch {
                 loop: loop, server: $0, connectionsMax: 1, waitingMax: 1,
                 limits: .foreign(bodyBytesMax: 64 * 1_024))
         }
-        for place in nodes.indices {
-            ask(place, "/cluster/status") { watch, response in
+        for index in nodes.indices {
+            ask(index, "/cluster/status") { watch, response in
                 guard response?.status != 401, response?.status != 403 else {
-                    return watch.ask(place, "/readyz") {
-                        $0.note(.undisclosed(isReady: $1?.status == 200), at: place)
+                    return watch.ask(index, "/readyz") {
+                        $0.note(.undisclosed(isReady: $1?.status == 200), at: index)
                     }
                 }
                 let status = response.flatMap { try? JSONValue(parsing: $0.body) }
                 guard let status, status["node_id"] != nil else {
-                    return watch.note(.nothing, at: place)
+                    return watch.note(.nothing, at: index)
                 }
-                watch.note(.status(status), at: place)
+                watch.note(.status(status), at: index)
             }
         }
     }
 
     private func ask(
-        _ place: Int, _ path: String, then take: @escaping (NodeListWatch, ClientResponse?) -> Void
+        _ index: Int, _ path: String, completion: @escaping (NodeListWatch, ClientResponse?) -> Void
     ) {
-        guard let request = nodes[place].probe(path + query, authorization: authorization) else {
-            return take(self, nil)
+        guard let request = nodes[index].probe(path + query, authorization: authorization) else {
+            return completion(self, nil)
         }
-        clients[place].send(request, timeout: Self.timeout) { [weak self] result in
-            if let self { take(self, try? result.get()) }
+        clients[index].send(request, timeout: Self.timeout) { [weak self] result in
+            if let self { completion(self, try? result.get()) }
         }
     }
 
-    private func note(_ sighting: NodeList.Sighting, at place: Int) {
-        sightings[place] = sighting
+    private func note(_ probeResult: NodeList.Sighting, at index: Int) {
+        sightings[index] = probeResult
         guard sightings.count == nodes.count else { return }
         list.note(nodes.indices.compactMap { sightings[$0] })
         let found = list.shortage.map(describe)
         if let found, found != incident { warn(found) }
         incident = found
-        // A client must outlive its own completion.
+        // Release the clients later, because a client must outlive its own completion.
         loop.schedule(after: .zero) { [weak self] in self?.clients = [] }
         scheduleSurvey()
     }

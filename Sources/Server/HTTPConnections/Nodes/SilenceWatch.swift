@@ -12,16 +12,17 @@ package final class SilenceWatch {
     private let server: ServerURL
     private let mayGiveUp: () -> Bool
     private var prober: HTTPClient?
-    /// Time is counted in the client's sweeps, so that a stall of this process isn't blamed on the
-    /// node.
+    /// How long nothing has arrived. It is counted in the client's sweeps (one every 50 ms), so
+    /// that a stall of this process isn't blamed on the node.
     private var quietSweeps = 0
     private var gaveUpAt: MonotonicTime?
 
     /// For how long a silent node is avoided.
     package static let memory = Milliseconds.seconds(10)
-    /// 0.4 s
+    /// The time between two probes: 0.4 s.
     private static let probeIntervalSweeps = 8
-    /// 1.4 s, which leaves time to ask another node within two seconds.
+    /// The silence after which the node is given up: 1.4 s, which leaves time to ask another node
+    /// within two seconds.
     private static let quietSweepsMax = 28
 
     /// - Parameter mayGiveUp: whether there is another node to ask.
@@ -35,7 +36,7 @@ package final class SilenceWatch {
     func noteLife() { (quietSweeps, gaveUpAt) = (0, nil) }
 
     /// Call this in each sweep.
-    /// - Returns: whether to give up the requests that are under way.
+    /// - Returns: whether to give up the requests that are in flight.
     func givesUp(isWaiting: Bool) -> Bool {
         quietSweeps = isWaiting ? quietSweeps + 1 : 0
         if quietSweeps >= Self.quietSweepsMax, mayGiveUp() {
@@ -46,10 +47,11 @@ package final class SilenceWatch {
         return false
     }
 
-    /// Any status counts, because an edge answers 404.
+    /// Asks for `/healthz`. Any status counts as a sign of life, because a proxy may answer 404.
     private func probe() {
         guard let request = server.probe("/healthz") else { return }
-        // A probe that is still under way may have lost a packet, so it gets company.
+        // Two connections are allowed, because an earlier probe that is still in flight may have
+        // lost a packet.
         let client =
             prober
             ?? HTTPClient(

@@ -7,8 +7,8 @@ import Synchronization
 /// have to turn clients away for the sake of calls that only a leader makes, and only in a rush.
 package final class ConnectionAllowance: Sendable {
     private let connections: Places
-    /// Slots for live responses. A quarter of the connections is reserved, so that ordinary
-    /// requests find space however many subscribers there are.
+    /// Slots for live responses, such as streams of seats. They may take only three quarters of the
+    /// connections, so that ordinary requests find space however many subscribers there are.
     private let live: Places
     /// The servers' connections and the borrowed descriptors together.
     private let descriptors: Places
@@ -68,6 +68,7 @@ package final class ConnectionAllowance: Sendable {
     func giveBackLive() { live.giveBack() }
 }
 
+/// A thread-safe count of slots in use, with a limit.
 private struct Places: ~Copyable, Sendable {
     private let max: Int
     private let taken = Atomic(0)

@@ -5,7 +5,8 @@ import SystemIO
 /// Reads bytes, and turns them into requests for the service.
 extension HTTPServer {
     func handle(_ readiness: Readiness, _ connection: Connection) {
-        // Our side is open, so a hang-up is a reset, and no response can be delivered.
+        // This side hasn't been shut down, so a hang-up is a reset, and no response can be
+        // delivered.
         if readiness.intersects(.failed), connection.pipeline.phase != .lingering {
             return close(connection)
         }
@@ -46,7 +47,8 @@ extension HTTPServer {
         (connection.inputBytes, connection.outputBytes) = (input, output)
     }
 
-    /// Ordinary requests arrive in a few packets, so they are served even at the limit.
+    /// Refuses a connection's request because unfinished requests take too much memory in total. An
+    /// ordinary, small request is served even at the limit.
     private func refuseInput(of connection: Connection) {
         guard connection.inputBytes > 2_048 else { return }
         guard connection.wait == .forRestOfRequest else { return close(connection) }
@@ -85,9 +87,9 @@ extension HTTPServer {
         connection.pendingHead = head
         connection.pipeline.isExclusive = !head.method.isSafe
         switch service.screen(head, on: connection.id) {
-        case .accept(let bodyBytesMax, let alone):
+        case .accept(let bodyBytesMax, let isExclusive):
             connection.pipeline.parser.bodyBytesMax = bodyBytesMax
-            if alone { connection.pipeline.isExclusive = true }
+            if isExclusive { connection.pipeline.isExclusive = true }
         case .reject(let response):
             connection.rejection = response
         }
@@ -119,11 +121,11 @@ extension HTTPServer {
         let number = connection.pipeline.reserveResponse(
             ResponseWriter(
                 method: head.method, version: head.version, persistence: persistence))
-        let place = ResponsePlace(connection: connection.id, number: number)
+        let slot = ResponsePlace(connection: connection.id, number: number)
         if let rejection = connection.rejection.take() {
-            respond(at: place, with: rejection)
+            respond(at: slot, with: rejection)
         } else {
-            service.respond(to: IncomingRequest(head: head, body: body), at: place)
+            service.respond(to: IncomingRequest(head: head, body: body), at: slot)
         }
     }
 

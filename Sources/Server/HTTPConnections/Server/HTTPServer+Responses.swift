@@ -38,7 +38,7 @@ extension HTTPServer {
         dirty.append(connection)
     }
 
-    /// - Returns: how many bytes were sent.
+    /// Sends a connection's queued output, and returns the number of bytes sent.
     private func send(_ connection: Connection) -> Int {
         var sent = 0
         do {
@@ -75,13 +75,14 @@ extension HTTPServer {
         }
     }
 
-    /// Call this after any change to a connection. It lingers once everything is sent, updates the
-    /// loop's interest, and sets the deadline for the connection's current wait.
+    /// Call this after any change to a connection. It shuts down a finished connection's sending
+    /// side, updates the loop's interest, and sets the deadline for the connection's current wait.
     func update(_ connection: Connection) {
         if connection.pipeline.isFinished { linger(connection) }
         connection.wasUsed = true
         countBytes(of: connection)
-        // `flush` comes back here, and by then there is usually nothing left to send.
+        // Skip this for a connection that `flush` will visit. `flush` comes back here, and by then
+        // there is usually nothing left to send.
         if !connection.isDirty { setInterest(connection) }
         let wait = connection.pipeline.wait
         if wait != connection.wait { begin(wait, connection) }

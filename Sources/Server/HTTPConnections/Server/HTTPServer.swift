@@ -6,6 +6,8 @@ package import SystemIO
 /// service's responses in request order. The owner calls `flush` after each iteration of the loop,
 /// so that an iteration's responses take one system call per connection.
 package final class HTTPServer<Service: HTTPService> {
+    /// Whether connections are accepted. In the comments, an arrow names the states that can
+    /// follow.
     private enum Acceptance {
         /// → paused, stopped
         case accepting(Registration)
@@ -154,9 +156,9 @@ package final class HTTPServer<Service: HTTPService> {
     }
 
     /// Responds to a request. Does nothing if its connection is closed.
-    package func respond(at place: ResponsePlace, with response: HTTPResponse) {
-        guard let connection = connection(place.connection) else { return }
-        connection.pipeline.respond(to: place.number, with: response, date: date)
+    package func respond(at slot: ResponsePlace, with response: HTTPResponse) {
+        guard let connection = connection(slot.connection) else { return }
+        connection.pipeline.respond(to: slot.number, with: response, date: date)
         countBytes(of: connection)
         markDirty(connection)
     }
@@ -164,17 +166,17 @@ package final class HTTPServer<Service: HTTPService> {
     /// Responds to a request with a streamed body. If the connection is closed, the body's pipe is
     /// abandoned.
     package func respond(
-        at place: ResponsePlace, with response: HTTPResponse, _ body: StreamedBody
+        at slot: ResponsePlace, with response: HTTPResponse, _ body: StreamedBody
     ) {
-        guard let connection = connection(place.connection) else { return body.pipe.abandon() }
-        connection.pipeline.respond(to: place.number, with: response, body, date: date)
+        guard let connection = connection(slot.connection) else { return body.pipe.abandon() }
+        connection.pipeline.respond(to: slot.number, with: response, body, date: date)
         streaming.append(connection)
         markDirty(connection)
     }
 
     /// Closes the request's connection without a response.
-    package func abandon(_ place: ResponsePlace) {
-        guard let connection = connection(place.connection) else { return }
+    package func abandon(_ slot: ResponsePlace) {
+        guard let connection = connection(slot.connection) else { return }
         close(connection)
     }
 
@@ -234,7 +236,7 @@ package final class HTTPServer<Service: HTTPService> {
         acceptance = .paused
     }
 
-    /// Called in each iteration in which connections wait in the backlog.
+    /// Accepts a batch of connections. Called in each iteration in which some wait in the backlog.
     /// - Returns: whether more connections may be waiting.
     private func acceptSome() -> Bool {
         if allowance.isExhausted { makeSpace() }
@@ -255,10 +257,11 @@ package final class HTTPServer<Service: HTTPService> {
         }
     }
 
-    /// - Returns: whether another connection may be waiting.
+    /// Accepts one connection. Returns whether another may be waiting.
     private func acceptOne() throws(SystemError) -> Bool {
         guard allowance.take() else {
-            // The descriptors are lent out. They come back soon, so no client has to make space.
+            // The descriptors may be lent to an `HTTPClient`. They come back soon, so no connection
+            // is closed to make space.
             if !allowance.isExhausted { pauseAccepting() }
             return false
         }
@@ -315,8 +318,8 @@ package final class HTTPServer<Service: HTTPService> {
                 guard let last = longest.last, own < last.deadline else { continue }
                 longest.removeLast()
             }
-            let place = longest.firstIndex { own < $0.deadline } ?? longest.count
-            longest.insert((own, connection), at: place)
+            let index = longest.firstIndex { own < $0.deadline } ?? longest.count
+            longest.insert((own, connection), at: index)
         }
         return longest.map(\.connection)
     }
@@ -385,7 +388,7 @@ package final class HTTPServer<Service: HTTPService> {
         updateDate()
         for case .some(let connection) in connections {
             if let deadline = connection.deadline, deadline <= loop.now { expire(connection) }
-            if let live = connection.live, live.until <= loop.now { end(at: live.place) }
+            if let live = connection.live, live.until <= loop.now { end(at: live.slot) }
             connection.freeSpareMemory()
         }
         closeSlowReaders()

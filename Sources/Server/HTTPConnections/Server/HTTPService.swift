@@ -1,4 +1,7 @@
 package import HTTPProtocol
+package import Primitives
+
+// The interface between an `HTTPServer` and the service that answers its requests.
 
 /// A complete request.
 package struct IncomingRequest: Sendable {
@@ -10,8 +13,8 @@ package struct IncomingRequest: Sendable {
     }
 }
 
-/// Identifies a response's request, by its connection and its number on that connection. The
-/// service may respond in any order, and responses are sent in request order.
+/// Identifies the response that a request is owed, by the connection and the request's number on
+/// it. The service may respond in any order, and responses are sent in request order.
 package struct ResponsePlace: Hashable, Sendable {
     package let connection: ConnectionID
     let number: UInt64
@@ -27,8 +30,8 @@ package struct ConnectionID: Hashable, Sendable {
 /// The service's decision about a request whose head has arrived.
 package enum Screening: Sendable {
     /// Read its body, up to this size, and pass it to `respond`.
-    /// - Parameter alone: the response is large, so the connection's next request waits until the
-    ///   client has read most of it.
+    /// - Parameter isExclusive: the response is large, so the connection's next request waits until
+    ///   the client has read most of it.
     case accept(bodyBytesMax: Int, alone: Bool = false)
     /// Send this response regardless of the body. A short body is still read to its end, so that
     /// the connection can be reused.
@@ -49,12 +52,49 @@ package enum RequestError: Hashable, Sendable {
 package protocol HTTPService: AnyObject {
     /// Decides from the head alone, before any of the body is requested or buffered. The service
     /// may store state by the connection's slot, because an accepted request reaches `respond`
-    /// either before the slot's next head is screened, or never.
+    /// either before the slot's next head is validated, or never.
     func screen(_ head: RequestHead, on connection: ConnectionID) -> Screening
     /// Responds now or later, exactly once, through `HTTPServer.respond(at:with:)` or
     /// `HTTPServer.abandon`. The client may be gone by then.
-    func respond(to request: IncomingRequest, at place: ResponsePlace)
+    func respond(to request: IncomingRequest, at slot: ResponsePlace)
     /// The response to a request with an error. The connection closes after it.
     /// - Parameter head: the request's head, or nil if the head itself is invalid.
     func errorResponse(to error: RequestError, head: RequestHead?) -> HTTPResponse
+}
+
+/// The limits that a server imposes on its clients.
+package struct HTTPServerLimits: Hashable, Sendable {
+    package var http = HTTPLimits()
+    /// The total for all servers that share an allowance. Further connections wait in the backlog.
+    package var connectionsMax = 19_500
+    /// From a request's first byte to its last.
+    package var requestTimeout = Milliseconds.seconds(30)
+    /// Between requests. Load balancers keep connections for up to 600 s.
+    package var idleTimeout = Milliseconds.seconds(620)
+    /// How long a client has to close after its last response.
+    package var lingerTimeout = Milliseconds.seconds(5)
+    /// The lifetime of a live response. Its client then reconnects, and finds a node that has
+    /// space.
+    package var liveTimeout = Milliseconds.seconds(600)
+    /// Requests of one connection that may wait for their responses.
+    package var pipelinedMax = 64
+    /// A connection's requests aren't read while its unread responses exceed this size.
+    package var outputBytesMax = 1 << 16
+    /// The limit on unread responses in all connections. Above it, the slowest clients are
+    /// disconnected.
+    package var outputBytesTotalMax = 256 << 20
+    /// Bytes of unfinished requests in all connections together. Above it, a request that adds to
+    /// them is refused.
+    package var inputBytesTotalMax = 1 << 30
+    package init() {}
+
+    /// The timeout for a client that reads none of its responses. It is at most a minute, because
+    /// unlike an idle connection, they take memory.
+    var readerTimeout: Milliseconds { min(idleTimeout, .seconds(60)) }
+
+    /// How often deadlines are checked. It is short enough for the shortest timeout.
+    var sweepInterval: Milliseconds {
+        let shortest = min(requestTimeout, idleTimeout, lingerTimeout)
+        return Milliseconds(max(1, min(500, shortest.rawValue / 4)))
+    }
 }

@@ -2,7 +2,8 @@ package import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// A live response: the service keeps appending to its body until the client leaves.
+/// A live response: one to whose body the service keeps appending until the client leaves, such as
+/// a stream of server-sent events.
 struct LiveResponse {
     /// Bytes that were written while earlier responses were still due.
     var waiting: [UInt8]
@@ -11,7 +12,7 @@ struct LiveResponse {
 
 /// A piece of a live body, encoded once for any number of clients.
 package struct LivePiece: Sendable {
-    /// One encoding for each framing that a live body can have.
+    /// The piece in both framings that a live body can have: chunked, and plain until the close.
     private let chunk: [UInt8]
     private let plain: [UInt8]
 
@@ -99,48 +100,48 @@ extension HTTPServer {
     /// from the connection, and the body eventually times out. Call `reserveLive` first. The slot
     /// is released when the body ends.
     /// - Returns: false if the client has gone, or wants only the head.
-    package func begin(at place: ResponsePlace, with response: HTTPResponse) -> Bool {
-        var isReceived = false
-        defer { if !isReceived { allowance.giveBackLive() } }
-        guard let connection = connection(place.connection) else { return false }
+    package func begin(at slot: ResponsePlace, with response: HTTPResponse) -> Bool {
+        var hasBegun = false
+        defer { if !hasBegun { allowance.giveBackLive() } }
+        guard let connection = connection(slot.connection) else { return false }
         markDirty(connection)
-        isReceived = connection.pipeline.beginLive(place.number, with: response, date: date)
-        guard isReceived else { return false }
-        // Staggers the deadlines of clients that connected together.
-        let share = Int64(place.connection.generation % 8)
+        hasBegun = connection.pipeline.beginLive(slot.number, with: response, date: date)
+        guard hasBegun else { return false }
+        // Stagger the deadlines, so that clients that connected together don't reconnect together.
+        let share = Int64(slot.connection.generation % 8)
         let span = limits.liveTimeout.rawValue + limits.liveTimeout.rawValue / 16 * share
-        connection.live = (place, until: loop.now + Milliseconds(span))
+        connection.live = (slot, until: loop.now + Milliseconds(span))
         return true
     }
 
     /// Appends a piece to a live body. A client that is more than `bytesMax` behind is
     /// disconnected, so that it can't hold up the others.
     /// - Returns: false if the connection is gone.
-    package func append(_ piece: LivePiece, at place: ResponsePlace, bytesMax: Int) -> Bool {
-        guard let connection = connection(place.connection) else { return false }
-        guard connection.pipeline.liveBytesWaiting(place.number) <= bytesMax else {
+    package func append(_ piece: LivePiece, at slot: ResponsePlace, bytesMax: Int) -> Bool {
+        guard let connection = connection(slot.connection) else { return false }
+        guard connection.pipeline.liveBytesWaiting(slot.number) <= bytesMax else {
             close(connection)
             return false
         }
-        connection.pipeline.appendLive(piece, place.number)
+        connection.pipeline.appendLive(piece, slot.number)
         markDirty(connection)
         return true
     }
 
     /// How much of a live body its client has yet to receive. Nil if the client has gone.
-    package func bytesWaiting(at place: ResponsePlace) -> Int? {
-        connection(place.connection)?.pipeline.liveBytesWaiting(place.number)
+    package func bytesWaiting(at slot: ResponsePlace) -> Int? {
+        connection(slot.connection)?.pipeline.liveBytesWaiting(slot.number)
     }
 
     /// Closes the connection of a body that can't be completed, so that its client notices.
-    package func abandon(at place: ResponsePlace) {
-        if let connection = connection(place.connection) { close(connection) }
+    package func abandon(at slot: ResponsePlace) {
+        if let connection = connection(slot.connection) { close(connection) }
     }
 
     /// Ends a live body, and then its connection.
-    package func end(at place: ResponsePlace) {
-        guard let connection = connection(place.connection) else { return }
-        connection.pipeline.endLive(place.number)
+    package func end(at slot: ResponsePlace) {
+        guard let connection = connection(slot.connection) else { return }
+        connection.pipeline.endLive(slot.number)
         markDirty(connection)
     }
 }

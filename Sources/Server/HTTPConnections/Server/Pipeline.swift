@@ -9,7 +9,8 @@ import SystemIO
 /// Some queries are `mutating` although they change nothing. Otherwise, Swift would copy the whole
 /// value out of the connection's property to call them.
 struct Pipeline {
-    /// The state of a request's response.
+    /// The state of a request's response. In the comments, an arrow names the states that can
+    /// follow.
     enum PendingResponse {
         /// The service has yet to respond. → ready, streamed, live
         case awaited(ResponseWriter)
@@ -124,7 +125,8 @@ struct Pipeline {
             // Avoids `[]`, which calls an unspecialised initialiser in another target.
             var interest = Interest(rawValue: 0)
             switch phase {
-            // With no input there is nothing to hold back, so this saves a system call.
+            // Keep watching for input while none is buffered, even if no request may be read now.
+            // Changing the interest would cost a system call.
             case .open: if takesRequests || parser.isIdle { interest.insert(.read) }
             // A subscriber signals that it has left by ending its side of the stream.
             case .ending: if isLive { interest.insert(.read) }
@@ -149,7 +151,7 @@ struct Pipeline {
         return before - output.count
     }
 
-    /// Reserves the place of a request's response. If that response closes the connection, no
+    /// Reserves the slot for a request's response. If that response closes the connection, no
     /// further request is read.
     /// - Returns: the request's number on this connection.
     mutating func reserveResponse(_ writer: ResponseWriter) -> UInt64 {
@@ -250,5 +252,52 @@ struct Pipeline {
         _ = responses.popFirst()
         firstNumber += 1
         if persistence == .close { phase = .ending }
+    }
+}
+
+/// One client's connection: its socket, its requests and responses, and its deadline.
+final class Connection {
+    let id: ConnectionID
+    let socket: StreamSocket
+    var registration: Registration?
+    /// The socket events that the loop reports.
+    var interest = Interest.read
+    /// Exclusivity isn't checked, because a value can't call back into the code that is changing
+    /// it. This saves a check on each call.
+    @exclusivity(unchecked) var pipeline: Pipeline
+    var wait = Pipeline.Wait.forRequest
+    /// Nil while it waits for the service.
+    var deadline: MonotonicTime?
+
+    /// The request with a live response (one that the service keeps appending to), and when that
+    /// response ends.
+    var live: (slot: ResponsePlace, until: MonotonicTime)?
+
+    /// The head whose body is being read.
+    var pendingHead: RequestHead?
+    /// The response to that head, if the service has rejected it.
+    var rejection: HTTPResponse?
+    /// Its shares of the server's `inputBytes` and `outputBytes`.
+    var inputBytes = 0
+    var outputBytes = 0
+    /// Whether the server's next `flush` visits it.
+    var isDirty = false
+    /// Whether received requests wait for the next iteration.
+    var isPostponed = false
+    /// Whether it has been used since the last sweep, and may therefore keep spare buffers.
+    var wasUsed = false
+
+    init(id: ConnectionID, socket: consuming StreamSocket, limits: HTTPServerLimits) {
+        self.id = id
+        self.socket = socket
+        pipeline = Pipeline(limits: limits)
+    }
+
+    /// A busy connection reuses its buffers, but tens of thousands of idle ones must not keep them.
+    func freeSpareMemory() {
+        guard wasUsed else { return }
+        wasUsed = false
+        pipeline.parser.freeSpareMemory()
+        pipeline.output.freeSpareMemory()
     }
 }
