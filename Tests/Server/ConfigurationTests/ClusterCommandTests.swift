@@ -136,12 +136,12 @@ import Testing
             ("holdfast serve: x: http_listen is y: bind: Address already in use", "--base-port P"),
             ("Primitives/Invariant.swift:25: Fatal error: INV-02: boom", "Runbook/Cluster.md"),
         ])
-    func upShowsWhyANodeExited(_ words: String, advice: String) throws {
+    func upShowsWhyANodeExited(_ message: String, advice: String) throws {
         try makeCluster()
-        try makeProgram("echo '\(words)' >&2\necho '  0 0x00 frame' >&2")
+        try makeProgram("echo '\(message)' >&2\necho '  0 0x00 frame' >&2")
         let ending = try run("up", "--dir", folder, program: "\(folder)/program")
         #expect(ending.exitCode == 1)
-        #expect(ending.errors.hasPrefix("    \(words)\nerror: node 1 ended"), "\(ending.errors)")
+        #expect(ending.errors.hasPrefix("    \(message)\nerror: node 1 ended"), "\(ending.errors)")
         #expect(ending.errors.contains(advice))
         #expect(!ending.errors.contains("frame"))
     }

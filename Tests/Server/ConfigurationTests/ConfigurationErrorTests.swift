@@ -45,8 +45,8 @@ import Testing
                 """, "payment_provider.x"
             ),
         ])
-    func aBadNestedKeyIsNamed(_ key: String, value: String, place: String) {
-        #expect(refusal([key: value])?.key == place)
+    func aBadNestedKeyIsNamed(_ key: String, value: String, keyPath: String) {
+        #expect(refusal([key: value])?.key == keyPath)
     }
 
     @Test(
@@ -67,10 +67,10 @@ import Testing
                 "must be 32 lowercase hexadecimal digits"
             ),
         ])
-    func aValueOfTheWrongTypeIsRefused(_ key: String, value: String, words: String) {
+    func aValueOfTheWrongTypeIsRefused(_ key: String, value: String, message: String) {
         let error = refusal([key: value])
         #expect(
-            error?.description == "/etc/holdfast/node.json: \(key) is \(value): \(words)")
+            error?.description == "/etc/holdfast/node.json: \(key) is \(value): \(message)")
     }
 
     @Test(arguments: ["[7]", "[{}, null]"])
@@ -90,8 +90,8 @@ import Testing
         #expect(error?.key == key)
         #expect(error?.value == value)
         #expect(error?.reason == .outOfRange(range))
-        let words = "must be from \(range.lowerBound) to \(range.upperBound)"
-        #expect(error?.description.hasSuffix("\(key) is \(value): \(words)") == true)
+        let message = "must be from \(range.lowerBound) to \(range.upperBound)"
+        #expect(error?.description.hasSuffix("\(key) is \(value): \(message)") == true)
     }
 
     @Test(
@@ -146,11 +146,11 @@ import Testing
             ("raft_listen", "\"127.0.0.1:8102\"", "must differ from http_listen"),
             ("members", "[]", "must be a list of 1 to 7"),
         ])
-    func contradictoryValuesAreRefused(_ key: String, value: String, words: String) {
+    func contradictoryValuesAreRefused(_ key: String, value: String, message: String) {
         let error = refusal([key: value, "import_bytes_max": "16777215"])
         #expect(error?.key == key)
         #expect(error?.description.contains("\(key) is \(value): ") == true)
-        #expect(error?.description.contains(words) == true)
+        #expect(error?.description.contains(message) == true)
     }
 
     /// A follower could not forward a larger import.
@@ -179,10 +179,10 @@ import Testing
                 "two members have the same http_url, http://127.0.0.1:8101"
             ),
         ])
-    func duplicateMembersAreRefused(_ text: String, other: String, words: String) {
+    func duplicateMembersAreRefused(_ text: String, other: String, message: String) {
         let error = refusal(["members": sampleKeys["members"]?.replacing(text, with: other)])
         #expect(error?.key == "members")
-        #expect(error?.reason == .inconsistent(words))
+        #expect(error?.reason == .inconsistent(message))
     }
 
     @Test func tooManyMembersAreRefused() {
@@ -260,9 +260,9 @@ import Testing
                 "line 2, column 2: U+201C LEFT DOUBLE QUOTATION MARK"
             ),
         ])
-    func invalidJSONIsRefused(_ text: String, words: String) {
+    func invalidJSONIsRefused(_ text: String, message: String) {
         let error = #expect(throws: ConfigurationError.self) { try load(text: text) }
-        #expect(error?.description.contains(words) == true, "\(String(describing: error))")
+        #expect(error?.description.contains(message) == true, "\(String(describing: error))")
     }
 
     @Test func anInvisibleCharacterIsNamed() {

@@ -26,8 +26,8 @@ import Testing
     /// A pod's volume may be new because the old one was lost, and so may all the others.
     @Test(arguments: ["holdfast-1", "holdfast-3", "holdfast-4"])
     func aPodNeverFoundsACluster(_ name: String) throws {
-        let words = try prepare(["POD_NAME": name])
-        #expect(words.hasPrefix("init --join --config "), "\(words)")
+        let commandLine = try prepare(["POD_NAME": name])
+        #expect(commandLine.hasPrefix("init --join --config "), "\(commandLine)")
     }
 }
 

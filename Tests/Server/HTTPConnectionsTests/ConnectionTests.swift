@@ -163,7 +163,7 @@ struct ConnectionTests {
         let client = try RawClient(server)
         try client.send(get("/a") + get("/b"))
         server.iterate { server.requests.count == 2 }
-        server.server?.abandon(server.requests[0].place)
+        server.server?.abandon(server.requests[0].slot)
         client.awaitEnd()
         #expect(client.received.isEmpty)
         #expect(server.connectionCount == 0)
@@ -201,9 +201,9 @@ struct ConnectionTests {
         func screen(_ head: RequestHead, on _: ConnectionID) -> Screening {
             .accept(bodyBytesMax: 0)
         }
-        func respond(to request: IncomingRequest, at place: ResponsePlace) {
+        func respond(to request: IncomingRequest, at slot: ResponsePlace) {
             count += 1
-            server?.abandon(place)
+            server?.abandon(slot)
         }
         func errorResponse(to error: RequestError, head: RequestHead?) -> HTTPResponse {
             HTTPResponse(.badRequest)

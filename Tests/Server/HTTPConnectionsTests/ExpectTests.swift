@@ -25,7 +25,7 @@ struct ExpectTests {
 
     @Test func aRejectedRequestGetsNo100ContinueAndIsClosed() throws {
         let server = try TestServer()
-        server.screenings["/a"] = .reject(HTTPResponse(.forbidden))
+        server.headDecisions["/a"] = .reject(HTTPResponse(.forbidden))
         let client = try RawClient(server)
         try client.send(expecting)
         client.awaitEnd()

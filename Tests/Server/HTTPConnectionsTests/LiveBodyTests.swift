@@ -7,9 +7,9 @@ import Testing
 @testable import HTTPConnections
 
 extension TestServer {
-    fileprivate func beginLive(at place: ResponsePlace) -> Bool {
+    fileprivate func beginLive(at slot: ResponsePlace) -> Bool {
         guard let server, server.reserveLive() else { return false }
-        return server.begin(at: place, with: HTTPResponse(.ok))
+        return server.begin(at: slot, with: HTTPResponse(.ok))
     }
 }
 
@@ -37,9 +37,9 @@ extension TestServer {
     }
 
     private func write(_ text: String, to number: Int, _ server: TestServer) -> Bool {
-        let place = server.requests[number].place
+        let slot = server.requests[number].slot
         return server.server?.append(
-            LivePiece(Array(text.utf8)), at: place, bytesMax: Self.bytesMax) ?? false
+            LivePiece(Array(text.utf8)), at: slot, bytesMax: Self.bytesMax) ?? false
     }
 
     private func receive(_ client: RawClient, until isThere: (String) -> Bool) {
@@ -52,8 +52,8 @@ extension TestServer {
     @Test func aLiveAnswerArrivesPieceByPieceAndEnds() throws {
         let client = try client([get("/0"), get("/1")])
         let server = client.server
-        let place = server.requests[1].place
-        #expect(server.beginLive(at: place) == true)
+        let slot = server.requests[1].slot
+        #expect(server.beginLive(at: slot) == true)
         #expect(write("one", to: 1, server))
         server.iterate()
         client.receive()
@@ -65,7 +65,7 @@ extension TestServer {
         #expect(write("two", to: 1, server))
         receive(client) { $0.contains("two") }
         #expect(!client.text.hasSuffix("0\r\n\r\n"))
-        server.server?.end(at: place)
+        server.server?.end(at: slot)
         #expect(client.responses(2).last?.body == "onetwo")
         // Nothing is sent after the end.
         _ = write("three", to: 1, server)
@@ -76,7 +76,7 @@ extension TestServer {
     @Test func aSlowReaderOfALiveAnswerIsDisconnected() throws {
         let client = try client([get("/0")])
         let server = client.server
-        #expect(server.beginLive(at: server.requests[0].place) == true)
+        #expect(server.beginLive(at: server.requests[0].slot) == true)
         let piece = String(repeating: "x", count: 50_000)
         var pieces = 0
         while write(piece, to: 0, server), pieces < 1_000 {
@@ -96,7 +96,7 @@ extension TestServer {
         for client in clients { try client.send(get("/")) }
         server.iterate { server.requests.count == 4 }
         for request in server.requests {
-            #expect(server.beginLive(at: request.place) == true)
+            #expect(server.beginLive(at: request.slot) == true)
         }
         server.pass(.seconds(9))
         #expect(server.connectionCount == 4)
@@ -113,7 +113,7 @@ extension TestServer {
     @Test func aClientThatLeavesALiveAnswerIsNoticed() throws {
         var client: RawClient? = try client([get("/0")])
         let server = try #require(client?.server)
-        #expect(server.beginLive(at: server.requests[0].place) == true)
+        #expect(server.beginLive(at: server.requests[0].slot) == true)
         server.iterate()
         #expect(server.server?.connectionCount == 1)
         client = nil
@@ -123,8 +123,8 @@ extension TestServer {
     @Test func aLiveAnswerToHEADHasNoBody() throws {
         let client = try client(["HEAD / HTTP/1.1\r\nHost: a\r\n\r\n"])
         let server = client.server
-        let place = server.requests[0].place
-        #expect(server.beginLive(at: place) == false)
+        let slot = server.requests[0].slot
+        #expect(server.beginLive(at: slot) == false)
         #expect(client.text.isEmpty)
         receive(client) { $0.hasSuffix("\r\n\r\n") }
         #expect(client.text.hasPrefix("HTTP/1.1 200"))

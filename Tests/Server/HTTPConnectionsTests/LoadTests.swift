@@ -41,13 +41,13 @@ struct LoadTests {
         var limits = HTTPLimits()
         limits.bodyBytesMax = 4 << 20
         let server = try TestServer()
-        server.screenings["/large"] = .accept(bodyBytesMax: 4 << 20)
+        server.headDecisions["/large"] = .accept(bodyBytesMax: 4 << 20)
         let client = HTTPClient(
             loop: server.loop, addresses: [server.address], connectionsMax: 3, waitingMax: 9,
             limits: limits)
         var body = [UInt8](repeating: 0, count: 3 << 20)
-        for place in stride(from: 0, to: body.count, by: 1_021) {
-            body[place] = UInt8(truncatingIfNeeded: place / 1_021)
+        for offset in stride(from: 0, to: body.count, by: 1_021) {
+            body[offset] = UInt8(truncatingIfNeeded: offset / 1_021)
         }
         let request = HTTPRequest(
             .put, try #require(RequestTarget("/large")), host: try #require(HTTPHost("a")),

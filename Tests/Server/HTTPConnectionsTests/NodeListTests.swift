@@ -5,7 +5,7 @@ import Testing
 
 /// When a program says that its list of nodes is running out. Node N's address is `nN:1`.
 struct NodeListTests {
-    private typealias Sightings = [NodeList.Sighting]
+    private typealias Survey = [NodeList.Sighting]
 
     private func node(_ id: Int, of members: [Int], down: [Int] = []) throws -> NodeList.Sighting {
         let list = members.map {
@@ -20,7 +20,7 @@ struct NodeListTests {
     }
 
     /// The verdict after each of these states has lasted for a minute.
-    private func shortage(of names: [String], _ states: Sightings...) -> NodeShortage? {
+    private func shortage(of names: [String], _ states: Survey...) -> NodeShortage? {
         var list = NodeList(names)
         for state in states {
             for _ in 0..<12 { list.note(state) }
@@ -79,7 +79,7 @@ struct NodeListTests {
     }
 
     @Test func withoutTheStatusNodesCountAsGoneAfterThreeMinutes() {
-        let state: Sightings = [
+        let state: Survey = [
             .nothing, .undisclosed(isReady: false), .undisclosed(isReady: true),
         ]
         #expect(shortage(of: names, state, state) == nil)

@@ -38,13 +38,13 @@ struct PipelineTests {
             unanswered += known..<client.server.requests.count
             known = client.server.requests.count
             if !unanswered.isEmpty, random.next(below: 3) > 0 {
-                let place = random.next(in: 0...unanswered.count - 1)
-                client.server.answer(unanswered.remove(at: place))
+                let index = random.next(in: 0...unanswered.count - 1)
+                client.server.answer(unanswered.remove(at: index))
             }
             return known == paths.count && unanswered.isEmpty
         }
         #expect(client.responses(150).map(\.body) == paths)
-        #expect(client.server.screenedPaths == client.server.paths)
+        #expect(client.server.validatedPaths == client.server.paths)
     }
 
     /// Requests before a write must not see it, and requests after it must.
@@ -77,17 +77,17 @@ struct PipelineTests {
         }
         try slow.send(Array(first.suffix(1)) + Array(get("/next").utf8))
         #expect(slow.responses(2).map(\.body) == ["/slowxyz", "/next"])
-        #expect(server.screenedPaths == server.paths)
+        #expect(server.validatedPaths == server.paths)
         #expect(server.paths.suffix(2) == ["/slow", "/next"])
     }
 
     @Test func aRejectedHeadIsForgottenWhenTheNextIsScreened() throws {
         let server = try TestServer()
-        server.screenings["/no"] = .reject(HTTPResponse(.forbidden))
+        server.headDecisions["/no"] = .reject(HTTPResponse(.forbidden))
         let client = try RawClient(server)
         try client.send(post("/no", "x") + post("/yes", "y") + post("/no", "x") + get("/"))
         #expect(client.responses(4).map(\.status) == [403, 200, 403, 200])
-        #expect(server.screenedPaths == ["/yes", "/"])
+        #expect(server.validatedPaths == ["/yes", "/"])
     }
 
     @Test func readingStopsAtThePipelineLimit() throws {

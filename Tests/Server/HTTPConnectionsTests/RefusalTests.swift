@@ -117,7 +117,7 @@ struct RefusalTests {
 
     @Test func aRejectedRequestsShortBodyIsReadAndTheConnectionStaysOpen() throws {
         let server = try TestServer()
-        server.screenings["/no"] = .reject(HTTPResponse(.unauthorized, body: Array("key?".utf8)))
+        server.headDecisions["/no"] = .reject(HTTPResponse(.unauthorized, body: Array("key?".utf8)))
         let client = try RawClient(server)
         try client.send(post("/no", "body") + get("/yes"))
         let responses = client.responses(2)
@@ -133,7 +133,7 @@ struct RefusalTests {
     ])
     func aRejectionTakesPrecedenceOverAnOversizedBody(_ request: String) throws {
         let server = try TestServer()
-        server.screenings["/no"] = .reject(HTTPResponse(.notFound))
+        server.headDecisions["/no"] = .reject(HTTPResponse(.notFound))
         let client = try RawClient(server)
         try client.send(request)
         client.awaitEnd()

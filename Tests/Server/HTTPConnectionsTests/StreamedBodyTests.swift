@@ -23,7 +23,7 @@ import Testing
     private func begin(_ number: Int, _ server: TestServer, bytes: Int?) throws -> BytePipe {
         let pipe = try BytePipe(bytesMax: 128 * 1_024, receiver: server.loop.wakeup)
         server.server?.respond(
-            at: server.requests[number].place, with: HTTPResponse(.ok),
+            at: server.requests[number].slot, with: HTTPResponse(.ok),
             StreamedBody(from: pipe, bytes: bytes))
         return pipe
     }

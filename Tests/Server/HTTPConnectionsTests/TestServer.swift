@@ -21,17 +21,17 @@ final class TestServer: HTTPService {
     var answering: Answering
     /// How long each request takes on the loop's thread.
     var workSpan = Milliseconds.zero
-    /// The result of `screen` by path. Other paths are accepted with a body of up to 1,000 bytes.
-    var screenings: [String: Screening] = [:]
+    /// The result of `validateHead` by path. Other paths may have a body of up to 1,000 bytes.
+    var headDecisions: [String: Screening] = [:]
     /// The body of immediate responses, in place of the path and the request's body.
     var answerBody: [UInt8]?
-    var requests: [(request: IncomingRequest, place: ResponsePlace)] = []
+    var requests: [(request: IncomingRequest, slot: ResponsePlace)] = []
     /// The paths of requests with an error; nil where the head could not be read.
     private(set) var refusedPaths: [String?] = []
-    /// The path that was screened last, by its connection's slot.
-    private var screened: [Int: String] = [:]
-    /// For each request, the path that was screened last on its connection's slot.
-    private(set) var screenedPaths: [String] = []
+    /// The path that was validated last, by its connection's slot.
+    private var validated: [Int: String] = [:]
+    /// For each request, the path that was validated last on its connection's slot.
+    private(set) var validatedPaths: [String] = []
     private(set) var server: HTTPServer<TestServer>?
     let address: SocketAddress
 
@@ -84,7 +84,7 @@ final class TestServer: HTTPService {
             return
         }
         server?.respond(
-            at: requests[number].place,
+            at: requests[number].slot,
             with: HTTPResponse(.ok, body: Array((body.isEmpty ? paths[number] : body).utf8)))
     }
 
@@ -92,19 +92,19 @@ final class TestServer: HTTPService {
 
     func screen(_ head: RequestHead, on connection: ConnectionID) -> Screening {
         let path = String(decoding: head.path, as: UTF8.self)
-        screened[connection.slot] = path
+        validated[connection.slot] = path
         if head.method == .unknown { return .reject(HTTPResponse(.notImplemented)) }
-        return screenings[path] ?? .accept(bodyBytesMax: 1_000)
+        return headDecisions[path] ?? .accept(bodyBytesMax: 1_000)
     }
 
-    func respond(to request: IncomingRequest, at place: ResponsePlace) {
-        requests.append((request, place))
-        screenedPaths.append(screened[place.connection.slot] ?? "")
+    func respond(to request: IncomingRequest, at slot: ResponsePlace) {
+        requests.append((request, slot))
+        validatedPaths.append(validated[slot.connection.slot] ?? "")
         clock.advance(by: workSpan)
         switch answering {
         case .atOnce:
             let body = answerBody ?? Array(request.head.path) + request.body
-            server?.respond(at: place, with: HTTPResponse(.ok, body: body))
+            server?.respond(at: slot, with: HTTPResponse(.ok, body: body))
         case .whenTold:
             break
         }

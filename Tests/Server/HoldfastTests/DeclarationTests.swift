@@ -21,10 +21,10 @@ struct DeclarationTests {
     private func parse(
         _ line: String, _ environment: [String: String] = [:]
     ) throws -> (command: Subcommand, arguments: ParsedArguments) {
-        let words = line.matches(of: /'([^']*)'|"([^"]*)"|(\S+)/)
+        let argumentList = line.matches(of: /'([^']*)'|"([^"]*)"|(\S+)/)
             .map { String($0.1 ?? $0.2 ?? $0.3 ?? "") }.prefix { $0 != ">" }
-        let command = try #require(commands.first { $0.name == words[1] })
-        let (verb, rest) = command.verb(in: Array(words.dropFirst(2)))
+        let command = try #require(commands.first { $0.name == argumentList[1] })
+        let (verb, rest) = command.verb(in: Array(argumentList.dropFirst(2)))
         var defaults = ClusterDefaults { environment[$0] }
         return (verb ?? command, try (verb ?? command).parse(rest, &defaults))
     }

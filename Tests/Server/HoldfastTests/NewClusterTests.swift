@@ -10,12 +10,12 @@ import Testing
 
 /// Nodes must accept the files that `holdfast new-cluster` writes.
 struct NewClusterTests {
-    private func cluster(_ words: [String]) throws -> NewCluster {
-        try NewCluster(ParsedArguments(words, NewClusterCommand.command.syntax))
+    private func cluster(_ argumentList: [String]) throws -> NewCluster {
+        try NewCluster(ParsedArguments(argumentList, NewClusterCommand.command.syntax))
     }
 
-    private func nodes(of words: [String]) throws -> [NodeConfiguration] {
-        let cluster = try cluster(words)
+    private func nodes(of argumentList: [String]) throws -> [NodeConfiguration] {
+        let cluster = try cluster(argumentList)
         let files = Dictionary(
             uniqueKeysWithValues: cluster.files.map { ($0.path, Array($0.text.utf8)) })
         return try cluster.nodes.map { node in
@@ -96,10 +96,10 @@ struct NewClusterTests {
 
     @Test func existingKeysAreNeverOverwritten() throws {
         let folder = try TemporaryDirectory()
-        let words = ["--node", "10.0.0.1", "--dir", folder.file("cluster")]
-        #expect(NewClusterCommand.command.run(words) == 0)
+        let argumentList = ["--node", "10.0.0.1", "--dir", folder.file("cluster")]
+        #expect(NewClusterCommand.command.run(argumentList) == 0)
         let key = try readFile(folder.file("cluster/admin-key"))
-        #expect(NewClusterCommand.command.run(words) == 1)
+        #expect(NewClusterCommand.command.run(argumentList) == 1)
         #expect(try readFile(folder.file("cluster/admin-key")) == key)
         #expect(try !FileSystem.isWorldReadable(folder.file("cluster/admin-key")))
     }
@@ -113,7 +113,7 @@ struct NewClusterTests {
             ["--node", "a", "--edge", "b"],
             ["--node", "a", "--payments", "cash"],
         ])
-    func invalidNewClusterArgumentsAreRefused(_ words: [String]) {
-        #expect(throws: CommandFailure.self) { try cluster(words) }
+    func invalidNewClusterArgumentsAreRefused(_ argumentList: [String]) {
+        #expect(throws: CommandFailure.self) { try cluster(argumentList) }
     }
 }

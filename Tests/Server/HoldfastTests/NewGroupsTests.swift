@@ -45,8 +45,8 @@ struct NewGroupsTests {
         let first = nodes(1...3) + ["--edge", "10.0.0.99", "--payments", "razorpay"]
         #expect(NewClusterCommand.command.run(first + ["--dir", folder.file("old")]) == 0)
         let oldFile = folder.file("old/node-2/holdfast/node.json")
-        let words = nodes(4...6) + ["--beside", oldFile, "--dir", folder.file("new")]
-        #expect(NewClusterCommand.command.run(words) == 0)
+        let argumentList = nodes(4...6) + ["--beside", oldFile, "--dir", folder.file("new")]
+        #expect(NewClusterCommand.command.run(argumentList) == 0)
         let newFile = folder.file("new/group-1/node-1/holdfast/node.json")
         let (old, new) = (try configuration(oldFile), try configuration(newFile))
         #expect(new.api.keys == old.api.keys && new.payments.url == old.payments.url)
@@ -63,7 +63,9 @@ struct NewGroupsTests {
             nodes(3...5) + ["--beside", oldFile], nodes(7...9) + ["--beside", newFile],
             nodes(7...9) + ["--beside", oldFile, "--payments", "stripe"],
         ]
-        for words in refused { #expect(throws: CommandFailure.self) { try groups(words) } }
+        for argumentList in refused {
+            #expect(throws: CommandFailure.self) { try groups(argumentList) }
+        }
     }
 
     /// The new group would take the other's number, and its place at the edge.
@@ -91,11 +93,11 @@ struct NewGroupsTests {
             ["--kubernetes", "--groups", "2"], ["--node", "a", "--beside", "/dev/null"],
             ["--shop", "example.org", "--payments", "simulated", "--groups", "2"],
         ])
-    func invalidGroupArgumentsAreRefused(_ words: [String]) {
-        #expect(throws: CommandFailure.self) { try groups(words) }
+    func invalidGroupArgumentsAreRefused(_ argumentList: [String]) {
+        #expect(throws: CommandFailure.self) { try groups(argumentList) }
     }
 
-    private func groups(_ words: [String]) throws -> NewGroups {
-        try NewGroups(ParsedArguments(words, NewClusterCommand.command.syntax))
+    private func groups(_ argumentList: [String]) throws -> NewGroups {
+        try NewGroups(ParsedArguments(argumentList, NewClusterCommand.command.syntax))
     }
 }

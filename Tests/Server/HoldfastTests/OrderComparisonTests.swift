@@ -114,13 +114,13 @@ struct OrderComparisonTests {
             "charges.json", #"{"data":[\#(charges.joined(separator: ","))]}"#)
         let records = try shell.directory.write(
             "changes", changes.map { #"{"order":\#($0)}"# }.joined(separator: "\n"))
-        let words = [
+        let argumentList = [
             file, "--changes", records, "--keep-for", "paid", "--url",
             "http://\(shell.node.address)",
         ]
         return try shell.run { () -> [String] in
             do {
-                let arguments = try ParsedArguments(words, OrderComparison.verb.syntax)
+                let arguments = try ParsedArguments(argumentList, OrderComparison.verb.syntax)
                 var (repair, _) = try OrderComparison.prepare(arguments)
                 return try repair.run().lines.map(\.advice)
             } catch {

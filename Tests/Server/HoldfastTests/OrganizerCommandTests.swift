@@ -191,9 +191,9 @@ struct OrganizerCommandTests {
             ["order", "give", "o"], ["order", "list", "e", "--csv=yes"],
             ["order", "show", "o", "p"],
         ])
-    func invalidOrganizerArgumentsAreRefused(_ words: [String]) throws {
+    func invalidOrganizerArgumentsAreRefused(_ argumentList: [String]) throws {
         let shell = try Shell { _ in .json(.ok, Self.event) }
-        #expect(try shell.type(words) == 2)
+        #expect(try shell.type(argumentList) == 2)
         #expect(shell.requests.isEmpty)
     }
 }

@@ -34,11 +34,11 @@ final class Shell {
 
     /// Runs `holdfast` with these arguments, and answers its requests until it exits.
     /// - Returns: the exit code.
-    func type(_ words: String...) throws -> Int32 { try type(words) }
+    func type(_ argumentList: String...) throws -> Int32 { try type(argumentList) }
 
-    func type(_ words: [String]) throws -> Int32 {
-        let line = Array(words.dropFirst()) + ["--url", "http://\(node.address)/"]
-        let command = words[0]
+    func type(_ argumentList: [String]) throws -> Int32 {
+        let line = Array(argumentList.dropFirst()) + ["--url", "http://\(node.address)/"]
+        let command = argumentList[0]
         return try run {
             CommandLineProgram.tree.commands.first { $0.name == command }?.run(line) ?? -1
         }

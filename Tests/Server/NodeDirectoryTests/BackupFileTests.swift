@@ -73,13 +73,13 @@ import Testing
     @Test func aBackupWithAFlippedBitIsRefused() throws {
         var random = PRNG(seed: 3)
         let opening = BackupArchive(Self.manifest).opening.count
-        var places = Array(stride(from: 0, to: opening + 1_024, by: 37))
-        for _ in 0..<20 { places.append(random.next(in: 0...Self.archive.count - 1)) }
-        places += [Self.archive.count - 1, Self.archive.count - 1_025]
-        for place in places {
+        var offsets = Array(stride(from: 0, to: opening + 1_024, by: 37))
+        for _ in 0..<20 { offsets.append(random.next(in: 0...Self.archive.count - 1)) }
+        offsets += [Self.archive.count - 1, Self.archive.count - 1_025]
+        for offset in offsets {
             var damaged = Self.archive
-            damaged[place] ^= 1 << UInt8(random.next(in: 0...7))
-            #expect(throws: BackupError.self, "byte \(place)") { try check(damaged) }
+            damaged[offset] ^= 1 << UInt8(random.next(in: 0...7))
+            #expect(throws: BackupError.self, "byte \(offset)") { try check(damaged) }
         }
     }
 
@@ -100,7 +100,7 @@ import Testing
         }
         var greedy = Self.manifest
         for size in [Int.max, Int.max / 2, 1 << 60] {
-            for place in greedy.files.indices { greedy.files[place].bytes = size }
+            for index in greedy.files.indices { greedy.files[index].bytes = size }
             #expect(SnapshotManifest(greedy.text) == nil)
         }
     }

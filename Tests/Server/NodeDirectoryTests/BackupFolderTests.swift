@@ -49,10 +49,10 @@ private func bytes(_ indexes: ClosedRange<UInt64>, from source: LogSource = sour
 
     @Test func aChangedByteBeforeTheLastEntryIsDamage() {
         let whole = bytes(1...3)
-        for place in 0..<bytes(1...2).count {
+        for offset in 0..<bytes(1...2).count {
             var changed = whole
-            changed[place] ^= 0x10
-            #expect(LogFile(changed)?.ending == (place < LogFile.headBytes ? nil : .damaged))
+            changed[offset] ^= 0x10
+            #expect(LogFile(changed)?.ending == (offset < LogFile.headBytes ? nil : .damaged))
         }
     }
 

@@ -38,9 +38,9 @@ struct SnapshotDownloadTests {
                 return SnapshotPiece(part: part, content: .bytes(manifest.text))
             }
             guard index == manifest.position.index,
-                let place = manifest.files.firstIndex(where: { $0.shard == shard })
+                let fileIndex = manifest.files.firstIndex(where: { $0.shard == shard })
             else { return SnapshotPiece(part: part, content: .gone) }
-            let rest = contents[place][offset...]
+            let rest = contents[fileIndex][offset...]
             return SnapshotPiece(
                 part: part, content: .bytes(Array(rest.prefix(SnapshotPiece.bytesMax))))
         }

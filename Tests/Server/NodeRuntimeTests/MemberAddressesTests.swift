@@ -11,9 +11,9 @@ import Wire
     /// A member may connect from an address where it does not listen, so replying is not enough.
     @Test func aJoiningNodeDialsTheConfiguredMembers() throws {
         let addresses = MemberAddresses(try sampleConfiguration())
-        let places = addresses.places(of: .unknown)
-        #expect(places.map(\.node) == [NodeID(1), NodeID(3)])
-        #expect(places.map(\.strings) == [["a:9101"], ["c:9103"]])
+        let targets = addresses.places(of: .unknown)
+        #expect(targets.map(\.node) == [NodeID(1), NodeID(3)])
+        #expect(targets.map(\.strings) == [["a:9101"], ["c:9103"]])
     }
 
     /// The node may lead one day, and must then write the members' addresses for the others.
@@ -34,8 +34,8 @@ import Wire
         let addresses = MemberAddresses(try sampleConfiguration())
         let moved = Contact(raftAddress: "elsewhere:9101", httpURL: "http://elsewhere:8101")
         let same = Contact(raftAddress: "c:9103", httpURL: "http://c:8103")
-        let places = addresses.places(
+        let targets = addresses.places(
             of: try .bootstrap([NodeID(1): moved, NodeID(2): moved, NodeID(3): same]))
-        #expect(places.map(\.strings) == [["elsewhere:9101", "a:9101"], ["c:9103"]])
+        #expect(targets.map(\.strings) == [["elsewhere:9101", "a:9101"], ["c:9103"]])
     }
 }

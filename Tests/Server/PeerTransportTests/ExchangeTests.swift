@@ -23,15 +23,15 @@ struct ExchangeTests {
 
     @Test func threeNodesReachEachOtherBothWays() throws {
         let nodes = try connectedNodes(3)
-        for (place, node) in nodes.enumerated() {
-            for peer in [one, two, three] where Int(peer.rawValue) != place + 1 {
+        for (nodeIndex, node) in nodes.enumerated() {
+            for peer in [one, two, three] where Int(peer.rawValue) != nodeIndex + 1 {
                 #expect(node.mesh?.isConnected(to: peer) == true)
-                #expect(node.send(heartbeat(UInt64(place)), to: peer) == .queued)
+                #expect(node.send(heartbeat(UInt64(nodeIndex)), to: peer) == .queued)
             }
         }
         iterate(nodes) { nodes.allSatisfy { $0.received.count == 2 } }
-        for (place, node) in nodes.enumerated() {
-            let expected = (0..<3).filter { $0 != place }.map { heartbeat(UInt64($0)).label }
+        for (nodeIndex, node) in nodes.enumerated() {
+            let expected = (0..<3).filter { $0 != nodeIndex }.map { heartbeat(UInt64($0)).label }
             #expect(Set(node.frames) == Set(expected))
         }
     }

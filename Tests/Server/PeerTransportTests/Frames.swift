@@ -23,8 +23,8 @@ func append(_ index: UInt64, bytes: Int) -> PeerFrame {
 func request(_ id: UInt64, bytes: Int) -> PeerFrame {
     var body = [UInt8](repeating: 9, count: bytes)
     // Marks the chunks, so that reordering them changes the body.
-    for place in stride(from: 0, to: bytes, by: 4_096) {
-        body[place] = UInt8(truncatingIfNeeded: place >> 12)
+    for offset in stride(from: 0, to: bytes, by: 4_096) {
+        body[offset] = UInt8(truncatingIfNeeded: offset >> 12)
     }
     return .forwardRequest(
         ForwardRequest(

@@ -90,11 +90,11 @@ struct MalformedTests {
         let node = try node()
         let frames = [heartbeat(1), append(1, bytes: 20), request(7, bytes: 9)]
         let bytes = try encoded(frames)
-        for place in bytes.indices {
+        for offset in bytes.indices {
             node.received = []
             let raw = try RawPeer(authenticatedAs: identity(1), to: node, at: two)
             var flipped = bytes
-            flipped[place] ^= 1 << UInt8(place % 8)
+            flipped[offset] ^= 1 << UInt8(offset % 8)
             try raw.send(flipped)
             // A flipped length may make the node wait for more bytes, until the stream ends.
             try raw.socket.shutdownSending()

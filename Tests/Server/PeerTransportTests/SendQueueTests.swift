@@ -111,8 +111,8 @@ struct SendQueueTests {
         #expect(link.append(heartbeat(7)) == .queued)
         let inSocket = link.queue.bytesSent
         let frames = try link.arrived()
-        let place = try #require(frames.firstIndex(of: heartbeat(7).label))
-        #expect(place * 100_000 <= inSocket + FrameHeader.bodyBytesMax + 100_000)
+        let position = try #require(frames.firstIndex(of: heartbeat(7).label))
+        #expect(position * 100_000 <= inSocket + FrameHeader.bodyBytesMax + 100_000)
         #expect(
             frames.filter { $0 != heartbeat(7).label }
                 == (1...60).map { append(UInt64($0), bytes: 100_000).label })

@@ -128,16 +128,16 @@ func connectedNodes(
 ) throws -> [TestNode] {
     let nodes = try (0..<count).map { _ in try TestNode(clock) }
     // The ports are known only once all nodes listen.
-    for (place, node) in nodes.enumerated() {
+    for (index, node) in nodes.enumerated() {
         try node.start(
-            identity(UInt16(place + 1)), limits: limits, versions: place == 0 ? first : .supported,
+            identity(UInt16(index + 1)), limits: limits, versions: index == 0 ? first : .supported,
             at: listener())
     }
-    let endpoints = nodes.enumerated().compactMap { place, node in
-        node.mesh.map { PeerEndpoint(node: NodeID(UInt16(place + 1)), addresses: [$0.address]) }
+    let endpoints = nodes.enumerated().compactMap { index, node in
+        node.mesh.map { PeerEndpoint(node: NodeID(UInt16(index + 1)), addresses: [$0.address]) }
     }
-    for (place, node) in nodes.enumerated() {
-        node.mesh?.setPeers(endpoints.filter { $0.node.rawValue != UInt16(place + 1) })
+    for (index, node) in nodes.enumerated() {
+        node.mesh?.setPeers(endpoints.filter { $0.node.rawValue != UInt16(index + 1) })
     }
     iterate(nodes) {
         nodes.allSatisfy { $0.events.count == 2 * (count - 1) }

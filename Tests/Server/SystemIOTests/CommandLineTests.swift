@@ -10,14 +10,14 @@ struct CommandLineTests {
     /// The parsed arguments, in one line.
     private static func read(_ line: [String]) -> String {
         do throws(UsageError) {
-            let words = try ParsedArguments(line, syntax)
-            var parts = words.words
-            if let name = words.value("--name") { parts.append("name=\(name)") }
-            if let count = try words.integer("--count", in: 1...9) {
+            let parsed = try ParsedArguments(line, syntax)
+            var parts = parsed.words
+            if let name = parsed.value("--name") { parts.append("name=\(name)") }
+            if let count = try parsed.integer("--count", in: 1...9) {
                 parts.append("count=\(count)")
             }
-            if words.has("--json") { parts.append("json") }
-            return (parts + words.values("--node").map { "node=\($0)" }).joined(separator: " ")
+            if parsed.has("--json") { parts.append("json") }
+            return (parts + parsed.values("--node").map { "node=\($0)" }).joined(separator: " ")
         } catch {
             return "\(error)"
         }
@@ -35,7 +35,7 @@ struct CommandLineTests {
             (["f", "--name=--json"], "f name=--json"),
             (["f", "--node", "a", "--node=b"], "f node=a node=b"),
             (["f", "--json", "--json"], "f json"),
-            // Standard input, and words that begin like options.
+            // Standard input, and arguments that begin like options.
             (["-"], "-"),
             (["f", "--json", "--", "-1", "--name"], "f -1 --name json"),
 

@@ -80,12 +80,12 @@ import Testing
         #expect(
             listener.addresses
                 == [.ipv4(0x7F00_0001, port: port), .ipv4(0x7F00_0002, port: port)])
-        for place in listener.addresses {
-            let client = try StreamSocket.connect(to: place)
+        for listenAddress in listener.addresses {
+            let client = try StreamSocket.connect(to: listenAddress)
             awaitReady(listener.descriptor, POLLIN)
             try client.connectionResult()
             let taken = try listener.accept()?.localAddress()
-            #expect(taken == place)
+            #expect(taken == listenAddress)
         }
         let error = #expect(throws: SystemError.self) {
             _ = try ListeningSocket(at: [elsewhere])

@@ -91,14 +91,14 @@ private struct LineError: Error {
 private struct Scanner {
     var rest: Substring
 
-    mutating func take(_ word: String) -> Bool {
-        guard rest.hasPrefix(word) else { return false }
-        rest.removeFirst(word.count)
+    mutating func take(_ token: String) -> Bool {
+        guard rest.hasPrefix(token) else { return false }
+        rest.removeFirst(token.count)
         return true
     }
 
-    mutating func expect(_ word: String) throws(LineError) {
-        guard take(word) else { throw LineError("'\(word)' expected before '\(rest)'") }
+    mutating func expect(_ token: String) throws(LineError) {
+        guard take(token) else { throw LineError("'\(token)' expected before '\(rest)'") }
     }
 
     mutating func name() throws(LineError) -> String {

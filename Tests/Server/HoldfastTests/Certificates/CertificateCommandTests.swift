@@ -67,14 +67,14 @@ struct CertificateCommandTests {
     ]
 
     @Test(arguments: changes + [("sold_by_seller 6", "sold_by_seller 0"), ("\nsold 14", "")])
-    func changedCertificateFailsOffline(_ word: String, _ other: String) throws {
-        let changed = try file(of: Self.answer).replacing(word, with: other)
+    func changedCertificateFailsOffline(_ original: String, _ other: String) throws {
+        let changed = try file(of: Self.answer).replacing(original, with: other)
         #expect(try check(changed, against: Self.answer, "--offline") == 1)
     }
 
     @Test(arguments: changes)
-    func aForgeryWithNewTotalsDiffersFromTheAnswer(_ word: String, _ other: String) throws {
-        let changed = Self.answer.replacing(word, with: other)
+    func aForgeryWithNewTotalsDiffersFromTheAnswer(_ original: String, _ other: String) throws {
+        let changed = Self.answer.replacing(original, with: other)
         #expect(try check(try file(of: changed), against: Self.answer, "--offline") == 0)
         #expect(try check(try file(of: changed), against: Self.answer) == 1)
         #expect(try check(try file(of: Self.answer), against: changed) == 1)
@@ -87,9 +87,9 @@ struct CertificateCommandTests {
         ("opening_blocked 3", "opening_blocked 2", "opening"),
     ])
     func aBrokenRuleIsFoundAlthoughTheClusterAgrees(
-        _ word: String, _ other: String, _ rule: String
+        _ original: String, _ other: String, _ rule: String
     ) throws {
-        let answer = Self.answer.replacing(word, with: other)
+        let answer = Self.answer.replacing(original, with: other)
         let faults = try SaleCertificate(text: answer).findings.filter { !$0.isSound }
         #expect(faults.map(\.name) == [rule])
         #expect(try check(try file(of: answer), against: answer) == 1)

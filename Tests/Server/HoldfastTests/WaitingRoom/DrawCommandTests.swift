@@ -71,13 +71,15 @@ private struct Story {
             default: .json(.ok, #"{"number":\#(number(of: ticket ?? ""))}"#)
             }
         }
-        var words = ["draw", "check", "http://\(shell.node.address)", "evt_1"]
-        if compares { words += ["--value", Self.realValue] }
-        if let ticket { words += ["--ticket", ticket] }
+        var argumentList = ["draw", "check", "http://\(shell.node.address)", "evt_1"]
+        if compares { argumentList += ["--value", Self.realValue] }
+        if let ticket { argumentList += ["--ticket", ticket] }
         if let saved {
-            words += ["--saved", try shell.directory.write("saved.json", Story().queue(at: saved))]
+            argumentList += [
+                "--saved", try shell.directory.write("saved.json", Story().queue(at: saved)),
+            ]
         }
-        return try shell.type(words)
+        return try shell.type(argumentList)
     }
 
     init() {}
@@ -166,13 +168,13 @@ private struct Story {
 
     @Test func futureDrawCannotBeChecked() throws {
         let shell = try Shell { _ in .json(.ok, Story().queue(at: .lobby)) }
-        let words = ["draw", "check", "http://\(shell.node.address)", "evt_1"]
-        #expect(try shell.type(words) == 1)
+        let argumentList = ["draw", "check", "http://\(shell.node.address)", "evt_1"]
+        #expect(try shell.type(argumentList) == 1)
         for option in [
             ["--value", "ab"], ["--ticket", "x"],
             ["--saved", try shell.directory.write("e", "{}")],
         ] {
-            #expect(try shell.type(words + option) == 2)
+            #expect(try shell.type(argumentList + option) == 2)
         }
         #expect(shell.requests.count == 1)
     }

@@ -24,7 +24,7 @@ struct DeliveryQueueTests {
         return queue
     }
 
-    /// The changes that are under way together, if the receiver accepts them all at once.
+    /// The changes that are in flight together, if the receiver accepts them all at once.
     private func rounds(atOnce: Int = 8, _ subjects: String...) throws -> [[Int]] {
         var (queue, rounds) = (try queue(atOnce: atOnce, subjects), [[Int]]())
         while case let round = queue.beginAttempts(at: .zero).map(\.number), !round.isEmpty {

@@ -19,7 +19,7 @@ struct SimulatedSenders {
     struct Machine {
         var file: ChangeCursor?
         var dispatcher: Dispatcher?
-        var underWay: [DeliveryQueue.Attempt] = []
+        var inFlight: [DeliveryQueue.Attempt] = []
         var reading: (origin: ChangeCursor, result: Dispatcher.Reading)?
         var reachesBoard = true
         var reachesReceiver = true
@@ -144,7 +144,7 @@ struct SimulatedSenders {
 
     mutating func crash(_ index: Int) {
         machines[index].dispatcher = nil
-        (machines[index].underWay, machines[index].reading) = ([], nil)
+        (machines[index].inFlight, machines[index].reading) = ([], nil)
     }
 
     /// - Parameter event: happens before each half of a second.
@@ -166,7 +166,7 @@ struct SimulatedSenders {
         if let origin = dispatcher.wantedRead {
             machine.reading = (origin, read(after: origin, limit: random.next(in: 1...20)))
         }
-        machine.underWay.removeAll { attempt in
+        machine.inFlight.removeAll { attempt in
             guard !oneIn(4) else { return false }
             let verdict: WebhookReply.Verdict =
                 machine.reachesReceiver ? receive(attempt) : .retry("no route", after: .seconds(2))
@@ -184,9 +184,9 @@ struct SimulatedSenders {
         }
         for attempt in dispatcher.beginAttempts(at: now) {
             requireOrder(of: attempt, from: dispatcher.cursor)
-            machine.underWay.append(attempt)
+            machine.inFlight.append(attempt)
         }
-        if machine.underWay.count > atOnce { Issue.record("too many attempts") }
+        if machine.inFlight.count > atOnce { Issue.record("too many attempts") }
         machine.dispatcher = dispatcher
         if dispatcher.isFinished, let own = dispatcher.standbyReport(at: now) {
             if machine.reachesBoard { _ = exchange(own) }

@@ -29,7 +29,7 @@ struct WebhookDaemonTests {
     ) throws -> (failure: String, pauses: [Int64]) {
         var answers = answers[...]
         shell.node.answer = { [gone] _ in answers.popFirst() ?? gone }
-        let words =
+        let argumentList =
             [
                 "--to", "http://\(shell.node.address)/hook", "--url",
                 "http://\(shell.node.address)",
@@ -41,7 +41,7 @@ struct WebhookDaemonTests {
             let pauses = Pauses()
             let ending = Result {
                 let syntax = WebhookCommand.command.syntax
-                let daemon = try WebhookDaemon(try ParsedArguments(words, syntax)) { pause in
+                let daemon = try WebhookDaemon(try ParsedArguments(argumentList, syntax)) { pause in
                     pauses.all.withLock { $0.append(pause.rawValue) }
                     return .zero
                 }

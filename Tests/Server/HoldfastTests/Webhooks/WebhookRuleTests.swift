@@ -77,11 +77,11 @@ struct WebhookRuleTests {
     func anyDamageToTheCursorIsNoticed(cursor: ChangeCursor) {
         #expect(ChangeCursor(line: cursor.line) == cursor)
         let bytes = Array(cursor.line.utf8)
-        for place in bytes.indices {
+        for offset in bytes.indices {
             var changed = bytes
-            changed[place] ^= 1
+            changed[offset] ^= 1
             #expect(ChangeCursor(line: String(decoding: changed, as: UTF8.self)) == nil)
-            #expect(ChangeCursor(line: String(decoding: bytes[..<place], as: UTF8.self)) == nil)
+            #expect(ChangeCursor(line: String(decoding: bytes[..<offset], as: UTF8.self)) == nil)
         }
     }
 }

@@ -33,7 +33,7 @@ private func seats(of event: EventID, count: Int, revision: UInt32) -> Answer {
 
 extension HandlerStage {
     /// Answers every request for seats, starting with the request at this index.
-    fileprivate func tellSeats(from start: Int = 0, count: Int = 3, revision: UInt32 = 0) {
+    fileprivate func answerWithSeats(from start: Int = 0, count: Int = 3, revision: UInt32 = 0) {
         for number in start..<node.submitted.count {
             switch node.submitted[number].operation {
             case .read(.seatMap(let event, _), _), .read(.followedSeats(let event), _):
@@ -52,10 +52,10 @@ extension HandlerStage {
             try client.send(["GET /events/\(event(number).text)/stream"])
             return client
         }
-        var told = node.submitted.count
+        var answered = node.submitted.count
         iterate {
-            tellSeats(from: told, count: seats)
-            told = node.submitted.count
+            answerWithSeats(from: answered, count: seats)
+            answered = node.submitted.count
             for client in clients { client.receive() }
             return clients.allSatisfy { $0.status != nil }
         }
@@ -107,10 +107,10 @@ extension HandlerStage {
         try second.send(["GET /healthz", "GET /events/\(event(1).text)/stream"])
         second.await(1)
         for _ in 0..<10 {
-            let told = stage.node.submitted.count
+            let answered = stage.node.submitted.count
             clock.advance(by: Milliseconds(100))
             stage.iterate()
-            stage.tellSeats(from: told, count: 30_000)
+            stage.answerWithSeats(from: answered, count: 30_000)
         }
         #expect(first[0].status == 200 && stage.metrics.subscribers.value == 2)
     }
@@ -122,10 +122,10 @@ extension HandlerStage {
         let clients = try stage.follow(5, seats: 500) { _ in event(1) }
         #expect(clients.allSatisfy { $0.status == 200 })
         for revision in 1...30 as ClosedRange<UInt32> {
-            let told = stage.node.submitted.count
+            let answered = stage.node.submitted.count
             clock.advance(by: Milliseconds(150))
             stage.iterate()
-            stage.tellSeats(from: told, count: 500, revision: revision)
+            stage.answerWithSeats(from: answered, count: 500, revision: revision)
         }
         try #require(stage.metrics.subscribers.value == 0)
         let asked = stage.node.submitted.count
@@ -152,7 +152,7 @@ extension HandlerStage {
         stage.iterate { stage.node.submitted.count == 1 }
         for handler in stage.handlers { handler.drain() }
         stage.iterate()
-        stage.tellSeats()
+        stage.answerWithSeats()
         for _ in 0..<400 where stage.node.drained < stage.handlers.count { stage.iterate() }
         #expect(stage.node.drained == stage.handlers.count)
         client.receive()
@@ -169,7 +169,7 @@ extension HandlerStage {
     #expect(stage.node.submitted.count == 1)
     for number in 0..<5 {
         stage.iterate { stage.node.submitted.count == number + 1 }
-        stage.tellSeats(from: number)
+        stage.answerWithSeats(from: number)
     }
     #expect(client.await(5).map(\.status) == [200, 200, 200, 200, 200])
 }

@@ -78,8 +78,8 @@ final class HandlerStage {
             forwards = ForwardRouter(links)
             let loops = try HTTPLoop.all(
                 of: configuration, mailboxes, listener: listener, shared: shared)
-            for (place, loop) in loops.enumerated() {
-                loopThreads.append(try HTTPLoop.start(place + 1, loop))
+            for (index, loop) in loops.enumerated() {
+                loopThreads.append(try HTTPLoop.start(index + 1, loop))
             }
         }
     }

@@ -63,8 +63,8 @@ private final class Table {
         let ids = try (0..<100).map { try table.insert($0) }
         #expect(Set(ids).count == 100)
         #expect(ids.allSatisfy { $0.handler == handler })
-        for (place, id) in ids.enumerated().reversed() {
-            #expect(table.remove(id) == UInt64(place))
+        for (index, id) in ids.enumerated().reversed() {
+            #expect(table.remove(id) == UInt64(index))
             #expect(table.remove(id) == nil)
         }
     }
@@ -95,10 +95,10 @@ private final class Table {
     @Test func requestsWaitingForOneLeaderAreRemovedTogether() throws {
         let table = Table(handler: 0)
         let deadline = MonotonicTime(nanoseconds: 5)
-        let ids = try (0..<6 as Range<UInt64>).map { place in
-            let leader = NodeID(UInt16(place % 2))
+        let ids = try (0..<6 as Range<UInt64>).map { index in
+            let leader = NodeID(UInt16(index % 2))
             return try table.insert(
-                place, place < 4 ? .forLeader(leader, until: deadline) : .forCore)
+                index, index < 4 ? .forLeader(leader, until: deadline) : .forCore)
         }
         let gone = table.removeAll { waiting in
             guard case .forLeader(let leader, _) = waiting else { return false }

@@ -43,10 +43,10 @@ final class WireClient {
         let authorization = key.map { "Authorization: Bearer \($0)\r\n" } ?? ""
         let headers = authorization + headers
         var text = ""
-        for (place, request) in requests.enumerated() {
+        for (index, request) in requests.enumerated() {
             let parts = request.split(separator: "\n", maxSplits: 1)
             let body = parts.count > 1 ? String(parts[1]) : ""
-            text += "\(parts[0]) HTTP/1.1\r\nHost: a\r\nX-Request-Id: \(id)\(place)\r\n"
+            text += "\(parts[0]) HTTP/1.1\r\nHost: a\r\nX-Request-Id: \(id)\(index)\r\n"
             text += "\(headers)Content-Length: \(body.utf8.count)\r\n\r\n\(body)"
         }
         try socket.sendAll(Array((text + beginning).utf8))

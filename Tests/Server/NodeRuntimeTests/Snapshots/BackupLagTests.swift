@@ -6,13 +6,13 @@ import Testing
 @Suite struct BackupLagTests {
     @Test func theTimeAdvancesOnlyAsFarAsTheFolderIsComplete() {
         var lag = BackupLag()
-        func note(saved: UInt64, applied: UInt64, at time: Int64) -> Int64? {
+        func record(saved: UInt64, applied: UInt64, at time: Int64) -> Int64? {
             lag.note(LogIndex(saved), present: (LogIndex(applied), WallTime(time)))?.rawValue
         }
-        #expect(note(saved: 0, applied: 10, at: 1) == 1)
-        #expect(note(saved: 9, applied: 20, at: 2) == nil)
-        #expect(note(saved: 10, applied: 30, at: 3) == 1)
-        #expect(note(saved: 35, applied: 40, at: 4) == 3)
-        #expect(note(saved: 40, applied: 40, at: 5) == 5)
+        #expect(record(saved: 0, applied: 10, at: 1) == 1)
+        #expect(record(saved: 9, applied: 20, at: 2) == nil)
+        #expect(record(saved: 10, applied: 30, at: 3) == 1)
+        #expect(record(saved: 35, applied: 40, at: 4) == 3)
+        #expect(record(saved: 40, applied: 40, at: 5) == 5)
     }
 }
