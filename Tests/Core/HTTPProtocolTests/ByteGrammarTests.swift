@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Testing
 
-/// Tries all 256 bytes at every place in a head where a grammar restricts them.
+/// Tries all 256 bytes at every position in a head where a grammar restricts them.
 struct ByteGrammarTests {
     static let alphanumeric = utf8("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789")
     /// RFC 9110 §5.6.2.

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Testing
 
-/// Messages that two servers in a chain could split at different places. The parser must never find
+/// Messages that two servers in a chain could split at different bytes. The parser must never find
 /// a second request that only a lenient reader would find.
 struct SmugglingTests {
     /// The text that a smuggler wants to be read as a separate request.

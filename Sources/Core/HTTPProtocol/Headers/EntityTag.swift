@@ -1,4 +1,5 @@
-/// A strong entity tag (RFC 9110 §8.8.3).
+/// The value of an `ETag` header, which identifies one version of a response: a strong entity tag
+/// (RFC 9110 §8.8.3).
 package struct EntityTag: Hashable, Sendable {
     /// The text between the quotes.
     package let opaque: String

@@ -1,5 +1,10 @@
-// The client behind proxies. Anybody can write these headers, and only entries added by known
-// proxies count. So the list is read from its end, for as long as it names known proxies.
+// Finds the client's address when a request has come through proxies. Each proxy appends the
+// address that it got the request from to a header. Anybody can write these headers, and only
+// entries that trusted proxies added count. So the list is read from its end, for as long as it
+// names trusted proxies.
+//
+// For example, the trusted proxy 10.0.0.1 sends `X-Forwarded-For: 1.1.1.1, 192.0.2.7`. The client
+// is 192.0.2.7, because that client may have made up the first entry.
 
 extension RequestHead {
     /// The client that made the request. If `peer` is a trusted proxy, that is the client it names
@@ -11,7 +16,7 @@ extension RequestHead {
         func client(in hops: [IPAddress?]) -> IPAddress {
             var client = peer
             for hop in hops.reversed() {
-                // `unknown`, a name, or something unreadable.
+                // Stop at an entry that is `unknown`, a name, or unreadable.
                 guard let hop else { return client }
                 client = hop
                 if !isTrusted(hop) { return client }
@@ -19,17 +24,17 @@ extension RequestHead {
             return client
         }
         let standard = fields.values("forwarded")
-        let customary = fields.values("x-forwarded-for")
-        if customary.isEmpty { return client(in: standard.flatMap(Self.forwardedHops)) }
-        let named = client(in: customary.flatMap(Self.customaryHops))
-        // A proxy that sets only one of the two headers may pass on the other as the client wrote
-        // it.
+        let xForwardedFor = fields.values("x-forwarded-for")
+        if xForwardedFor.isEmpty { return client(in: standard.flatMap(Self.forwardedHops)) }
+        let named = client(in: xForwardedFor.flatMap(Self.xForwardedForHops))
+        // If both headers are there, they must agree. A proxy that sets only one of them may pass
+        // on the other as the client wrote it.
         guard standard.isEmpty || client(in: standard.flatMap(Self.forwardedHops)) == named
         else { return peer }
         return named
     }
 
-    private static func customaryHops(_ value: ArraySlice<UInt8>) -> [IPAddress?] {
+    private static func xForwardedForHops(_ value: ArraySlice<UInt8>) -> [IPAddress?] {
         value.split(separator: ASCII.comma, omittingEmptySubsequences: false).map { element in
             let end = element.lastIndex { !$0.isBlank }.map { $0 + 1 } ?? element.startIndex
             return address(ofNode: element[..<end].drop(while: \.isBlank))

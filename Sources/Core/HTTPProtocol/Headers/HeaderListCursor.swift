@@ -29,6 +29,7 @@ struct HeaderListCursor {
         }
     }
 
+    /// Consumes the next byte if it is this one, and returns whether it was.
     mutating func accept(_ byte: UInt8) -> Bool {
         guard rest.first == byte else { return false }
         rest.removeFirst()

@@ -63,12 +63,12 @@ package struct IPAddress: Hashable, Sendable {
         return before + [UInt16](repeating: 0, count: 8 - before.count - after.count) + after
     }
 
-    /// The last two may be in the form of an IPv4 address.
+    /// Parses groups between colons, without `::`. The last two may be written as an IPv4 address.
     private static func writtenGroups(_ text: ArraySlice<UInt8>) -> [UInt16]? {
         var groups: [UInt16] = []
         let parts = text.split(separator: ASCII.colon, omittingEmptySubsequences: false)
-        for (place, part) in parts.enumerated() {
-            if place == parts.count - 1, let bits = ipv4(part) {
+        for (index, part) in parts.enumerated() {
+            if index == parts.count - 1, let bits = ipv4(part) {
                 groups += [UInt16(bits >> 16), UInt16(truncatingIfNeeded: bits)]
                 continue
             }
@@ -110,7 +110,7 @@ package struct IPNetwork: Hashable, Sendable {
         guard address.high & ~highMask == 0, address.low & ~lowMask == 0 else { return nil }
     }
 
-    /// This many of the highest bits. Shifting by 64 leaves none.
+    /// A mask with this many of the highest bits set. Shifting by 64 gives 0, so 64 sets all bits.
     private static func mask(_ bits: Int) -> UInt64 { ~(UInt64.max >> bits) }
 
     /// Whether the address begins with the network's bits.

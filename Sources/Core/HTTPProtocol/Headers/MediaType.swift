@@ -1,4 +1,4 @@
-/// Questions about `Content-Type` and `Accept` (RFC 9110 §8.3 and §12.5.1).
+/// Parses the headers `Content-Type`, `Content-Encoding` and `Accept` (RFC 9110 §8.3 and §12.5.1).
 package enum MediaType {
     /// Whether a `Content-Type` names JSON: `application/json`, or any `application/*+json`
     /// (RFC 6839), in UTF-8 or UTF-16 if a charset is named. Other parameters are ignored.

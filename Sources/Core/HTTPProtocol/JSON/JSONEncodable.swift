@@ -1,5 +1,8 @@
 import Primitives
 
+// Makes strings, numbers, Booleans, optionals and `JSONValue` writable as JSON. The protocol itself
+// is in `JSONWriter.swift`.
+
 extension String: JSONEncodable {
     /// Quotes, backslashes and control characters are escaped, nothing else (RFC 8259 §7).
     package func appendJSON(to bytes: inout [UInt8]) {

@@ -43,10 +43,11 @@ package struct JSONError: Error, Hashable, Sendable {
         case loneSurrogate
         case invalidUTF8
         case tooDeep
+        /// More combining marks on one letter than any real text has.
         case tooManyMarks
     }
 
-    /// The error, in words that continue "the field …".
+    /// The error message, without the field's name: "must be an integer".
     package var message: String {
         switch reason {
         case .malformed(let malformation):

@@ -1,8 +1,9 @@
 import Primitives
 
-// JSON as people type it and editors save it. Whatever can have only one meaning is accepted. Other
-// errors name the invalid character. Well-formed texts cost nothing extra, because these functions
-// run only after a reader has rejected a text.
+// Handles JSON as people type it and editors save it. Mistakes with only one possible meaning, such
+// as a byte-order mark or a non-breaking space, are repaired. Other errors get a message that names
+// the invalid character. Well-formed texts cost nothing extra, because these functions run only
+// after a reader has rejected a text.
 
 /// The JSON text in UTF-8, without a byte-order mark, and with ASCII spaces instead of other blanks
 /// between its tokens. Nil if that changes nothing, or if the bytes aren't text.
@@ -50,8 +51,9 @@ extension JSONError {
         }
     }
 
-    /// Where a typographic quote begins or ends a string, or nil. If it was meant to end a string,
-    /// it is inside the last string before the error, with only JSON values after it.
+    /// Returns the offset of a typographic quote, such as `”`, that was meant to begin or end a
+    /// string, or nil. One that was meant to end a string is inside the last string before the
+    /// error, and only JSON punctuation and values follow it there.
     private func typographicQuote(in bytes: [UInt8]) -> Int? {
         var tokens = JSONTokens(bytes)
         var string = 0..<0
@@ -108,7 +110,8 @@ private struct JSONTokens {
         return (.symbol(symbol ?? "\u{FFFD}"), start..<position)
     }
 
-    /// Skips to the next string or symbol, even if it is in a comment.
+    /// Skips ASCII up to the next string or symbol. A `//` comment is skipped whole, whatever it
+    /// has.
     private mutating func skipPlain(from start: Int) {
         position = start
         while position < text.count, text[position] < 0x80, text[position] != ASCII.quote {

@@ -1,8 +1,8 @@
-/// The path of a value in a JSON text. It is found by reading the text again, so only errors pay
-/// for it.
+/// The path of a value in a JSON text, such as `sections[0].rows[2].id`, for error messages. It is
+/// found by reading the text again, so only errors pay for it.
 struct JSONPath {
     private enum Step {
-        /// Nil between the brace or comma and the key.
+        /// Inside an object. Nil until the member's key has been read.
         case key(String?)
         case index(Int)
     }

@@ -1,6 +1,6 @@
 package import Primitives
 
-/// Reads fields that may occur only once.
+/// Helpers for reading an object's fields: they reject duplicate, missing and misspelt ones.
 extension JSONReader {
     /// Reads a string into a variable that must still be nil. Otherwise the field is a `duplicate`.
     package mutating func read(into field: inout String?) throws(JSONError) {
@@ -23,7 +23,7 @@ extension JSONReader {
         field = try texts(countMax: countMax).wrappedValue
     }
 
-    /// Reads such an array.
+    /// Reads an array of at most `countMax` strings.
     package mutating func texts(countMax: Int) throws(JSONError) -> InlineTexts {
         try beginArray()
         let start = valueStart
@@ -73,8 +73,8 @@ extension JSONReader {
         try skipValue()
     }
 
-    /// For fields of a type that only the caller knows. Throws if there is a value already, because
-    /// the key just read is then the second.
+    /// Throws `duplicate` if the field already has a value, because the key that was just read then
+    /// occurs twice. For types that `read(into:)` doesn't cover.
     package func refuseDuplicate<Value>(_ field: Value?) throws(JSONError) {
         guard field == nil else { throw duplicate() }
     }

@@ -1,3 +1,4 @@
+/// Reading numbers, `true`, `false` and `null`.
 extension JSONReader {
     /// Reads an integer, exactly. A number with a fraction or an exponent is `notAnInteger`,
     /// whatever its value. A number outside the range is `outOfRange`.
@@ -18,25 +19,26 @@ extension JSONReader {
     package mutating func boolean() throws(JSONError) -> Bool {
         switch try startValue() {
         case UInt8(ascii: "t"):
-            try scanWord("true")
+            try scanLiteral("true")
             return true
         case UInt8(ascii: "f"):
-            try scanWord("false")
+            try scanLiteral("false")
             return false
         default:
             throw mismatch(.boolean)
         }
     }
 
-    /// Reads the next value if it is `null`. For the other calls, `null` has the wrong type.
+    /// Reads the next value if it is `null`, and returns whether it was. The other reading
+    /// functions treat `null` as the wrong type.
     package mutating func takeNull() throws(JSONError) -> Bool {
         guard try startValue() == UInt8(ascii: "n") else { return false }
-        try scanWord("null")
+        try scanLiteral("null")
         return true
     }
 
-    private mutating func scanWord(_ word: StaticString) throws(JSONError) {
-        for expected in word.utf8 {
+    private mutating func scanLiteral(_ literal: StaticString) throws(JSONError) {
+        for expected in literal.utf8 {
             guard try peek() == expected else { throw malformed(.unexpectedByte) }
             position += 1
         }
@@ -47,8 +49,8 @@ extension JSONReader {
         let isInteger: Bool
     }
 
-    /// Scans `[-] int [frac] [exp]`, RFC 8259 §6. Called for every value that has no other type, so
-    /// anything but a number is not a value.
+    /// Scans `[-] int [frac] [exp]`, RFC 8259 §6. It is called for every value that has no other
+    /// type, so anything but a number is malformed.
     mutating func scanNumber() throws(JSONError) -> Number {
         let start = position
         if bytes[position] == UInt8(ascii: "-") {

@@ -1,5 +1,6 @@
 package import Primitives
 
+/// Reading strings and keys: finding their end, decoding escapes, and validating UTF-8.
 extension JSONReader {
     /// Reads a string.
     package mutating func string() throws(JSONError) -> String {
@@ -38,9 +39,10 @@ extension JSONReader {
         }
     }
 
-    /// Comparing, hashing or normalizing a text sorts the marks on each letter, in quadratic time.
-    /// So 30,000 accents would stop a node for half a second. Real texts have at most 30 (Unicode
-    /// Standard Annex #15, §13).
+    /// Rejects a text with more than 256 combining marks in a row. Comparing, hashing or
+    /// normalizing a text sorts the marks on each letter, in quadratic time, so 30,000 accents
+    /// would stop a node for half a second. Real texts have at most 30 (Unicode Standard Annex #15,
+    /// §13).
     private mutating func limitMarks(in text: ArraySlice<UInt8>, at start: Int) throws(JSONError) {
         let marksMax = 256
         guard text.count > 2 * marksMax else { return }
@@ -99,13 +101,13 @@ extension JSONReader {
         return (start..<end, content)
     }
 
-    /// Where the closing quote is. A control character right after a backslash passes, because
-    /// `unescaped` refuses that escape.
+    /// Finds the closing quote. A control character right after a backslash passes here, because
+    /// `unescaped` rejects that escape.
     private mutating func endOfString(from start: Int) throws(JSONError) -> (end: Int, Content) {
         let span = bytes.span
         var index = start
         var hasEscape = false
-        var union: UInt8 = 0
+        var allBytesORed: UInt8 = 0
         while index < span.count {
             if index + 8 <= span.count {
                 let eight = EightBytes(span, at: index)
@@ -117,14 +119,14 @@ extension JSONReader {
             }
             let byte = span[index]
             if byte == ASCII.quote {
-                return (index, hasEscape ? .escaped : union < 0x80 ? .ascii : .utf8)
+                return (index, hasEscape ? .escaped : allBytesORed < 0x80 ? .ascii : .utf8)
             }
             guard byte >= 0x20 else { throw malformed(.controlCharacter, at: index) }
             if byte == ASCII.backslash {
                 hasEscape = true
                 index += 1
             }
-            union |= byte
+            allBytesORed |= byte
             index += 1
         }
         throw malformed(.unexpectedEnd, at: span.count)

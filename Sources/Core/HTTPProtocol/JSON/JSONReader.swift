@@ -1,5 +1,7 @@
 import Primitives
 
+// The JSON parser. Its other parts are in the files `JSONReader+….swift`.
+
 /// The texts that a reader accepts.
 package enum JSONDialect: Hashable, Sendable {
     /// RFC 8259 and nothing more.
@@ -35,9 +37,9 @@ package struct JSONReader {
     /// Where the value that was read last begins, for errors about it.
     var valueStart = 0
     private var depth = 0
-    /// One bit for each open container, the innermost lowest. 1 is an object, 0 an array. Used to
-    /// check the caller's calls.
-    private var objects: UInt64 = 0
+    /// A stack with one bit for each open container, the innermost lowest. 1 is an object, 0 an
+    /// array. It catches a caller that asks an array for a key, or an object for an element.
+    private var containerBits: UInt64 = 0
     /// Whether the innermost container has had no element yet.
     private var isFirst = false
 
@@ -49,18 +51,18 @@ package struct JSONReader {
     /// Enters the object that the next value must be.
     package mutating func beginObject() throws(JSONError) {
         try begin(.object, UInt8(ascii: "{"))
-        objects = objects << 1 | 1
+        containerBits = containerBits << 1 | 1
     }
 
     /// Enters the array that the next value must be.
     package mutating func beginArray() throws(JSONError) {
         try begin(.array, UInt8(ascii: "["))
-        objects <<= 1
+        containerBits <<= 1
     }
 
     /// The object's next key, or nil at its end. The key's value must then be read or skipped.
     package mutating func nextKey() throws(JSONError) -> JSONKey? {
-        invariant(depth > 0 && objects & 1 == 1, "JSONReader: nextKey outside an object")
+        invariant(depth > 0 && containerBits & 1 == 1, "JSONReader: nextKey outside an object")
         guard try advance(closing: UInt8(ascii: "}")) else { return nil }
         guard try peek() == ASCII.quote else { throw malformed(.unexpectedByte) }
         let key = try scanKey()
@@ -72,7 +74,7 @@ package struct JSONReader {
 
     /// Whether the array has another element, which must then be read or skipped.
     package mutating func nextElement() throws(JSONError) -> Bool {
-        invariant(depth > 0 && objects & 1 == 0, "JSONReader: nextElement outside an array")
+        invariant(depth > 0 && containerBits & 1 == 0, "JSONReader: nextElement outside an array")
         return try advance(closing: UInt8(ascii: "]"))
     }
 
@@ -149,7 +151,7 @@ package struct JSONReader {
         guard byte == closing else { return true }
         position += 1
         depth -= 1
-        objects >>= 1
+        containerBits >>= 1
         return false
     }
 

@@ -79,6 +79,7 @@ extension JSONReader {
         }
     }
 
+    /// Up to this many keys, duplicates are found by comparing. Beyond it, a set is used.
     private static var comparedKeysMax: Int { 16 }
 
     private mutating func members() throws(JSONError) -> [JSONValue.Member] {

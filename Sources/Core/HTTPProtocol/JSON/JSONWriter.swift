@@ -1,5 +1,7 @@
 import Primitives
 
+// Writes JSON straight into an array of bytes, without building a tree.
+
 /// A value that can be written as JSON.
 package protocol JSONEncodable {
     /// Appends the value's JSON text.
@@ -21,7 +23,8 @@ package protocol JSONEncodable {
 package struct JSONObjectWriter {
     fileprivate(set) var bytes: [UInt8]
 
-    /// A member. Names of type `StaticString` must not need escapes, here and below.
+    /// Writes a member. In all these functions, a name of type `StaticString` must not need
+    /// escapes.
     package mutating func field(_ name: StaticString, _ value: some JSONEncodable) {
         startMember(name)
         value.appendJSON(to: &bytes)

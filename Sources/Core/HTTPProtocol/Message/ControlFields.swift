@@ -1,5 +1,5 @@
-/// The fields that decide where a message ends and whether its connection is kept, found in one
-/// pass. Anything that two parsers could read differently is refused, even where the RFC allows
+/// The headers that decide where a message ends and whether its connection is kept, found in one
+/// pass. Anything that two parsers could read differently is rejected, even where the RFC allows
 /// repairs, because request smuggling depends on such differences.
 struct ControlFields {
     private let fields: HTTPFields
@@ -20,7 +20,7 @@ struct ControlFields {
             case 6 where fields.isNamed(line, "expect"):
                 expect = line
             case 10 where fields.isNamed(line, "connection"):
-                // Every browser sends this.
+                // A fast path, because every browser sends exactly this.
                 if equalsIgnoringCase(fields.value(line), "keep-alive") {
                     saysKeepAlive = true
                     continue
@@ -94,6 +94,37 @@ struct ControlFields {
         switch version {
         case .http11: return .keepAlive
         case .http10: return saysKeepAlive ? .keepAlive : .close
+        }
+    }
+}
+
+/// How a message's body is delimited (RFC 9112 §6).
+package enum BodyFraming: Hashable, Sendable {
+    case empty
+    /// `Content-Length`, in bytes.
+    case length(Int)
+    case chunked
+    /// The body lasts until the connection closes. Only for responses.
+    case untilClose
+}
+
+/// Whether the connection is kept after a message (RFC 9112 §9.3).
+package enum ConnectionPersistence: Hashable, Sendable {
+    case keepAlive
+    case close
+}
+
+/// The supported versions. A higher minor version of 1 is read as 1.1 (RFC 9110 §2.5).
+package enum HTTPVersion: Hashable, Sendable {
+    case http10
+    case http11
+
+    /// From the two digits of `HTTP/d.d`.
+    init(major: UInt8, minor: UInt8) throws(HTTPParseError) {
+        switch major {
+        case UInt8(ascii: "1"): self = minor == UInt8(ascii: "0") ? .http10 : .http11
+        case UInt8(ascii: "0"): throw .invalidVersion
+        default: throw .unsupportedVersion
         }
     }
 }

@@ -1,5 +1,6 @@
-/// Reads a field section (RFC 9112 §5) as it arrives, up to the empty line that ends it. Refusals
-/// depend on the bytes alone, never on how they were split on arrival.
+/// Reads a message's header lines or trailers (a field section, RFC 9112 §5) as they arrive, up to
+/// the empty line that ends them. Errors depend on the bytes alone, never on how they were split on
+/// arrival.
 struct FieldScanner {
     private enum Step {
         case lineStart

@@ -3,7 +3,7 @@ import Primitives
 /// A header's name or value. It is valid only during the call that passes it on.
 package typealias HeaderText = UnsafeBufferPointer<UInt8>
 
-/// The field lines of a received head: one copy of the head's bytes, and the position of each field
+/// The headers of a received message: one copy of the head's bytes, and the position of each header
 /// in it. The parser has validated names and values.
 package struct HTTPFields: Hashable, Sendable {
     /// Offsets into `bytes`. 16 bits are enough, because a head has at most 65,535 bytes.
@@ -39,7 +39,8 @@ package struct HTTPFields: Hashable, Sendable {
         lines.map { (bytes[Int($0.nameStart)..<Int($0.nameEnd)], value($0)) }
     }
 
-    /// Passes on the names and values of the other fields whose values are UTF-8, in order.
+    /// Calls `use` with each header's name and value, in order. It skips the headers in `names`,
+    /// and those whose value isn't UTF-8.
     package func forEachText(except names: [StaticString], _ use: (HeaderText, HeaderText) -> Void)
     {
         bytes.withUnsafeBufferPointer { all in
@@ -59,8 +60,9 @@ package struct HTTPFields: Hashable, Sendable {
         bytes[Int(line.valueStart)..<Int(line.valueEnd)]
     }
 
-    /// A name is a token, so setting bit 5 folds letters and can't turn another byte into a
-    /// letter, digit or hyphen.
+    /// Compares the line's name with a lower-case name, ignoring case. A header's name is a token,
+    /// so setting bit 5 lowers its letters, and can't turn another byte into a letter, digit or
+    /// hyphen.
     @inline(__always) func isNamed(_ line: Line, _ name: StaticString) -> Bool {
         let length = name.utf8CodeUnitCount
         guard Int(line.nameEnd) - Int(line.nameStart) == length else { return false }
@@ -68,5 +70,40 @@ package struct HTTPFields: Hashable, Sendable {
         for offset in 0..<length
         where bytes[start + offset] | 0x20 != name.utf8Start[offset] { return false }
         return true
+    }
+}
+
+extension HTTPFields {
+    /// Whether the client has sent `Prefer: handling=strict` (RFC 7240 §4.4). The header is a list,
+    /// and only the first `handling` in it counts (§2).
+    package var prefersStrictHandling: Bool {
+        for preference in values("prefer").lazy.flatMap(preferences) {
+            let parts = preference.split(separator: UInt8(ascii: "="), maxSplits: 1)
+            guard let name = parts.first, equalsIgnoringCase(name, "handling") else { continue }
+            return parts.count == 2 && equalsIgnoringCase(parts[1], "strict")
+        }
+        return false
+    }
+
+    /// Each `name=value` of a line, without its parameters, quotes and the blanks outside quotes.
+    private func preferences(in line: ArraySlice<UInt8>) -> [[UInt8]] {
+        var preferences: [[UInt8]] = [[]]
+        var (isQuoted, isEscaped, isParameter) = (false, false, false)
+        for byte in line {
+            switch byte {
+            case _ where isEscaped:
+                isEscaped = false
+                if !isParameter { preferences[preferences.count - 1].append(byte) }
+            case ASCII.backslash where isQuoted: isEscaped = true
+            case ASCII.quote: isQuoted.toggle()
+            case ASCII.comma where !isQuoted:
+                isParameter = false
+                preferences.append([])
+            case UInt8(ascii: ";") where !isQuoted: isParameter = true
+            case ASCII.space where !isQuoted, ASCII.tab where !isQuoted: break
+            default: if !isParameter { preferences[preferences.count - 1].append(byte) }
+            }
+        }
+        return preferences
     }
 }

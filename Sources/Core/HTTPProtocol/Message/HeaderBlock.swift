@@ -1,5 +1,7 @@
 package import Primitives
 
+// The headers of a message to be sent, and a type for values that are safe to put into them.
+
 /// A header's value without line breaks, NULs and other control characters. Only such values are
 /// written into messages, so that a client's text can't add headers.
 package struct HTTPHeaderValue: Hashable, Sendable {
@@ -97,7 +99,7 @@ package struct HeaderBlock: Hashable, Sendable {
 
 /// Headers that pass through other nodes of the cluster, for example those of forwarded requests.
 extension HeaderBlock {
-    /// Passes on the lines' names and values, in order.
+    /// Calls `use` with each line's name and value, in order.
     package func forEachLine(_ use: (HeaderText, HeaderText) -> Void) {
         bytes.withUnsafeBufferPointer { all in
             var start = 0

@@ -36,6 +36,8 @@ package enum HTTPMethod: Hashable, Sendable, CaseIterable {
         }
     }
 
+    /// Parses a method's name. Its length and first letter (0x43 is C, 0x47 G, 0x50 P) leave only
+    /// one candidate, which is then compared in full.
     init(_ bytes: Span<UInt8>) {
         let candidate: HTTPMethod =
             switch (bytes.count, bytes[0]) {

@@ -1,5 +1,5 @@
-/// A request's head. It was checked as a whole, so its framing is unambiguous and its target well
-/// formed.
+/// A request's head: its request line and headers. It was checked as a whole, so its framing is
+/// unambiguous and its target well formed.
 package struct RequestHead: Hashable, Sendable {
     package let method: HTTPMethod
     package let version: HTTPVersion

@@ -1,3 +1,5 @@
+// Parses the first line of a request, such as `GET /events HTTP/1.1`, as its bytes arrive.
+
 /// The parts of a request line. `target` is a range of the head's bytes.
 struct RequestLine {
     var method: HTTPMethod
@@ -22,8 +24,8 @@ struct RequestLineScanner {
 
     private(set) var cursor = 0
     private var step = Step.start
-    /// Where the part being read began.
-    private var mark = 0
+    /// Where the method, target or version that is being read began.
+    private var partStart = 0
     private var line = RequestLine(method: .unknown, target: 0..<0, version: .http11)
 
     /// Continues in the buffer, which holds the message from its start. Returns the line once it is
@@ -41,7 +43,7 @@ struct RequestLineScanner {
                     cursor += 1
                     step = .emptyLineEnd
                 } else {
-                    mark = cursor
+                    partStart = cursor
                     step = .method
                 }
             case .emptyLineEnd:
@@ -62,32 +64,32 @@ struct RequestLineScanner {
     }
 
     private mutating func scanMethod(_ bytes: Span<UInt8>, _ end: Int) throws(HTTPParseError) {
-        let stop = min(end, mark + RequestLineScanner.methodBytesMax)
+        let stop = min(end, partStart + RequestLineScanner.methodBytesMax)
         while cursor < stop, ASCIISet.token.contains(bytes[cursor]) { cursor += 1 }
         guard cursor < end else { return }
-        guard bytes[cursor] == ASCII.space, cursor > mark else {
+        guard bytes[cursor] == ASCII.space, cursor > partStart else {
             throw ASCIISet.token.contains(bytes[cursor]) ? .methodTooLong : .invalidMethod
         }
-        line.method = HTTPMethod(bytes.extracting(mark..<cursor))
+        line.method = HTTPMethod(bytes.extracting(partStart..<cursor))
         cursor += 1
-        mark = cursor
+        partStart = cursor
         step = .target
     }
 
     private mutating func scanTarget(
         _ bytes: Span<UInt8>, _ end: Int, _ limits: HTTPLimits
     ) throws(HTTPParseError) {
-        let stop = min(end, mark + limits.targetBytesMax)
+        let stop = min(end, partStart + limits.targetBytesMax)
         var position = cursor
         while position < stop, ASCIISet.target.contains(bytes[position]) { position += 1 }
         cursor = position
         guard cursor < end else { return }
-        guard bytes[cursor] == ASCII.space, cursor > mark else {
+        guard bytes[cursor] == ASCII.space, cursor > partStart else {
             throw ASCIISet.target.contains(bytes[cursor]) ? .targetTooLong : .invalidTarget
         }
-        line.target = mark..<cursor
+        line.target = partStart..<cursor
         cursor += 1
-        mark = cursor
+        partStart = cursor
         step = .version
     }
 
@@ -96,12 +98,12 @@ struct RequestLineScanner {
         let pattern: StaticString = "HTTP/d.d\r"
         while cursor < end {
             let byte = bytes[cursor]
-            let expected = pattern.utf8Start[cursor - mark]
+            let expected = pattern.utf8Start[cursor - partStart]
             let fits = expected == UInt8(ascii: "d") ? byte.isDigit : byte == expected
             guard fits else { throw .invalidVersion }
             cursor += 1
-            guard cursor - mark == pattern.utf8CodeUnitCount else { continue }
-            line.version = try HTTPVersion(major: bytes[mark + 5], minor: bytes[mark + 7])
+            guard cursor - partStart == pattern.utf8CodeUnitCount else { continue }
+            line.version = try HTTPVersion(major: bytes[partStart + 5], minor: bytes[partStart + 7])
             step = .lineEnd
             return
         }

@@ -1,5 +1,9 @@
 import Primitives
 
+// The server's HTTP/1.1 parser. `RequestParser` takes bytes from a connection, and returns each
+// request's head and then its body.
+
+/// What `RequestParser.next` has found in the bytes that have arrived.
 package enum RequestEvent: Hashable, Sendable {
     /// Everything that has arrived has been read.
     case needsMoreBytes
@@ -45,8 +49,8 @@ package struct RequestParser {
     private var body: [UInt8] = []
     private var spare = SpareArrays()
 
-    /// The arrays of the last request, if they are small. It has usually been answered when the
-    /// next one arrives, which then needs no allocation.
+    /// The arrays of the last request, kept for reuse if they are small. That request has usually
+    /// been answered when the next one arrives, which then needs no allocation.
     private struct SpareArrays {
         static let bytesMax = 1_024
         var head: [UInt8] = []

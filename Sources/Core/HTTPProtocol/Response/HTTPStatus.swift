@@ -34,7 +34,7 @@ package enum HTTPStatus: UInt16, Hashable, Sendable, CaseIterable {
     case gatewayTimeout = 504
     case httpVersionNotSupported = 505
 
-    /// The reason phrase, which is also a problem document's `title`.
+    /// The reason phrase of the status line.
     package var reason: StaticString {
         switch self {
         case .ok: "OK"

@@ -1,3 +1,6 @@
+// The client's HTTP/1.1 parser. `ResponseParser` takes bytes from a connection, and returns each
+// response's head and then the parts of its body.
+
 /// A response's head. Interim (1xx) responses are skipped by the parser.
 package struct ResponseHead: Hashable, Sendable {
     /// 200…999. Not an `HTTPStatus`, because other servers use more codes.
@@ -23,6 +26,7 @@ package struct ResponseHead: Hashable, Sendable {
     }
 }
 
+/// What `ResponseParser.next` has found in the bytes that have arrived.
 package enum ResponseEvent: Hashable, Sendable {
     /// Everything that has arrived has been read.
     case needsMoreBytes

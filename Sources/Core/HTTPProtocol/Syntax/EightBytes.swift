@@ -43,7 +43,8 @@ struct EightBytes {
 }
 
 extension Span<UInt8> {
-    /// The first place of this byte at or after `start`, or `end` if there is none before `end`.
+    /// The index of the first such byte at or after `start`, or `end` if there is none before
+    /// `end`.
     func index(of byte: UInt8, from start: Int, before end: Int) -> Int {
         var index = start
         while index + 8 <= end {

@@ -22,19 +22,20 @@ package func similarName(to name: String, among known: [StaticString]) -> Static
 /// The number of letters in a name, and a bit for each letter that occurs.
 private struct LetterCount {
     private(set) var count = 0
-    private var kinds: UInt64 = 0
+    private var letterBits: UInt64 = 0
 
     init(of name: UnsafeBufferPointer<UInt8>) {
         for byte in name where !byte.isSeparator {
             count += 1
-            kinds |= 1 << UInt64(byte.lowercased & 63)
+            letterBits |= 1 << UInt64(byte.lowercased & 63)
         }
     }
 
-    /// A typing error changes the count by at most one, and affects at most two different letters.
+    /// A quick test that rules out most pairs of names. A typing error changes the count by at most
+    /// one, and affects at most two different letters.
     func mayBe(_ other: LetterCount, within distance: Int) -> Bool {
         abs(count - other.count) <= distance
-            && (kinds ^ other.kinds).nonzeroBitCount <= 2 * distance
+            && (letterBits ^ other.letterBits).nonzeroBitCount <= 2 * distance
     }
 }
 
@@ -55,18 +56,19 @@ private func letters(of name: UnsafeBufferPointer<UInt8>) -> [UInt8] {
 /// The optimal string alignment distance: insertions, deletions, substitutions and transpositions
 /// of neighbours.
 package func editDistance(from one: [UInt8], to other: [UInt8]) -> Int {
-    var (older, old) = ([Int](), Array(0...other.count))
+    var (rowBeforeLast, lastRow) = ([Int](), Array(0...other.count))
     for row in one.indices {
-        var new = [row + 1]
+        var currentRow = [row + 1]
         for column in other.indices {
             let isSame = one[row] == other[column]
-            var least = min(new[column] + 1, old[column + 1] + 1, old[column] + (isSame ? 0 : 1))
+            var least = min(
+                currentRow[column] + 1, lastRow[column + 1] + 1, lastRow[column] + (isSame ? 0 : 1))
             if row > 0, column > 0, one[row] == other[column - 1], one[row - 1] == other[column] {
-                least = min(least, older[column - 1] + 1)
+                least = min(least, rowBeforeLast[column - 1] + 1)
             }
-            new.append(least)
+            currentRow.append(least)
         }
-        (older, old) = (old, new)
+        (rowBeforeLast, lastRow) = (lastRow, currentRow)
     }
-    return old[other.count]
+    return lastRow[other.count]
 }

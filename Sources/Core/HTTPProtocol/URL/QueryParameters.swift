@@ -1,3 +1,5 @@
+// Parses the query of a URL into decoded `name=value` pairs.
+
 /// A query parameter that can't be read.
 package struct QueryError: Error, Hashable, Sendable {
     /// The parameter's name. If it could not be decoded, it is as sent.
@@ -17,7 +19,7 @@ package struct QueryError: Error, Hashable, Sendable {
         self.reason = reason
     }
 
-    /// The error, in words that continue "the parameter …".
+    /// The error message, without the parameter's name: "is not UTF-8".
     package var message: String {
         switch reason {
         case .coding(.badEscape): "has a malformed percent escape"
