@@ -13,8 +13,8 @@ private struct Callers {
     }
 
     /// How long the caller has to wait, in milliseconds, or nil if the call is allowed.
-    mutating func call(_ caller: String, at time: Int64, place: Int = 0) -> Int64? {
-        let code = buckets.code(of: caller.utf8, place)
+    mutating func call(_ caller: String, at time: Int64, limitIndex: Int = 0) -> Int64? {
+        let code = buckets.code(of: caller.utf8, limitIndex)
         return buckets.take(limit, from: code, at: .zero + Milliseconds(time))?.rawValue
     }
 }
@@ -40,7 +40,7 @@ private struct Callers {
         var callers = Callers()
         for _ in 0..<3 { #expect(callers.call("a", at: 0) == nil) }
         #expect(callers.call("b", at: 0) == nil)
-        #expect(callers.call("a", at: 0, place: 1) == nil)
+        #expect(callers.call("a", at: 0, limitIndex: 1) == nil)
         #expect(callers.call("a", at: 0) != nil)
     }
 

@@ -54,7 +54,7 @@ func numberedSeatsComeBackAsAList(_ numbers: ClosedRange<UInt32>, _ list: String
 @Test(arguments: [[], [0], [70], [0, 1, 63, 64, 129]])
 func labelsComeBackAsTheyWere(_ odd: [Int]) throws {
     var labels = (0..<130).map { "\($0)ä" }
-    for place in odd { labels[place] = "\"\(place)\\" }
+    for index in odd { labels[index] = "\"\(index)\\" }
     var bytes: [UInt8] = []
     SeatLabels(row: LayoutRow(id: "A", seats: .labels(labels))).appendJSON(to: &bytes)
     #expect(try JSONValue(parsing: bytes) == .array(labels.map { .string($0) }))

@@ -57,7 +57,7 @@ struct EventStreamTests {
                 SentEvent(
                     name: "seats", id: "9-000000ab", data: #"{"revision":9,"changes":[[1,"H"]]}"#)
             ])
-        // A payment that is under way looks like a hold.
+        // A payment that is in flight looks like a hold.
         let paying = view(10, steps: [1: 2]) { $0[1] = .paymentPending }
         #expect(read(stream.advance(to: paying)).first?.data.hasSuffix(#""changes":[]}"#) == true)
         #expect(stream.advance(to: held) == nil)
@@ -83,8 +83,8 @@ struct EventStreamTests {
         #expect(read(stream.beginning(after: known(9))).isEmpty)
         // A position that is too old, or from a node that was ahead, gets a new snapshot. So does a
         // position from before the cluster was restored from a backup.
-        for place in [known(6), known(10), known(8, in: 0xAC)] {
-            #expect(read(stream.beginning(after: place)).map(\.name) == ["snapshot"])
+        for version in [known(6), known(10), known(8, in: 0xAC)] {
+            #expect(read(stream.beginning(after: version)).map(\.name) == ["snapshot"])
         }
     }
 
@@ -94,7 +94,7 @@ struct EventStreamTests {
         (#"W/"8-000000ab.1795343730000-b-0123""#, true), ("8", false), ("", false),
         (#""8-1795343730000-b""#, false), ("x-000000ab", false), ("8-000000a", false),
     ])
-    func streamResumesFromASeatMapsTag(_ place: String, _ isKnown: Bool) {
-        #expect(EventVersion(place) == (isKnown ? known(8) : nil))
+    func streamResumesFromASeatMapsTag(_ tag: String, _ isKnown: Bool) {
+        #expect(EventVersion(tag) == (isKnown ? known(8) : nil))
     }
 }

@@ -137,8 +137,8 @@ private func aFieldThatIsNearlyAKnownOneIsNamed(_ call: Call) throws {
             ]
         ),
     ]
-    for (place, names) in names {
-        let call = calls[place]
+    for (callIndex, names) in names {
+        let call = calls[callIndex]
         for name in names {
             let body = call.body.replacing("@", with: "\"\(name)\":1")
             let refusal = try client.refusal(call.method, call.path, headers: keyed, body)

@@ -184,7 +184,7 @@ func exceededLimitNamesItsField(
     }
 }
 
-@Test func unknownSeatsAreNamedByTheirPlaceInTheRequest() throws {
+@Test func unknownSeatsAreNamedByTheirIndexInTheRequest() throws {
     var client = Client()
     for (method, path, field) in [
         ("POST", holds, "seat_ids"), ("PATCH", hold, "release_seat_ids"),
@@ -213,12 +213,12 @@ func exceededLimitNamesItsField(
     (PriceFault.missing(section: "P"), "prices", 422), (.unknownSection("Q"), "prices.Q", 422),
     (.repeated(section: "P"), "prices.P", 400), (.outOfRange(section: "*"), "prices.*", 422),
 ])
-func priceThatDoesNotFitTheVenueNamesItsField(_ fault: PriceFault, _ field: String, _ status: Int)
+func priceThatDoesNotFitTheVenueNamesItsField(_ error: PriceFault, _ field: String, _ status: Int)
     throws
 {
     var client = Client()
     let answer = try client.response(
-        "POST", "/events", to: .outcome(.refused(.pricesInvalid(fault))))
+        "POST", "/events", to: .outcome(.refused(.pricesInvalid(error))))
     #expect(answer.status == status)
     #expect(answer.code == "invalid_field")
     #expect(answer.blamed == [field])

@@ -50,18 +50,18 @@ private let order = "/orders/\(Sample.orderText)"
     (.expired, 410, "hold_expired", ""), (.released, 410, "hold_released", ""),
 ])
 func replayedHoldIsRenderedInEveryState(
-    _ state: HoldStatus, _ status: Int, _ word: String, _ tail: String
+    _ state: HoldStatus, _ status: Int, _ name: String, _ tail: String
 ) throws {
     var client = Client()
     let answer = try client.response(
         "POST", holds, to: .outcome(.hold(Sample.holdView(state), .replayed)))
     #expect(answer.status == status)
     if status == 201 {
-        #expect(answer.body == Sample.holdJSON(word, tail: tail))
+        #expect(answer.body == Sample.holdJSON(name, tail: tail))
         #expect(answer["idempotent-replayed"] == "true")
         #expect(answer["location"] == hold)
     } else {
-        #expect(answer.code == word)
+        #expect(answer.code == name)
         #expect(answer["content-type"] == "application/problem+json")
     }
 }
@@ -71,12 +71,12 @@ func replayedHoldIsRenderedInEveryState(
     (.booked, "booked", #","order_id":"ord_001g0000000000000000000000008""#),
     (.expired, "expired", ""), (.released, "released", ""),
 ])
-func aHoldIsReadInEveryState(_ state: HoldStatus, _ word: String, _ tail: String) throws {
+func aHoldIsReadInEveryState(_ state: HoldStatus, _ name: String, _ tail: String) throws {
     var client = Client()
     let answer = try client.response(
         "GET", hold, to: .outcome(.hold(Sample.holdView(state), .first)))
     #expect(answer.status == 200)
-    #expect(answer.body == Sample.holdJSON(word, tail: tail))
+    #expect(answer.body == Sample.holdJSON(name, tail: tail))
     #expect(answer["cache-control"] == "no-store")
     #expect(answer["holdfast-revision"] == "9")
     #expect(answer["holdfast-staleness-ms"] == "12")

@@ -36,12 +36,12 @@ func bodyIsReadDespiteByteOrderMarksAndUTF16(_ bytes: [UInt8]) throws {
     ("{\"say \u{201C}hi\u{201D}, u\": 1 \u{2013}2}", "line 1, column 19: is malformed"),
     ("{\"a\": \u{2212}1}", "U+2212 MINUS SIGN"), ("{\"a\": \"\u{9}\"}", "U+0009 TAB"),
 ])
-func anOffendingCharacterIsNamed(_ body: String, _ words: String) throws {
+func anOffendingCharacterIsNamed(_ body: String, _ message: String) throws {
     var client = Client()
     let refusal = try #require(try client.refusal("POST", holds, body))
     #expect(refusal.status == 400)
     #expect(refusal.code == "malformed_request")
-    #expect(refusal.body.contains(words), "\(refusal.body)")
+    #expect(refusal.body.contains(message), "\(refusal.body)")
 }
 
 @Test func compressedBodyIsRefused() throws {

@@ -106,14 +106,14 @@ func aReadyNodeIsCaughtUpAndConnected(
 /// Payments, releases and reads still work.
 @Test(arguments: [("/readyz", "ready"), ("/leaderz", "leader")])
 func impairedNodeStaysReadyAndListsItsImpairments(
-    _ path: String, _ word: String
+    _ path: String, _ name: String
 ) throws {
     var client = Client()
     let answer = try client.response("GET", path, to: status(impairments: [.storageFull]))
     #expect(answer.status == 200)
     #expect(
         answer.body.hasPrefix(
-            #"{"status":"\#(word)","impairments":[{"code":"storage_full","detail":"Too many"#))
+            #"{"status":"\#(name)","impairments":[{"code":"storage_full","detail":"Too many"#))
 }
 
 @Test func aNodeThatIsNotReadySaysWhy() throws {

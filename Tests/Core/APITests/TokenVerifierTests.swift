@@ -31,9 +31,9 @@ import Testing
     @Test func tokenWithOneOtherByteIsNotTakenForARememberedOne() throws {
         let text = token(#"{"sub":"ann","exp":200}"#)
         _ = try #require(try verifier.verify(text))
-        for place in text.indices {
+        for index in text.indices {
             var other = text
-            other[place] ^= 1
+            other[index] ^= 1
             #expect(verifier.remembered(other) == nil)
         }
     }

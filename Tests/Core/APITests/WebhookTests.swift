@@ -120,10 +120,10 @@ private func notice(
     ("processing", .processing), ("succeeded", .succeeded), ("declined", .declined),
     ("cancelled", .cancelled),
 ])
-func paymentWebhookIsDecodedInEveryStatus(_ word: String, _ status: ProviderPayment.Status) {
-    let subject = ProviderNotice.Subject(of: notice(status: word))
+func paymentWebhookIsDecodedInEveryStatus(_ name: String, _ status: ProviderPayment.Status) {
+    let subject = ProviderNotice.Subject(of: notice(status: name))
     guard case .payment(let id, let payment) = subject else {
-        Issue.record("\(word)")
+        Issue.record("\(name)")
         return
     }
     #expect(id == Sample.payment)

@@ -22,14 +22,14 @@ import Wire
         var incidents: [Incident] = []
         for _ in 0..<seconds {
             now = now + .seconds(1)
-            for place in 0..<3 where !silent.contains(place + 1) { heardAt[place] = now }
-            let members = (0..<3).map { place -> MemberNews in
-                var news = MemberNews(
-                    id: NodeID(UInt16(place + 1)), heardAt: heardAt[place],
-                    settings: settings[place])
-                news.silenceAtOthers =
-                    othersHearAll ? .zero : heardAt[place].map { now.milliseconds(since: $0) }
-                return news
+            for index in 0..<3 where !silent.contains(index + 1) { heardAt[index] = now }
+            let members = (0..<3).map { index -> MemberNews in
+                var status = MemberNews(
+                    id: NodeID(UInt16(index + 1)), heardAt: heardAt[index],
+                    settings: settings[index])
+                status.silenceAtOthers =
+                    othersHearAll ? .zero : heardAt[index].map { now.milliseconds(since: $0) }
+                return status
             }
             incidents = times.incidents(
                 among: Finding.ofMembers(members, seenBy: NodeID(1), leader: NodeID(2), at: now),
@@ -39,8 +39,8 @@ import Wire
     }
 
     private mutating func change(_ setting: SharedSetting, on node: Int) throws {
-        let place = try #require(SharedSetting.allCases.firstIndex(of: setting))
-        settings[node - 1]?.digests[place] = 1
+        let index = try #require(SharedSetting.allCases.firstIndex(of: setting))
+        settings[node - 1]?.digests[index] = 1
     }
 
     @Test mutating func memberIsDownAfterThreeMinutesOfSilence() throws {

@@ -55,39 +55,39 @@ struct Description {
     }
 
     /// How a value differs from its schema. A member that the schema lacks is a difference, too.
-    func findings(_ value: JSONValue, _ schema: JSONValue, at place: String) -> [String] {
+    func findings(_ value: JSONValue, _ schema: JSONValue, at path: String) -> [String] {
         let schema = resolved(schema)
         if let choices = schema["oneOf"]?.elements {
-            let all = choices.map { findings(value, $0, at: place) }
+            let all = choices.map { findings(value, $0, at: path) }
             return all.contains([]) ? [] : all[0]
         }
         let isNumber = value.integer != nil && schema.types.contains("number")
         guard isNumber || schema.types.contains(value.type) || schema["type"] == nil else {
-            return ["\(place) is \(value.type)"]
+            return ["\(path) is \(value.type)"]
         }
         if let words = schema["enum"]?.elements, !words.contains(value), value != .null {
-            return ["\(place) is none of the words"]
+            return ["\(path) is none of the words"]
         }
         if let text = value.text, let pattern = schema["pattern"]?.text,
             (try? Regex(pattern).wholeMatch(in: text)) == nil
         {
-            return ["\(place) does not fit \(pattern)"]
+            return ["\(path) does not fit \(pattern)"]
         }
         if let elements = value.elements, let items = schema["items"] {
-            return elements.flatMap { findings($0, items, at: place + "[]") }
+            return elements.flatMap { findings($0, items, at: path + "[]") }
         }
         guard case .object(let members) = value else { return [] }
         let missing = schema.required.filter { value[$0] == nil }.map {
-            "\(place).\($0) is missing"
+            "\(path).\($0) is missing"
         }
         return missing
             + members.flatMap { member in
-                let place = "\(place).\(member.key)"
+                let path = "\(path).\(member.key)"
                 guard
                     let schema = schema["properties"]?[member.key]
                         ?? schema["additionalProperties"]
-                else { return ["\(place) is not described"] }
-                return findings(member.value, schema, at: place)
+                else { return ["\(path) is not described"] }
+                return findings(member.value, schema, at: path)
             }
     }
 }

@@ -44,9 +44,9 @@ private func settings(_ body: String) throws -> SetQueue? {
     #expect(named?.hasDraw == true)
     let text = String(repeating: "0", count: 62) + "aB"
     for body in [#"{"beacon":{"value":"\#(text)"}}"#, #"{"value":"\#(text)"}"#] {
-        let news = try settings(body)
-        #expect(news?.state == nil && news?.hasDraw == nil)
-        #expect(news?.beaconValue == Digest256(high: 0, low: 0xab))
+        let command = try settings(body)
+        #expect(command?.state == nil && command?.hasDraw == nil)
+        #expect(command?.beaconValue == Digest256(high: 0, low: 0xab))
     }
 }
 
@@ -99,13 +99,13 @@ func invalidWaitingRoomSettingsAreRefused(_ body: String, _ status: Int, _ field
     (AdmissionFault.noTicket, "Join it"), (.otherTicket, "doesn't belong to this user"),
     (.waiting, "not been admitted yet"), (.over, "already used"),
 ])
-func admissionRefusalGivesTheReason(_ fault: AdmissionFault, _ words: String) throws {
+func admissionRefusalGivesTheReason(_ error: AdmissionFault, _ message: String) throws {
     var client = Client()
     let received = try client.response(
-        "POST", holds, to: .outcome(.refused(.admissionRequired(fault))))
+        "POST", holds, to: .outcome(.refused(.admissionRequired(error))))
     #expect(received.status == 403)
     #expect(received.code == "admission_required")
-    #expect(received.document?["detail"]?.text?.contains(words) == true)
+    #expect(received.document?["detail"]?.text?.contains(message) == true)
 }
 
 @Test func aTicketSaysHowLongTheWaitIs() throws {

@@ -2,7 +2,9 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// The user that a request's token proves. A class, so that other requests carry only a word.
+/// The user that a request's token proves. Buyers send a token instead of an API key. It is either
+/// signed by a shop (`SignedToken`), or belongs to an anonymous `Session`. This is a class, so that
+/// requests without a token carry only a pointer.
 final class Buyer: Sendable {
     let user: String
     /// Whether a shop has signed the token. Otherwise it is a session's, which anybody can get.
@@ -15,7 +17,8 @@ final class Buyer: Sendable {
 }
 
 extension BodyReader {
-    /// `user_id`, which stays empty if a request with a token leaves it out.
+    /// Visits `user_id`. It is required, unless the request has a token. It then stays empty if it
+    /// is omitted.
     @inline(__always) mutating func user(_ value: inout SharedText) {
         guard hasBuyer else { return required("user_id", &value, SharedIDKind()) }
         var named = value.utf8.isEmpty ? nil : value
@@ -25,7 +28,8 @@ extension BodyReader {
 }
 
 extension Incoming {
-    /// The user that the request acts for.
+    /// Returns the user that the request acts for. Throws if the request names another user than
+    /// its token does, or names a session's user without any key or token.
     /// - Parameter named: the id in the request. Empty if it has none.
     @inline(__always) func user(named: SharedText) throws(Problem) -> SharedText {
         guard let buyer else {
@@ -44,5 +48,54 @@ extension Incoming {
 
     func user(named: String) throws(Problem) -> String {
         try user(named: SharedText(wrappedValue: named)).wrappedValue
+    }
+}
+
+/// An anonymous buyer's session in an open sale. Its token is random, and its user's id is the
+/// token's hash. So nothing is stored or signed, and the id, which every order shows, doesn't
+/// reveal the token.
+enum Session {
+    private static var tokenPrefix: StaticString { "hfs_" }
+    private static var userPrefix: StaticString { "hfu_" }
+
+    static func isToken(_ text: ArraySlice<UInt8>) -> Bool {
+        text.count == tokenPrefix.utf8CodeUnitCount + 2 * Base32.uint128Length
+            && tokenPrefix.withUTF8Buffer { text.starts(with: $0) }
+    }
+
+    @inline(__always) static func isUserID(_ text: ArraySlice<UInt8>) -> Bool {
+        text.count == userPrefix.utf8CodeUnitCount + Base32.uint128Length
+            && userPrefix.withUTF8Buffer { text.starts(with: $0) }
+    }
+
+    static func user(of token: ArraySlice<UInt8>) -> String {
+        Base32.encode(SHA256.first128(Array(token)), after: userPrefix)
+    }
+
+    fileprivate static func token(_ random: () -> UInt128) -> String {
+        Base32.encode(random(), after: tokenPrefix) + Base32.encode(random())
+    }
+}
+
+extension RouteGroup {
+    static let sessions = RouteGroup(
+        routes: [
+            Route(
+                .beginSession, .post, "/sessions", for: .buyer,
+                "Begin a session, if open_sales is true", [.anyNode],
+                answers: [.json(.created, .session)], refusals: [.forbidden]
+            ) { request, random throws(Problem) in
+                guard request.configuration.openSales else {
+                    throw Problem(.forbidden, "Sessions require the setting open_sales.")
+                }
+                return .respond(request.incoming.report(.session, Session.token(random), .created))
+            }
+        ], documents: [.session])
+}
+
+extension NamedSchema {
+    fileprivate static let session = ResponseBody<String>("Session") { token, fields in
+        fields.always("token", token)
+        fields.always("user_id", token.map { Session.user(of: Array($0.utf8)[...]) })
     }
 }

@@ -3,16 +3,18 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// A buyer's token whose signature is right, and its claims.
+/// A JSON Web Token with which a shop vouches for one of its buyers. `TokenVerifier` has checked
+/// the signature, and this type reads and checks the claims.
 final class SignedToken {
     let text: [UInt8]
     private let validFrom: WallTime
     private let validUntil: WallTime
     private let buyer: Buyer
-    /// Nil for most tokens, because holds without a requester are cheaper.
+    /// Restricts the token to an organization or an event. Nil for most tokens, because holds
+    /// without a requester are cheaper.
     @Rare private var requester: Requester?
 
-    /// A shop's clock may be ahead of this node's.
+    /// How long before its `nbf` a token is accepted, because a shop's clock may be ahead.
     private static let leeway = Milliseconds.seconds(60)
 
     init(
@@ -29,10 +31,11 @@ final class SignedToken {
         guard event != nil || claims.event == nil else {
             throw .invalidToken("has an event that is not an event's id")
         }
-        if let audience = secret.audience, !claims.names(audience) {
+        if let audience = secret.audience, !claims.hasAudience(audience) {
             throw .invalidToken("has no aud that names this service")
         }
-        guard let start = claims.notBefore ?? .null == .null ? .zero : Self.time(claims.notBefore)
+        let isValidAtOnce = claims.notBefore ?? .null == .null
+        guard let start = isValidAtOnce ? .zero : Self.time(claims.notBefore)
         else { throw .invalidToken("has an nbf that is not a time") }
         self.text = Array(text)
         validFrom = start
@@ -50,15 +53,16 @@ final class SignedToken {
         return Credential(role: .buyer, issued: requester, buyer: buyer)
     }
 
-    /// RFC 7519 asks for seconds, but JavaScript's and Java's clocks give milliseconds. Read as
-    /// seconds, those would be 30,000 years ahead.
+    /// Reads a claim's time, in seconds or milliseconds. RFC 7519 asks for seconds, but
+    /// JavaScript's and Java's clocks give milliseconds. Read as seconds, those would be 30,000
+    /// years ahead.
     private static func time(_ claim: JSONValue?) -> WallTime? {
         var number = claim?.integer
         if case .number(let text)? = claim { number = wholePart(of: text) }
         return number.map { WallTime($0 < 1_000_000_000_000 ? max($0, 0) * 1_000 : $0) }
     }
 
-    /// Java writes large numbers as `1.9E9`. Nil if the number doesn't fit.
+    /// The integer part of a JSON number, which Java may write as `1.9E9`. Nil if it doesn't fit.
     private static func wholePart(of text: String) -> Int64? {
         let halves = text.lowercased().split(separator: "e")
         let parts = halves[0].split(separator: ".")
@@ -72,7 +76,8 @@ final class SignedToken {
 private struct Claims {
     var subject, expiry, notBefore, event, audience: JSONValue?
 
-    func names(_ wanted: String) -> Bool {
+    /// Whether `aud`, which is a string or a list, has this audience.
+    func hasAudience(_ wanted: String) -> Bool {
         guard case .array(let all)? = audience else { return audience?.text == wanted }
         return all.contains { $0.text == wanted }
     }

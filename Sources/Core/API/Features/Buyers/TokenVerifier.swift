@@ -1,6 +1,9 @@
 import HTTPProtocol
 import Primitives
 
+// Verifies the tokens that a shop signs for its buyers, so that their browsers can call the API
+// without an API key.
+
 /// A secret with which a shop signs tokens for its buyers.
 package struct TokenSecret: Hashable, Sendable {
     /// The `kid` in the tokens' headers.
@@ -23,17 +26,17 @@ package struct TokenSecret: Hashable, Sendable {
     }
 }
 
-/// Checks the signatures of JSON Web Tokens (RFC 7519), as RFC 8725 advises. The token never
-/// chooses the algorithm, and its claims aren't read before its signature is found right.
+/// Checks the signatures of buyers' JSON Web Tokens (RFC 7519), as RFC 8725 advises. The token
+/// never chooses the algorithm, and its claims aren't read before its signature is verified.
 ///
 /// It remembers recent tokens, so each thread needs its own.
 package final class TokenVerifier {
     private typealias Signer = (secret: TokenSecret, key: HMACSHA256)
 
     private let signers: [Signer]
-    /// All of a shop's tokens have the same header.
+    /// The last header that was parsed, with its secrets. All of a shop's tokens have the same one.
     private var lastHeader: (text: [UInt8], signers: [Signer])?
-    /// Each token has one possible slot, and replaces the token that is there.
+    /// A cache of verified tokens. Each token has one possible slot, and replaces the token there.
     private var verified: [SignedToken?]
 
     private static let slotCount = 8_192
@@ -79,14 +82,14 @@ package final class TokenVerifier {
         return named
     }
 
-    /// A token ends with its signature, which is random.
+    /// Hashes only the token's end, because that is its signature, which is as good as random.
     private static func slot(of text: ArraySlice<UInt8>) -> Int {
         var hash = StableHash()
         text.suffix(16).withUnsafeBytes { hash.combine($0) }
         return Int(hash.value % UInt64(slotCount))
     }
 
-    /// The time doesn't reveal where a guess differs from somebody's token.
+    /// Compares so that the duration doesn't reveal where a guess differs from somebody's token.
     private static func areEqual(_ known: [UInt8], _ text: ArraySlice<UInt8>) -> Bool {
         known.withUnsafeBufferPointer { known in
             text.withUnsafeBufferPointer { $0.hasSameBytes(as: known) }

@@ -3,6 +3,9 @@ import Inventory
 import NodeCore
 import Primitives
 
+// The JSON responses for the door, where scanners check guests in. The API calls a check-in an
+// admission.
+
 extension Schema {
     static let ticketCode = Schema.word.such(as: "7G2KQ9XA41MZC8RT5VW0")
 }
@@ -14,6 +17,8 @@ extension NamedSchema {
         fields.always("code", ticket?.code.text, as: .ticketCode)
     }
 
+    /// The response to a scan. A single scan fills the first set of fields. A batch of scans that
+    /// were made offline gets the number admitted and the conflicts instead.
     static let admission = ResponseBody<DoorOutcome>("Admission") { outcome, fields in
         var guest: (seat: String, checkIn: CheckIn, type: String?, name: String?)?
         var scans: [(code: String, verdict: ScanVerdict)]?
@@ -33,7 +38,7 @@ extension NamedSchema {
         fields.when(scans != nil) { $0.list("conflicts", conflicts, .scanConflict) }
     }
 
-    /// The door needs no email address.
+    /// The ticket's holder, with only a name, because the door needs no email address.
     private static let guest = ResponseBody<String> { name, fields in fields.maybe("name", name) }
 
     static let scanConflict = ResponseBody<(code: String, verdict: ScanVerdict)>(
@@ -48,6 +53,7 @@ extension NamedSchema {
         fields.timeAndGate(of: refusal?.first)
     }
 
+    /// How many guests are inside, and which tickets were admitted twice or although cancelled.
     static let attendance = ResponseBody<Attendance>("Attendance") { all, fields in
         let name = { (row: CheckInRow) in all.map { SeatName(seat: row.seat, layout: $0.layout) } }
         let sections = all.map { Array(zip($0.layout.sections.map(\.id), $0.sections)) }
@@ -81,6 +87,8 @@ extension NamedSchema {
         fields.nullable("scan_id", checkIn?.scanID)
     }
 
+    /// A ticket in the list that scanners download for working offline. It has the digest of the
+    /// code, not the code.
     static let ticketDigest = ResponseBody<ListedTicket>("TicketDigest") { listed, fields in
         fields.always("digest", listed?.ticket.code.digest)
         fields.include(listed, .listedTicket)
@@ -120,7 +128,7 @@ extension BodyWriter {
 }
 
 extension ScanVerdict {
-    /// Nil if the guest is admitted.
+    /// Why the guest isn't admitted, with the seat and the earlier check-in. Nil if they are.
     fileprivate var refusal: (problem: Problem, seat: String?, first: CheckIn?)? {
         switch self {
         case .admitted: nil

@@ -4,6 +4,8 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
+    /// The routes for scanners at the door, which check guests in by their tickets' codes. The API
+    /// calls a check-in an admission.
     static let door = RouteGroup(
         routes: [
             Route(
@@ -59,14 +61,15 @@ extension RouteGroup {
                         "q", .text(bytesMin: 0, bytesMax: QueryParameters.searchBytesMax)), .cursor,
                 ], answers: [.json(.ok, .foundTicketPage)], refusals: [.forbidden, .eventArchived]
             ) { request, _ throws(Problem) in
-                // The answer has codes, and a key for all events is too wide for that.
+                // The response has tickets' codes, so a door key that works for all events must not
+                // get it.
                 guard request.incoming.role != .door || request.incoming.issued?.event != nil else {
                     throw Problem(.forbidden, "A door key needs an event_id to search.")
                 }
                 let query = try request.query()
                 let search = try query.search()
                 let skipped = try query.cursor(EventOrderCursor.skipped) ?? 0
-                // A text without words finds nobody.
+                // A text without words finds nobody, so all results are skipped.
                 let page = DoorRead.search(
                     OrderSearch(search.text), skipped: search.words.isEmpty ? .max : skipped)
                 return try request.read(
@@ -103,7 +106,8 @@ extension RouteGroup {
 
 /// The fields of one scan.
 private struct ScanFields {
-    /// The limit for a code, a gate's name and a scan's id, so that a whole batch fits an entry.
+    /// The limit for a code, a gate's name and a scan's id, so that a whole batch of scans fits
+    /// into one entry of the log.
     static let bytesMax = 64
 
     var code: String?
@@ -119,7 +123,7 @@ private struct ScanFields {
         fields.nullable("admitted_at", &admittedAt, .time)
     }
 
-    /// - Parameter path: the beginning of the fields' names.
+    /// - Parameter path: the prefix of the fields' names in errors, such as `admissions[3].`.
     func check(in path: String) throws(Problem) {
         guard code != nil else { throw .invalid("\(path)code", "is missing") }
         for case (let name, let text?) in [("gate", gate), ("scan_id", id)] where !text.isEmpty {
@@ -138,7 +142,8 @@ private struct ScanFields {
 }
 
 extension String {
-    /// A camera reads any QR code, so a long text is an unknown ticket rather than a bad request.
+    /// The text as a ticket's code, or empty if it is too long. A camera reads any QR code, so a
+    /// long text counts as an unknown ticket, not as a bad request.
     fileprivate var asCode: String {
         let text = normalized
         return text.utf8.count <= ScanFields.bytesMax ? text : ""
@@ -151,7 +156,7 @@ private struct OfflineScan: RequestBody {
     mutating func visitFields(_ visitor: inout BodyReader) { fields.visit(&visitor) }
 }
 
-/// `POST /events/{id}/admissions`
+/// The body of `POST /events/{id}/admissions`: one scan, or a batch that was made offline.
 private struct AdmissionBody: RequestBody {
     var single = ScanFields()
     var batch: [OfflineScan]?

@@ -4,7 +4,9 @@ import NodeCore
 import Primitives
 import SeatingPlans
 
-/// `PUT /venues/{id}/drawing`. Numbers are kept as they were written.
+/// The body of `PUT /venues/{id}/drawing`. A drawing says where a venue's seats are: a point for
+/// each seat, by section and row, and shapes such as the stage. Numbers are stored as they were
+/// written.
 struct DrawingBody: RequestBody {
     fileprivate static let shapesMax = PlanLimits.shapes
     private static let idsMax = Layout.sectionCountMax + Layout.rowCountMax
@@ -41,6 +43,9 @@ struct DrawingBody: RequestBody {
         }
     }
 
+    /// Returns the write that stores the drawing. It has the JSON in parts, and the number of
+    /// points for each row, which the core compares with the venue's layout.
+    /// - Parameter seen: the hash of the drawing that may be replaced, or nil for any.
     func drawing(of venue: VenueID, seen: UInt128?) throws(Problem) -> NewDrawing {
         let document = document
         guard document.count <= ImportVenuePart.layoutBytesMax else { throw Self.tooLarge }
@@ -62,6 +67,7 @@ struct DrawingBody: RequestBody {
         return drawing
     }
 
+    /// The drawing as it is stored and served, with normalized ids.
     private var document: [UInt8] {
         var bytes: [UInt8] = []
         bytes.appendJSONObject { drawing in
@@ -143,9 +149,9 @@ private struct PointKind: FieldKind {
 
     func read(_ body: inout BodyReader) throws(JSONError) -> JSONValue {
         let point = try body.json.value()
-        let isSound = point[2] == nil && point[0]?.coordinate != nil && point[1]?.coordinate != nil
-        // Finding the path reads the body again, so only the first fault does it.
-        if !isSound, body.fault == nil {
+        let isValid = point[2] == nil && point[0]?.coordinate != nil && point[1]?.coordinate != nil
+        // Finding the path reads the body again, so only the first invalid point does it.
+        if !isValid, body.fault == nil {
             body.note(
                 .unprocessable(body.json.path, "must be two numbers from -1000000 to 1000000"))
         }
@@ -188,14 +194,14 @@ private struct PositionsKind: FieldKind {
 }
 
 extension String {
-    /// Whether a layout can have this id, as it is spelled or as it looks.
+    /// Whether the text is short enough to be an id in a layout, as it is or once normalized.
     fileprivate var mayBeID: Bool {
         utf8.count <= Layout.textBytesMax || normalized.utf8.count <= Layout.textBytesMax
     }
 }
 
 extension JSONValue {
-    /// In thousandths. Nil unless this is a number that a drawing may have.
+    /// The number in thousandths. Nil unless it is a coordinate that a drawing may have.
     fileprivate var coordinate: Int64? {
         let number: Int64? =
             switch self {

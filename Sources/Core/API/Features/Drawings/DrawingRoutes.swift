@@ -4,6 +4,7 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
+    /// The routes that replace and read a venue's drawing, which says where its seats are.
     static let drawings = RouteGroup(
         routes: [
             Route(
@@ -30,7 +31,7 @@ extension RouteGroup {
         ],
         documents: [.drawing, .shape],
         problem: { refusal, _ in
-            if case .feature(.drawing(let fault)) = refusal { fault.problem } else { nil }
+            if case .feature(.drawing(let error)) = refusal { error.problem } else { nil }
         },
         response: { answer, rendering in
             guard case .outcome(.feature(.drawing(let drawing))) = answer else { return nil }
@@ -50,12 +51,13 @@ extension RouteGroup {
 }
 
 extension Incoming {
-    /// The drawing that the request may replace. Nil for any.
+    /// The hash of the drawing that the request may replace, from `If-Match`. `If-None-Match: *`
+    /// means that the venue must have none yet. Nil if any drawing may be replaced.
     fileprivate func expectedDrawing() throws(Problem) -> UInt128? {
         guard let tag = head.fields.text("if-match"), tag != "*" else {
             return head.fields.text("if-none-match") == "*" ? DrawingPart.noDrawing : nil
         }
-        // An edge that compresses the drawing makes its tag weak, but the hash still names it.
+        // A proxy that compresses the drawing makes its `ETag` weak (`W/"…"`), so accept that too.
         guard let hash = tag.split(separator: "\"").last.flatMap({ Layout.hash(ofText: "\($0)") })
         else { throw DrawingRefusal.replaced.problem }
         return hash

@@ -2,17 +2,24 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// The fields of a request that name a draw's public value, or deliver it.
+/// Reads the request fields about a draw's beacon. A draw puts buyers in a random order. A beacon
+/// is a public source of random values, such as drand, which nobody can predict, so the organizer
+/// can't steer the draw.
+///
+/// Before buyers join, the organizer names a future round: `"beacon": {"chain": "drand-quicknet",
+/// "round": 34800000}`. Once that round is published, another request delivers its `value`.
 struct BeaconSettings {
     private var object: BeaconFields?
-    private var besideObject: Digest256?
+    /// A `value` that was sent next to `beacon` instead of inside it.
+    private var topLevelValue: Digest256?
 
+    /// The chain and round, if the request names them.
     var named: DrawBeacon? { object?.named }
-    var value: Digest256? { besideObject ?? object?.value }
+    var value: Digest256? { topLevelValue ?? object?.value }
 
     mutating func visit(_ fields: inout BodyReader) {
         fields.optional("beacon", &object, .object(BeaconFields(), .beaconSettings))
-        fields.optional("value", &besideObject, BeaconValueKind())
+        fields.optional("value", &topLevelValue, BeaconValueKind())
     }
 }
 

@@ -2,13 +2,17 @@ package import HTTPProtocol
 import Inventory
 import Primitives
 
+// The documents and errors of draws. A draw puts the buyers who came before a sale into a random
+// order. Its `commitment` is published first, and its `secret` after the draw, so that anybody can
+// check the order. The draw may also use a beacon, which is a public source of random values.
+
 extension RouteGroup {
-    /// Draws have no routes of their own. They are part of other features' documents.
+    /// Draws have no routes of their own. Waiting rooms and ballots show their documents.
     static let draws = RouteGroup(
         routes: [], documents: [.beaconSettings, .draw, .beacon],
         problem: { refusal, _ in
             switch refusal {
-            case .feature(.draw(let fault)): fault.problem
+            case .feature(.draw(let error)): error.problem
             case .notFound(.draw):
                 Problem(.notFound, "This event has no draw, or its entries can't be read yet.")
             default: nil
@@ -38,7 +42,7 @@ extension NamedSchema {
 }
 
 extension Incoming {
-    /// The response head for a public list, which never changes.
+    /// The response head for a public list, such as a draw's entries, which never changes.
     package var listResponse: HTTPResponse {
         response(.ok) { headers in
             headers.add("Content-Type", "text/plain; charset=utf-8")

@@ -4,7 +4,8 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
-    /// The route that shows who has changed an event and its orders.
+    /// The route for an event's audit log, which shows which key has changed the event or its
+    /// orders.
     static let eventLog = RouteGroup(
         routes: [
             Route(
@@ -43,6 +44,7 @@ extension NamedSchema {
         let (row, layout) = (entry?.0, entry?.1)
         let key = row?.owner.map { Owner($0) }
         let changes = both(row?.decodedCommand, layout).map { LoggedFields(of: $0, $1).members }
+        // The meaning of a row's `subject` depends on its action.
         var user, successor, refund, payment, amount: String?
         switch row?.action {
         case .orderHandedOver: user = row?.subject

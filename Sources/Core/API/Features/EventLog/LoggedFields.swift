@@ -2,13 +2,16 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// A command's named fields as JSON. A field that a command gains is shown without a change here.
+/// Turns a command into the `changes` of an entry in an event's audit log. It visits the command's
+/// fields, and collects those with a name as JSON. So a field that is added to a command is shown
+/// without a change here.
 struct LoggedFields: CommandVisitor {
     typealias Fault = Never
 
     private(set) var members: [JSONValue.Member] = []
     private let layout: Layout
-    /// Whether nil means that a value was removed, not that the request has left it out.
+    /// Whether a nil field is shown as `null`. That is right if nil means that a value was removed,
+    /// not that the request has left it out.
     private var showsNil = false
 
     private init(_ layout: Layout) { self.layout = layout }
@@ -27,7 +30,8 @@ struct LoggedFields: CommandVisitor {
         }
     }
 
-    /// The log stores a few fields in another shape than requests have.
+    /// Converts the few fields that commands store in another shape than requests have. For
+    /// example, `min_ttl_seconds` becomes `min` in the object `hold_ttl_seconds`.
     private mutating func nameAsInRequests() {
         let suffix = "_ttl_seconds"
         let bounds = members.filter { $0.key.hasSuffix(suffix) }
@@ -38,9 +42,9 @@ struct LoggedFields: CommandVisitor {
             }
             add("hold_ttl_seconds", .object(short))
         }
-        guard let place = members.firstIndex(where: { $0.key == "paused" }) else { return }
-        let status: EventStatus = members[place].value == .boolean(true) ? .paused : .onSale
-        members[place] = JSONValue.Member("status", .string(status.word))
+        guard let index = members.firstIndex(where: { $0.key == "paused" }) else { return }
+        let status: EventStatus = members[index].value == .boolean(true) ? .paused : .onSale
+        members[index] = JSONValue.Member("status", .string(status.word))
     }
 
     private mutating func add(_ name: StaticString, _ value: JSONValue) {

@@ -10,8 +10,8 @@ extension RouteGroup {
             Route(
                 .issueKey, .post, "/keys", for: .admin, "Create an API key", body: .json(.newKey),
                 answers: [.json(.created, .key)], refusals: [.limitExceeded, .notFound]
-            ) { request, draw throws(Problem) in
-                let text = KnownKeys.newKey(random: draw)
+            ) { request, random throws(Problem) in
+                let text = KnownKeys.newKey(random: random)
                 let key = try request.body(KeyBody()).command(text, for: request)
                 request.incoming.keep(secret: text)
                 return .write(.keys(.issue(key)))
@@ -37,6 +37,7 @@ extension RouteGroup {
                     throw KeyRefusal.notFound.problem
                 }
                 key.group = .first
+                // Keys are stored under the first group's id in every cluster. See `shown`.
                 return .write(.keys(.revoke(RevokeKey(key: key))))
             },
         ],
@@ -68,7 +69,8 @@ private struct KeyBody: RequestBody {
     private var organization: String?
     private var expiresAt: WallTime?
     private var event: String?
-    private var restriction: String?
+    /// The name of an unknown field that seems to restrict the key, such as `scope` or `ttl`.
+    private var unknownRestriction: String?
 
     private static let restrictionWords: Set = [
         "org", "organization", "organisation", "tenant", "expire", "expiry", "expiration", "ttl",
@@ -76,37 +78,39 @@ private struct KeyBody: RequestBody {
     ]
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        let roles = KeyRole.allCases.map { (word: $0.rawValue, value: $0) }
+        let roles = KeyRole.allCases.map { (name: $0.rawValue, value: $0) }
         fields.required("name", &name, .label)
         fields.required(
             "role", &role,
-            .choice(roles, "must be one of \(roles.map(\.word).joined(separator: ", "))"))
+            .choice(roles, "must be one of \(roles.map(\.name).joined(separator: ", "))"))
         fields.nullable("organization", &organization, .label)
         fields.nullable("expires_at", &expiresAt, .time)
         fields.nullable("event_id", &event, .text(.id(EventID.self)))
     }
 
-    /// If a restriction were ignored, the key would allow more than its creator thinks, and what
-    /// was done or read with it can't be undone.
+    /// Remembers an unknown field that looks like a restriction, so that `check` rejects it. If it
+    /// were ignored, the key would allow more than its creator thinks, and what is done or read
+    /// with the key can't be undone.
     mutating func notice(_ field: IgnoredField) throws(JSONError) {
         guard
             FieldName(field.name).has(anyOf: Self.restrictionWords)
                 || similarName(to: field.name, among: ["organization", "expires_at"]) != nil,
             try field.value() != .null
         else { return }
-        restriction = field.name
+        unknownRestriction = field.name
     }
 
     func check() throws(Problem) {
-        if let restriction {
+        if let unknownRestriction {
             throw .invalid(
-                restriction, "is unknown; use role, organization, event_id or expires_at")
+                unknownRestriction, "is unknown; use role, organization, event_id or expires_at")
         }
         guard let event else { return }
         guard role == .door else { throw .invalid("event_id", "is only for the role door") }
         guard EventID(event) != nil else { throw .invalid("event_id", "must be an event's id") }
     }
 
+    /// Returns the command that stores the key. It has only the digest of the key's `text`.
     func command(_ text: String, for request: Request) throws(Problem) -> IssueKey {
         let own = request.incoming.organization
         let key = IssueKey(
@@ -181,6 +185,7 @@ extension Rendering {
         }
     }
 
+    /// The key as the API shows it, with an id that names this cluster's group.
     fileprivate func shown(_ row: KeyRow, secret: String? = nil) -> ShownKey {
         (KeyID(group: configuration.group, shard: .system, bits: row.content.id.bits), row, secret)
     }

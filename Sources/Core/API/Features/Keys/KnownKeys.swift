@@ -3,14 +3,16 @@ package import Inventory
 package import NodeCore
 package import Primitives
 
-/// The issued keys that a request handler knows.
+/// The API keys that the cluster has issued through `POST /keys`, as far as this thread knows them,
+/// and the verifier for buyers' tokens. Keys from the configuration file are looked up separately.
 package struct KnownKeys {
     let keyring: Keyring
     let tokens: TokenVerifier
     let now: WallTime
-    /// The real time, even if `holdfast dev` has advanced `now`.
+    /// The time for checking tokens. It is the real time, even if `holdfast dev` has advanced
+    /// `now`.
     let tokenTime: WallTime
-    /// Whether they include every key that was issued before the request arrived.
+    /// Whether `keyring` has every key that was issued before the request arrived.
     let areCurrent: Bool
 
     package init(
@@ -31,6 +33,7 @@ package struct KnownKeys {
         Base32.encode(random(), after: prefix) + Base32.encode(random())
     }
 
+    /// Whether the text has the form of an issued key.
     package static func mayHaveIssued(_ text: ArraySlice<UInt8>) -> Bool {
         text.count == prefix.utf8CodeUnitCount + 2 * Base32.uint128Length
             && prefix.withUTF8Buffer { text.starts(with: $0) }
@@ -65,16 +68,17 @@ struct Credential {
     /// Nil unless the cluster has issued the key, or the core has to restrict a token.
     var issued: Requester?
     var buyer: Buyer?
-    /// The key may be so new that this node doesn't know it yet. The request does nothing but wait
-    /// for a read index, and must then be admitted again.
+    /// Whether the key is unknown, but may be so new that this node doesn't know it yet. The
+    /// request then only waits until the node has caught up with the leader, and is admitted again.
     var isUnconfirmed = false
     /// Whether the key is that of the repair after a restore.
     var isRepair = false
 }
 
 extension Incoming {
-    /// The operation with its requester, if the core needs to know the requester. Holds are the
-    /// hot path, so those with a configuration key go without, unless they exchange seats.
+    /// Wraps the operation with its requester, so that the core can check and record who asked.
+    /// Holds are the hot path, so those with a key from the configuration file go without one,
+    /// unless they exchange seats.
     package func attributed(_ operation: Operation) -> Operation {
         switch operation {
         case .administer: return operation

@@ -3,19 +3,23 @@ import Inventory
 import NodeCore
 import Primitives
 
-// A restored cluster may lack sales, and may list refunds that were already paid. A shop that acted
-// on such answers would pay twice, so while the cluster has a repair's key, it serves only the
-// repair and the door. The refusal is 503, because programs stop at a 401, and return a buyer's
-// money at a 409.
+// Locks the API while a restored cluster is being repaired. A restored cluster may lack sales, and
+// may list refunds that were already paid. For example, if the backup is from 12:00 and a refund
+// was paid at 12:05, that refund is due again, and a shop that acted on it would pay twice.
+//
+// So as long as the special key for the repair exists, the cluster's sales are open only to that
+// key and to the door. Others get 503, because clients give up at a 401, and return a buyer's money
+// at a 409.
 
 extension Route {
     /// Throws unless this call may be made while the cluster is under repair.
     func checkDuringRepair(_ credential: Credential) throws(Problem) {
-        // An admin can end a repair whose key was lost, and can replace the shop's keys.
+        // Keys stay manageable, so that an admin can end a repair whose key was lost, and can
+        // replace the shop's keys.
         let isAboutKeys = endpoint == .issueKey || endpoint == .listKeys || endpoint == .revokeKey
         let isAboutSales =
             !(access == .open || isAboutCluster || isAboutKeys || endpoint == .reportHealth)
-        // The door's page reads its show, with any key that may admit guests.
+        // The door's page reads its event, with any key that may admit guests.
         let isReadByDoor = grants.contains(.doorKeys) && credential.role?.permits(.door) == true
         // Guests open their tickets without a key.
         let isForDoor =
@@ -30,8 +34,9 @@ extension Route {
 }
 
 extension Credential {
-    /// Lets the repair repeat a lost sale or payout in its seller's name, because only that seller
-    /// may cancel the order and pay its refunds out.
+    /// Switches the repair's credential to the seller that the header `Holdfast-Seller` names. The
+    /// repair repeats a lost sale or payout in its seller's name, because only that seller may
+    /// later cancel the order and pay out its refunds.
     mutating func actForSeller(namedIn head: RequestHead) throws(Problem) {
         guard let name = head.fields.text("holdfast-seller") else { return }
         let organization = head.fields.text("holdfast-organization")

@@ -3,9 +3,9 @@ import NodeCore
 package import PaymentProtocol
 import Primitives
 
-/// The pages for buyers and operators, which are files inside the program. They use only the public
-/// API. Their security policy allows nothing from elsewhere except pictures, and the provider's
-/// payment form if buyers pay with one.
+/// Serves the web pages for buyers, organizers, the door and operators, whose files are built into
+/// the program. They use only the public API. Their Content Security Policy allows nothing from
+/// elsewhere except pictures, and the provider's payment form if buyers pay with one.
 package struct WebPages: Sendable {
     fileprivate struct Page {
         var bytes: [UInt8]
@@ -15,11 +15,11 @@ package struct WebPages: Sendable {
 
     /// By path below `/pages`.
     private let pages: [String: Page]
-    /// The members that the pages know, and the policy for calling them. If monitoring needs a key,
-    /// only callers with such a key get the list. That is the operator's page, which then forbids
-    /// itself all other addresses.
+    /// The script with the URLs of all nodes. If monitoring needs a key, only callers with such a
+    /// key get this list. The policy of the operator's page then can't name the nodes, so that page
+    /// restricts itself to them once it has the list.
     private let members: Page
-    /// The members that all pages may call.
+    /// The URLs of the nodes that all pages may call. Empty if monitoring needs a key.
     private let openMembers: [String]
     /// Hashes of the buyer page's inline content, by the policy directive that must allow it.
     private let buyerHashes: [String: [String]]
@@ -86,7 +86,9 @@ package struct WebPages: Sendable {
         return Page(bytes, membersPath)
     }
 
-    /// - Parameter form: its scripts, frames and calls are allowed, too.
+    /// Builds a Content Security Policy.
+    /// - Parameter form: the provider's payment form, whose scripts, frames and calls are allowed,
+    ///   too.
     private static func policy(
         calling others: [String], _ form: PaymentForm? = nil, hashes: [String: [String]] = [:],
         framedBy shops: [String] = []
@@ -101,7 +103,7 @@ package struct WebPages: Sendable {
             let inline = hashes[directive] ?? []
             return ([directive] + origins + inline + more).joined(separator: " ")
         }
-        // A directive without sources is left to a more general one.
+        // Leave out a directive without sources, so that a more general one applies.
         .filter { $0.contains(" ") }
         let targets = form?.sources.first { $0.directive == "form-action" }?.origins ?? ["'none'"]
         let ancestors = shops.isEmpty ? "'none'" : shops.joined(separator: " ")
@@ -127,17 +129,17 @@ package struct WebPages: Sendable {
     package func response(to incoming: Incoming) -> HTTPResponse {
         if incoming.endpoint == .readPaymentForm { return formResponse(to: incoming) }
         let path = incoming.pagePath
-        let mayAsk = path == Self.membersPath && mayKnowMembers(incoming)
-        guard let page = mayAsk ? members : pages[path] else {
+        let getsMemberList = path == Self.membersPath && mayKnowMembers(incoming)
+        guard let page = getsMemberList ? members : pages[path] else {
             return incoming.problemResponse(Problem(.notFound, "There is nothing at this path."))
         }
-        let isKnown =
+        let isUnchanged =
             page.tag?.isNamed(ifNoneMatch: incoming.head.fields.values("if-none-match")) ?? false
-        return incoming.response(isKnown ? .notModified : .ok, isKnown ? [] : page.bytes) {
+        return incoming.response(isUnchanged ? .notModified : .ok, isUnchanged ? [] : page.bytes) {
             headers in
-            if !isKnown { headers.add("Content-Type", page.type) }
+            if !isUnchanged { headers.add("Content-Type", page.type) }
             if let tag = page.tag { headers.add("ETag", tag.headerValue) }
-            // All files must be from the same version of the program.
+            // Browsers must always revalidate, because all files must be from the same version.
             headers.add("Cache-Control", "no-cache")
             headers.add("Content-Security-Policy", policy(of: path))
             headers.add("X-Content-Type-Options", "nosniff")
@@ -147,12 +149,14 @@ package struct WebPages: Sendable {
             // Otherwise a service worker could only serve pages in its own folder.
             if path.starts(with: "door/") { headers.add("Service-Worker-Allowed", "/door") }
             if path == "buyer/worker.js" { headers.add("Service-Worker-Allowed", "/") }
-            // Some providers accept payments only from websites that they know. Some forms open the
-            // bank's page in another window, and wait for its result.
-            let isAlone = path != Self.buyerPath || !hasForm
-            headers.add("Referrer-Policy", isAlone ? "no-referrer" : "strict-origin")
+            // The buyer's page gets looser policies if it has a provider's form. Some providers
+            // accept payments only from websites that they know, so they need a referrer. Some
+            // forms open the bank's page in another window, and wait for its result.
+            let isIsolated = path != Self.buyerPath || !hasForm
+            headers.add("Referrer-Policy", isIsolated ? "no-referrer" : "strict-origin")
             headers.add(
-                "Cross-Origin-Opener-Policy", isAlone ? "same-origin" : "same-origin-allow-popups")
+                "Cross-Origin-Opener-Policy",
+                isIsolated ? "same-origin" : "same-origin-allow-popups")
         }
     }
 
@@ -223,4 +227,44 @@ extension Incoming {
         default: parameter
         }
     }
+}
+
+extension RouteGroup {
+    /// The routes that serve the built-in web pages. `WebPages` answers them.
+    static let pages = RouteGroup(
+        routes: [
+            Route(
+                .readBuyerPage, .get, "/", for: .open, "Load the page for buyers",
+                [.long, .tagged], answers: [.other("text/html")]
+            ) { _, _ in .page },
+            Route(
+                .readOperatorPage, .get, "/operate", for: .open, "Load the page for operators",
+                [.tagged], answers: [.other("text/html")]
+            ) { _, _ in .page },
+            Route(
+                .readOrganizerPage, .get, "/organize", for: .open, "Load the page for organizers",
+                [.tagged], answers: [.other("text/html")]
+            ) { _, _ in .page },
+            Route(
+                .readDoorPage, .get, "/door", for: .open, "Load the page that scans tickets",
+                [.tagged], answers: [.other("text/html")]
+            ) { _, _ in .page },
+            Route(
+                .readPageFile, .get, "/pages/{folder}/{file}",
+                [.text().such(as: "buyer"), .text().such(as: "app.js")], for: .open,
+                "Load a part of these pages", [.long, .tagged],
+                answers: [.other("text/javascript").or("text/css")]
+            ) { _, _ in .page },
+            // The posted body is ignored: the buyer's page remembers its purchase, and the provider
+            // is asked for the result.
+            Route(
+                .returnFromPayment, .post, "/payments/window/return", for: .open,
+                "Lead a buyer from the provider's page back to the page for buyers", [.anyNode],
+                answers: [DescribedAnswer(status: .seeOther, contents: [])]
+            ) { request, _ in
+                .respond(
+                    request.incoming.response(.seeOther) { $0.add("Location", "/?payment_intent") })
+            },
+        ],
+        documents: [])
 }

@@ -4,6 +4,8 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
+    /// The routes for an organization's shop profile: the name, contact, terms and colours that its
+    /// buyers see on the pages.
     static let shop = RouteGroup(
         routes: [
             Route(

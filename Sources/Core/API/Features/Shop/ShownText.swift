@@ -1,9 +1,10 @@
 import HTTPProtocol
 
-/// Text that pages show to buyers, and that no rule depends on.
+/// A kind of request field for text that pages show to buyers, such as a description, a link or a
+/// colour. No rule of the sale depends on such a text.
 struct ShownText: FieldKind {
     let bytesMax: Int
-    /// Completes a sentence that begins with the field's name.
+    /// The error message, without the field's name.
     let rule: String
     let example: String
     let isValid: @Sendable (String) -> Bool
@@ -22,6 +23,7 @@ extension FieldKind where Self == ShownText {
     static var description: Self { lines(bytesMax: 2_000) }
     static var address: Self { lines(bytesMax: 500) }
 
+    /// Printable text, which may have line breaks and tabs.
     static func lines(bytesMax: Int) -> Self {
         ShownText(
             bytesMax: bytesMax, rule: "must be 1 to \(bytesMax) bytes of plain text",
@@ -33,7 +35,8 @@ extension FieldKind where Self == ShownText {
         }
     }
 
-    /// Other schemes could run scripts. Browsers take `//` and `/\` for the start of a host.
+    /// An `https` URL or a path. Other schemes could run scripts. A path must not begin with `//`
+    /// or `/\`, because browsers take these for the start of a host.
     static var link: Self {
         ShownText(
             bytesMax: 1_000,

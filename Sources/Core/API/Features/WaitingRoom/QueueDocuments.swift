@@ -2,6 +2,10 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
+// The JSON responses of a waiting room, which the API calls a queue. A buyer who joins gets a
+// ticket. Tickets are numbered in the order of admission, and `serving` is the highest number that
+// has been admitted. Before the sale opens, tickets are in the lobby and have no number yet.
+
 extension NamedSchema {
     static let queue = ResponseBody<(view: QueueView, hasSettings: Bool)>("Queue") {
         queue, fields in
@@ -14,9 +18,10 @@ extension NamedSchema {
         }
     }
 
-    /// Leaves out the prices, because streams repeat this several times a second.
+    /// The waiting room's status in an event's stream. It leaves out the prices, because streams
+    /// repeat it several times a second.
     static let queueNews = ResponseBody<QueueView> { queue, fields in
-        fields.always("state", queue?.word, as: .oneOf(queueWords))
+        fields.always("state", queue?.word, as: .oneOf(queueStates))
         fields.always("serving", queue?.serving)
         fields.always("joined", queue?.joined)
         fields.always("rate_per_second", queue?.ratePerSecond)
@@ -31,31 +36,32 @@ extension NamedSchema {
     }
 
     static let ticket = ResponseBody<TicketView>("Ticket") { ticket, fields in
-        var (word, number, ahead) = ("lobby", UInt32?.none, UInt32?.none)
+        var (state, number, ahead) = ("lobby", UInt32?.none, UInt32?.none)
         var (seconds, until) = ([Int64]?.none, WallTime?.none)
         switch ticket?.state {
         case .lobby, nil: break
-        case .waiting(let place, let before, let estimate):
-            (word, number, ahead) = ("waiting", place, before)
+        case .waiting(let rank, let before, let estimate):
+            (state, number, ahead) = ("waiting", rank, before)
             seconds = estimate.map { [$0.lowerBound, $0.upperBound] }
-        case .admitted(let place, let end):
-            (word, number, ahead, until) = ("admitted", place, 0, end)
-        case .over(let place): (word, number) = ("over", place)
+        case .admitted(let rank, let end):
+            (state, number, ahead, until) = ("admitted", rank, 0, end)
+        case .over(let rank): (state, number) = ("over", rank)
         }
         fields.always("ticket", ticket?.ticket)
-        fields.always("state", word, as: .oneOf(["lobby", "waiting", "admitted", "over"]))
+        fields.always("state", state, as: .oneOf(["lobby", "waiting", "admitted", "over"]))
         fields.nullable("number", number)
         fields.nullable("ahead", ahead)
         fields.nullable("wait_seconds", seconds, as: .list(of: .count, 2...2))
         fields.nullable("admitted_until", until)
-        fields.always("queue_state", ticket?.queue.word, as: .oneOf(queueWords))
+        fields.always("queue_state", ticket?.queue.word, as: .oneOf(queueStates))
     }
 
-    private static let queueWords = ["open", "paused", "off", "sold_out"]
+    private static let queueStates = ["open", "paused", "off", "sold_out"]
 }
 
 extension Rendering {
-    /// A million clients may request this each second. It needs no key, so caches can answer them.
+    /// The waiting room's status. A million clients may request it each second. It needs no key, so
+    /// caches can answer them.
     func queue(_ queue: QueueView) -> HTTPResponse {
         incoming.json(.ok, .queue, (queue, incoming.endpoint == .setQueue)) { headers in
             let isRead = incoming.endpoint == .readQueue
@@ -69,8 +75,8 @@ extension Rendering {
         return incoming.json(isJoin ? .created : .ok, .ticket, ticket) { headers in
             headers.add("Cache-Control", "no-store")
             if isJoin {
-                let place = "/events/\(ticket.queue.event.text)/queue/\(ticket.ticket.text)"
-                headers.add("Location", HTTPHeaderValue(place) ?? "")
+                let location = "/events/\(ticket.queue.event.text)/queue/\(ticket.ticket.text)"
+                headers.add("Location", HTTPHeaderValue(location) ?? "")
                 addReplay(replay, to: &headers)
             }
             addRevision(nil, to: &headers)
@@ -79,7 +85,8 @@ extension Rendering {
 }
 
 extension QueueView {
-    /// An open or paused room shows `sold_out` when there is nothing left to wait for.
+    /// The state in the API. An open or paused room shows `sold_out` if there is nothing left to
+    /// wait for.
     var word: String {
         switch state {
         case .off: "off"

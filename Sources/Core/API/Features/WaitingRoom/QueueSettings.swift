@@ -2,11 +2,12 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// `PUT /events/{id}/queue`. Omitted settings stay as they are.
+/// The body of `PUT /events/{id}/queue`, which sets up an event's waiting room. Omitted settings
+/// stay as they are.
 struct QueueSettings: RequestBody {
     private var state: QueueState?
     private var ratePerSecond: UInt32?
-    /// Null means no limit.
+    /// The most buyers who are admitted at the same time. `null` means no limit.
     private var activeMax: UInt32??
     private var sessionSeconds: UInt32?
     private var hasDraw: Bool?
@@ -28,6 +29,7 @@ struct QueueSettings: RequestBody {
         }
     }
 
+    /// Requires at least one setting.
     func check() throws(Problem) {
         guard state == nil, ratePerSecond == nil, activeMax == nil, sessionSeconds == nil,
             hasDraw == nil, allowsRejoin == nil, beacon.named == nil, beacon.value == nil
@@ -35,6 +37,8 @@ struct QueueSettings: RequestBody {
         throw .invalid("state", "is missing")
     }
 
+    /// - Parameter secret: a new random secret, which the core uses if the room needs one for a
+    ///   draw.
     func command(at event: EventID, _ secret: Digest256) -> SetQueue {
         SetQueue(
             event: event, state: state, ratePerSecond: ratePerSecond,

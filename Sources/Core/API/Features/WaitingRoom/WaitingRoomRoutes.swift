@@ -4,17 +4,18 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
-    /// Routes for waiting rooms, where buyers wait for their turn.
+    /// The routes for waiting rooms, where buyers wait for their turn to hold seats. The API calls
+    /// a waiting room a queue, and a buyer's ticket proves their place in it.
     static let waitingRoom = RouteGroup(
         routes: [
             Route(
                 .setQueue, .put, "/events/{id}/queue", for: .organizerOrOperator,
                 "Open, pause or close a waiting room", [.long], body: .json(.queueSettings),
                 answers: [.json(.ok, .queue)], refusals: [.eventArchived]
-            ) { request, draw throws(Problem) in
+            ) { request, random throws(Problem) in
                 let event: EventID = try request.id(.event)
                 let settings = try request.body(QueueSettings())
-                let secret = Digest256(high: draw(), low: draw())
+                let secret = Digest256(high: random(), low: random())
                 return .write(.setQueue(settings.command(at: event, secret)))
             },
             Route(
@@ -28,12 +29,12 @@ extension RouteGroup {
                 .joinQueue, .post, "/events/{id}/queue", for: .buyer, limit: .joins,
                 "Join a waiting room", body: .json(.newTicket),
                 answers: [.json(.created, .ticket)], refusals: [.eventArchived, .limitExceeded]
-            ) { request, draw throws(Problem) in
+            ) { request, random throws(Problem) in
                 let event: EventID = try request.id(.event)
                 let named = try request.body(UserBody()).user
                 let user = try request.incoming.user(named: named)
                 return .write(
-                    .joinQueue(JoinQueue(event: event, user: user, ticketBits: draw())))
+                    .joinQueue(JoinQueue(event: event, user: user, ticketBits: random())))
             },
             Route(
                 .readTicket, .get, "/events/{id}/queue/{ticket}",
@@ -49,16 +50,16 @@ extension RouteGroup {
                 also: .otherEvents, limit: .queue, "List the entries in a draw", [.long],
                 answers: [.other("text/plain")],
                 refusals: [.eventArchived, .notOnSale]
-            ) { request, draw throws(Problem) in
+            ) { request, _ throws(Problem) in
                 try request.read(.drawEntries(try request.id(.event), from: 0))
             },
         ],
         documents: [.queueSettings, .newTicket, .queue, .priceCount, .ticket],
         problem: { refusal, _ in
             switch refusal {
-            case .feature(.waitingRoom(.admissionRequired(let fault))):
-                Problem(.admissionRequired, fault.sentence)
-            case .feature(.waitingRoom(.queueInvalid(let fault))): fault.problem
+            case .feature(.waitingRoom(.admissionRequired(let error))):
+                Problem(.admissionRequired, error.message)
+            case .feature(.waitingRoom(.queueInvalid(let error))): error.problem
             case .notFound(.queue):
                 Problem(
                     .notFound,
@@ -102,7 +103,7 @@ private struct QueuePosition: Equatable {
 // MARK: refusals
 
 extension AdmissionFault {
-    fileprivate var sentence: String {
+    fileprivate var message: String {
         switch self {
         case .noTicket:
             "This event has a waiting room. Join it, and send your ticket as queue_ticket once it "

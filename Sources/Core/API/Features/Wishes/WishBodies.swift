@@ -2,6 +2,10 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
+// The request bodies for wishes. A wish is a buyer's standing request for seats, which gets a hold
+// (an offer) once matching seats are free. A waiting list serves wishes in the order of arrival. A
+// ballot (`"order": "lot"`) serves them in the order of a random draw.
+
 /// `PUT /events/{id}/wishes`. Omitted settings stay as they are.
 struct WishSettings: RequestBody {
     private var state: WishListState?
@@ -19,6 +23,7 @@ struct WishSettings: RequestBody {
         beacon.visit(&fields)
     }
 
+    /// Requires at least one setting.
     func check() throws(Problem) {
         guard state == nil, order == nil, offerSeconds == nil, beacon.named == nil,
             beacon.value == nil
@@ -26,6 +31,8 @@ struct WishSettings: RequestBody {
         throw .invalid("state", "is missing")
     }
 
+    /// - Parameter secret: a new random secret, which the core uses if a ballot needs one for its
+    ///   draw.
     func command(at event: EventID, _ secret: Digest256) -> SetWishes {
         SetWishes(
             event: event, state: state, order: order ?? (beacon.named == nil ? nil : .lot),

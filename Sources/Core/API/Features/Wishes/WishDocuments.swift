@@ -2,6 +2,10 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
+// The JSON responses for waiting lists and ballots. A wish is a buyer's standing request for seats,
+// and an offer is the hold that it gets. A ballot is the first round of offers, in the order of a
+// random draw.
+
 extension NamedSchema {
     static let wishList = ResponseBody<WishListView>("WishList") { list, fields in
         fields.always("state", list?.state.rawValue, as: .oneOf(WishListState.self))
@@ -22,20 +26,20 @@ extension NamedSchema {
     }
 
     static let wish = ResponseBody<WishView>("Wish") { wish, fields in
-        var (word, position, ending) = ("waiting", Int?.none, WishView.Ending?.none)
+        var (state, position, ending) = ("waiting", Int?.none, WishView.Ending?.none)
         var (offer, order) = (WishOffer?.none, OrderID?.none)
         switch wish?.state {
-        case .waiting(let place): position = place
-        case .offered(let seats): (word, offer) = ("offered", seats)
-        case .served(let seats, let id): (word, offer, order) = ("served", seats, id)
-        case .over(let reason): (word, ending) = ("over", reason)
+        case .waiting(let rank): position = rank
+        case .offered(let seats): (state, offer) = ("offered", seats)
+        case .served(let seats, let id): (state, offer, order) = ("served", seats, id)
+        case .over(let reason): (state, ending) = ("over", reason)
         case nil: break
         }
         fields.always("wish_id", wish?.id)
         fields.always("user_id", wish?.user)
         fields.always("pick", wish, .wishedPick)
         fields.nullable("valid_until", wish?.validUntil)
-        fields.always("state", word, as: .oneOf(["waiting", "offered", "served", "over"]))
+        fields.always("state", state, as: .oneOf(["waiting", "offered", "served", "over"]))
         fields.maybe("hold_id", offer?.hold)
         fields.maybe("seat_ids", SeatNames(offer?.seats, wish?.event.layout))
         fields.maybe("expires_at", order == nil ? offer?.expiresAt : nil)
@@ -70,6 +74,8 @@ extension NamedSchema {
         fields.maybe("holder", change?.holder, .shownHolder)
     }
 
+    /// The free seats and the prices when a ballot's lobby closed, so that anybody can recompute
+    /// the ballot's result.
     static let ballotHall = ResponseBody<HallRow>("BallotHall") { hall, fields in
         let free = hall.map { Hex.encode($0.free) }
         fields.always("free", free)
@@ -90,13 +96,14 @@ extension Rendering {
     func wish(_ wish: WishView, _ replay: Replay) -> HTTPResponse {
         let isNew = incoming.endpoint == .makeWish
         var shown = wish
-        // An order leads to its wish's id, and may have been handed on.
+        // Only sellers and the wish's creator see the holder. Others could get the wish's id from
+        // its order, which may have been handed to another person.
         shown.holder = incoming.isBySeller || isNew && replay == .first ? wish.holder : nil
         return incoming.json(isNew ? .created : .ok, .wish, shown) { headers in
             headers.add("Cache-Control", "no-store")
             if isNew {
-                let place = "/events/\(wish.event.event.event.text)/wishes/\(wish.id.text)"
-                headers.add("Location", HTTPHeaderValue(place) ?? "")
+                let location = "/events/\(wish.event.event.event.text)/wishes/\(wish.id.text)"
+                headers.add("Location", HTTPHeaderValue(location) ?? "")
                 addReplay(replay, to: &headers)
             }
             addRevision(nil, to: &headers)

@@ -4,17 +4,19 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
-    /// Routes for waiting lists and ballots.
+    /// The routes for waiting lists and ballots. A buyer makes a wish, which is a standing request
+    /// for seats, and gets a hold (an offer) once matching seats are free. A waiting list serves
+    /// wishes in the order of arrival, and a ballot in the order of a random draw.
     static let wishes = RouteGroup(
         routes: [
             Route(
                 .setWishes, .put, "/events/{id}/wishes", for: .organizerOrOperator,
                 "Open or close a waiting list or ballot", body: .json(.wishSettings),
                 answers: [.json(.ok, .wishList)], refusals: [.eventArchived]
-            ) { request, draw throws(Problem) in
+            ) { request, random throws(Problem) in
                 let event: EventID = try request.id(.event)
                 let settings = try request.body(WishSettings())
-                let secret = Digest256(high: draw(), low: draw())
+                let secret = Digest256(high: random(), low: random())
                 return .write(.feature(.wishes(.set(settings.command(at: event, secret)))))
             },
             publicRead(
@@ -27,11 +29,11 @@ extension RouteGroup {
                 refusals: [
                     .eventArchived, .limitExceeded, .notOnSale, .wishExists, .admissionRequired,
                 ]
-            ) { request, draw throws(Problem) in
+            ) { request, random throws(Problem) in
                 let event: EventID = try request.id(.event)
                 let body = try request.body(
                     WishBody(seatsMax: request.configuration.seatsPerRequestMax))
-                var wish = body.command(at: event, bits: draw())
+                var wish = body.command(at: event, bits: random())
                 wish.user = try request.incoming.user(named: wish.user)
                 return .write(.feature(.wishes(.make(wish))))
             },
@@ -91,6 +93,7 @@ extension RouteGroup {
             }
         })
 
+    /// A `GET` route that needs no key.
     private static func publicRead(
         _ endpoint: Endpoint, _ path: StaticString, _ summary: String, _ read: WishRead,
         _ traits: Route.Traits, _ answer: DescribedAnswer

@@ -1,48 +1,55 @@
 import HTTPProtocol
 
-/// Reads a body's values straight into its variables, without a tree. A body names each of its
-/// fields to the reader, which also makes the schema in the API's description from these calls.
+/// Reads a request's JSON body straight into a `RequestBody`'s variables, without building a tree.
+///
+/// For each key in the JSON, the reader calls the body's `visitFields`, which lists all its fields
+/// with calls such as `fields.required("amount", &amount, …)`. The call whose name matches the key
+/// reads the value, and the other calls do nothing. If no call matches, the field is ignored with a
+/// warning. The same calls also produce the body's schema in `/openapi.json`.
 struct BodyReader {
     var json: JSONReader
-    /// The first value that has the right type but isn't allowed. It is reported only if the whole
-    /// body can be read, because errors of form come first.
+    /// The problem with the first value that has the right JSON type but isn't allowed. It is
+    /// reported only if the whole body can be read, because syntax and type errors come first.
     private(set) var fault: Problem?
-    /// Like `fault`, but it counts even inside an added field, because ignoring it would do harm.
+    /// Like `firstProblem`, but it rejects the request even inside `ignoringIfInvalid`, because
+    /// ignoring the value would do harm.
     var harm: Problem?
     var ignored: IgnoredFields
-    /// Whether a name that is nearly a known one is an error.
+    /// Whether an unknown name that resembles a known one is an error.
     private var refusesMisspellings: Bool
     /// Whether the request's token names its user.
     var hasBuyer = false
     /// Whether any field has been given a value.
     private(set) var hasValue = false
 
-    /// How far an object has been read.
+    /// The state of reading one JSON object.
     private struct Progress {
         /// The field whose value comes next.
         var key: JSONKey?
-        /// Whether that value is still unread.
-        var isOpen = false
-        /// The number of the next required field, and a bit for each one that was found.
-        var number: UInt64 = 0
-        var come: UInt64 = 0
+        /// Whether no field has read that value yet.
+        var isValuePending = false
+        /// The index of the next required field, and a bit for each required field that was read.
+        var requiredIndex: UInt64 = 0
+        var requiredSeen: UInt64 = 0
         /// Whether the object ended without all its required fields.
         var isIncomplete = false
-        /// Whether the fields that are being visited were added to a released call.
-        var isAdded = false
-        /// Whether the next value is left unread, although its field is known.
-        var isMisfit = false
+        /// Whether the fields that are being visited are inside `ignoringIfInvalid`.
+        var isLenient = false
+        /// Whether the next value was left unread because it is invalid, although its field is
+        /// known.
+        var isInvalid = false
         /// Collects the names of all fields, once an unknown field was found.
-        var names: [(name: StaticString, isAdded: Bool)]?
+        var names: [(name: StaticString, isLenient: Bool)]?
 
-        // Inlined, so that a field that isn't the next one costs only this check.
-        @inline(__always) mutating func takes(_ name: StaticString) -> Bool {
-            guard isOpen else {
-                names?.append((name, isAdded))
+        // Returns whether the pending value belongs to the field with this name, and claims it if
+        // so. Inlined, so that every other field costs only this check.
+        @inline(__always) mutating func claims(_ name: StaticString) -> Bool {
+            guard isValuePending else {
+                names?.append((name, isLenient))
                 return false
             }
             guard name ~= key.unsafelyUnwrapped else { return false }
-            isOpen = false
+            isValuePending = false
             return true
         }
     }
@@ -78,24 +85,28 @@ struct BodyReader {
         try json.beginObject()
         while let key = try json.nextKey() {
             progress.key = key
-            (progress.isOpen, progress.number) = (true, 0)
-            let named = ignored.count
+            (progress.isValuePending, progress.requiredIndex) = (true, 0)
+            let ignoredBefore = ignored.count
             body.visitFields(&self)
             if let error { throw error }
-            if progress.isOpen {
+            if progress.isValuePending {
                 try ignore(key, of: &body, &known)
-            } else if ignored.count > named {
-                ignored.nest(from: named, in: key.text)
+            } else if ignored.count > ignoredBefore {
+                ignored.nest(from: ignoredBefore, in: key.text)
             }
         }
-        guard progress.key == nil || progress.come != 1 << progress.number - 1 else { return }
-        (progress.isOpen, progress.number, progress.isIncomplete) = (false, 0, true)
+        // If the object was empty or a required field's bit is missing, visit the fields once more,
+        // so that the first missing one reports itself.
+        guard progress.key == nil || progress.requiredSeen != 1 << progress.requiredIndex - 1 else {
+            return
+        }
+        (progress.isValuePending, progress.requiredIndex, progress.isIncomplete) = (false, 0, true)
         body.visitFields(&self)
         if let error { throw error }
     }
 
-    /// All names of an object's fields, and those that can't be misspelt.
-    private typealias KnownNames = (all: [StaticString], guarded: [StaticString])
+    /// The names of an object's fields: all of them, and those whose misspelling is an error.
+    private typealias KnownNames = (all: [StaticString], spellChecked: [StaticString])
 
     /// Skips a value that no field has taken.
     /// - Parameter known: made once for an object, because it may have thousands of unknown fields.
@@ -104,25 +115,27 @@ struct BodyReader {
     ) throws(JSONError) {
         let name = key.text
         let field = IgnoredField(
-            name: name, misfit: progress.isMisfit ? ignored.misfit(name) : nil, reader: json)
-        if progress.isMisfit {
-            progress.isMisfit = false
+            name: name, misfit: progress.isInvalid ? ignored.misfit(name) : nil, reader: json)
+        if progress.isInvalid {
+            progress.isInvalid = false
             try json.skipValue()
         } else {
             let names = known ?? names(of: &body)
             known = names
             let isInAnswer = Body.answerFields.contains { $0 ~= key }
-            try json.skipValue(of: key, besides: isInAnswer ? [] : names.guarded)
+            try json.skipValue(of: key, besides: isInAnswer ? [] : names.spellChecked)
             ignored.addUnknown(name, of: Body.self, known: names.all)
         }
         try body.notice(field)
     }
 
     private mutating func names(of body: inout some RequestBody) -> KnownNames {
-        (progress.isOpen, progress.number, progress.names) = (false, 0, [])
+        (progress.isValuePending, progress.requiredIndex, progress.names) = (false, 0, [])
         body.visitFields(&self)
         let names = progress.names.take() ?? []
-        return (names.map(\.name), names.filter { refusesMisspellings && !$0.isAdded }.map(\.name))
+        return (
+            names.map(\.name), names.filter { refusesMisspellings && !$0.isLenient }.map(\.name)
+        )
     }
 
     /// The next value, without reading it.
@@ -131,7 +144,7 @@ struct BodyReader {
         return try ahead.value()
     }
 
-    /// Notes that the value that was read last isn't allowed.
+    /// Rejects the value that was read last. Reading continues, and only the first problem is kept.
     mutating func note(_ problem: Problem) { fault = fault ?? problem }
 
     // MARK: fields
@@ -139,12 +152,12 @@ struct BodyReader {
     @inline(__always) mutating func required<Kind: FieldKind>(
         _ name: StaticString, _ value: inout Kind.Value, _ kind: @autoclosure () -> Kind
     ) {
-        let bit: UInt64 = 1 << progress.number
-        progress.number += 1
-        if progress.takes(name) {
-            if let new = read(kind(), isFirst: progress.come & bit == 0) { value = new }
-            progress.come |= bit
-        } else if progress.isIncomplete, progress.come & bit == 0, error == nil {
+        let bit: UInt64 = 1 << progress.requiredIndex
+        progress.requiredIndex += 1
+        if progress.claims(name) {
+            if let new = read(kind(), isFirst: progress.requiredSeen & bit == 0) { value = new }
+            progress.requiredSeen |= bit
+        } else if progress.isIncomplete, progress.requiredSeen & bit == 0, error == nil {
             error = json.missing(name)
         } else if described != nil {
             describe(name, kind(), as: Schema.Field.always)
@@ -155,7 +168,7 @@ struct BodyReader {
         _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind
     ) {
         if described != nil { return describe(name, kind(), as: Schema.Field.maybe) }
-        guard progress.takes(name) else { return }
+        guard progress.claims(name) else { return }
         if let new = read(kind(), isFirst: value == nil) { value = new }
     }
 
@@ -164,16 +177,17 @@ struct BodyReader {
         _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind
     ) {
         if described != nil { return describe(name, kind()) { .maybe($0, $1.orNull) } }
-        guard progress.takes(name), !takesNull() else { return }
+        guard progress.claims(name), !takesNull() else { return }
         if let new = read(kind(), isFirst: value == nil) { value = new }
     }
 
-    /// Optional fields that were added after the call was released. A shop may already send a field
-    /// of its own under such a name, so a value that doesn't fit is ignored.
+    /// Visits optional fields whose invalid values are ignored with a warning. Use it for every
+    /// field that is added to a released route, because a shop may already send a field of its own
+    /// under that name, and its requests must keep working.
     @inline(__always) mutating func added(_ visit: (inout Self) -> Void) {
-        progress.isAdded = true
+        progress.isLenient = true
         visit(&self)
-        progress.isAdded = false
+        progress.isLenient = false
     }
 
     @inline(never) private mutating func describe(
@@ -184,7 +198,7 @@ struct BodyReader {
     private mutating func read<Kind: FieldKind>(_ kind: Kind, isFirst: Bool) -> Kind.Value? {
         do {
             if !isFirst { try json.refuseDuplicate(true) }
-            if progress.isAdded { return readIfValid(kind) }
+            if progress.isLenient { return readIfValid(kind) }
             hasValue = true
             return try kind.read(&self)
         } catch {
@@ -193,7 +207,8 @@ struct BodyReader {
         }
     }
 
-    /// Leaves a value that doesn't fit unread, like that of an unknown field.
+    /// Reads the value with a copy of the reader. If the value is invalid, it stays unread, and is
+    /// then skipped like the value of an unknown field.
     private mutating func readIfValid<Kind: FieldKind>(_ kind: Kind) -> Kind.Value? {
         let name = progress.key?.text ?? ""
         if ignored.misfit(name) == nil {
@@ -211,7 +226,7 @@ struct BodyReader {
                 ignored.addInvalid(name, Problem(error))
             }
         }
-        (progress.isOpen, progress.isMisfit) = (true, true)
+        (progress.isValuePending, progress.isInvalid) = (true, true)
         return nil
     }
 

@@ -9,8 +9,8 @@ protocol FieldKind {
 
     var schema: Schema { get }
 
-    /// Reads the next value. If it has the right type but isn't allowed, that is noted, and the
-    /// returned value is never used.
+    /// Reads the next value. If it has the right JSON type but isn't allowed, this calls
+    /// `body.reject` and returns a placeholder, which is never used.
     func read(_ body: inout BodyReader) throws(JSONError) -> Value
 }
 
@@ -26,7 +26,8 @@ struct IDKind: FieldKind {
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
         let sent = try body.json.string()
         let text = isNormalized ? sent.normalized : sent
-        // Only the first fault is reported, and finding a value's path reads the body again.
+        // Only the first problem is reported, so skip the check if there already is one: finding a
+        // value's path reads the whole body again.
         guard !mayBeEmpty || !text.isEmpty, body.fault == nil else { return text }
         do throws(Problem) { try FieldRule.requireID(text, body.json.path) } catch {
             body.note(error)
@@ -41,7 +42,7 @@ extension FieldKind where Self == IDKind {
     static var label: Self { IDKind(isNormalized: true) }
 }
 
-/// The same, for a text that stays in the request's bytes.
+/// Like `IDKind`, but the text stays in the request's bytes and isn't copied.
 struct SharedIDKind: FieldKind {
     var schema: Schema { IDKind().schema }
 
@@ -53,7 +54,7 @@ struct SharedIDKind: FieldKind {
     }
 }
 
-/// Text with rules that the body defines.
+/// Any string. The body checks it itself, and `schema` only describes it.
 struct TextKind: FieldKind {
     let schema: Schema
 
@@ -65,6 +66,7 @@ extension FieldKind where Self == TextKind {
     static func text(_ schema: Schema) -> Self { TextKind(schema: schema) }
 }
 
+/// An ISO 4217 code, such as `EUR`.
 struct CurrencyKind: FieldKind {
     /// Whether to remove outer blanks and invisible characters.
     let isNormalized: Bool
@@ -103,6 +105,7 @@ struct IntegerKind<Number: FixedWidthInteger>: FieldKind {
     }
 }
 
+/// An RFC 3339 time.
 struct TimeKind: FieldKind {
     var schema: Schema { .time }
 
@@ -123,16 +126,16 @@ extension FieldKind where Self == TimeKind {
     static var time: Self { TimeKind() }
 }
 
-/// One of several words, each of which stands for a value.
+/// One of several fixed strings, each of which stands for a value.
 struct ChoiceKind<Value>: FieldKind {
-    let choices: [(word: String, value: Value)]
-    /// Completes a sentence that begins with the field's name.
+    let choices: [(name: String, value: Value)]
+    /// The error message, without the field's name: "must be open, paused or off".
     let rule: String
-    var schema: Schema { .oneOf(choices.map(\.word)) }
+    var schema: Schema { .oneOf(choices.map(\.name)) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> Value {
-        let word = try body.json.string()
-        if let choice = choices.first(where: { $0.word == word }) { return choice.value }
+        let name = try body.json.string()
+        if let choice = choices.first(where: { $0.name == name }) { return choice.value }
         body.note(.invalid(body.json.path, rule))
         return choices[0].value
     }
@@ -140,7 +143,7 @@ struct ChoiceKind<Value>: FieldKind {
 
 extension FieldKind {
     static func choice<Value>(
-        _ choices: [(word: String, value: Value)], _ rule: String
+        _ choices: [(name: String, value: Value)], _ rule: String
     ) -> Self where Self == ChoiceKind<Value> {
         ChoiceKind(choices: choices, rule: rule)
     }
@@ -162,7 +165,7 @@ struct InlineSeatsKind: FieldKind {
     }
 }
 
-/// The same as an array.
+/// Like `InlineSeatsKind`, but the result is an array.
 struct SeatsKind: FieldKind {
     let countMax: Int
     var schema: Schema { .seats(max: countMax) }
@@ -199,11 +202,12 @@ extension FieldKind {
     }
 }
 
-/// A list of such objects.
+/// A list of objects with fields of their own.
 struct ObjectsKind<Element: RequestBody>: FieldKind {
     let empty: Element
     let name: NamedSchema
-    /// The limits in the description. A list that is too long has an error code of its own.
+    /// The lengths that the schema allows. Reading doesn't check them, because the body rejects a
+    /// list that is too long with its own error code.
     let counts: ClosedRange<Int>
     var schema: Schema { .list(of: .named(name), counts) }
 
@@ -212,10 +216,10 @@ struct ObjectsKind<Element: RequestBody>: FieldKind {
         try body.json.beginArray()
         while try body.json.nextElement() {
             var element = empty
-            let named = body.ignored.count
+            let ignoredBefore = body.ignored.count
             try body.readObject(into: &element)
-            if body.ignored.count > named {
-                body.ignored.nest(from: named, in: "[\(elements.count)]")
+            if body.ignored.count > ignoredBefore {
+                body.ignored.nest(from: ignoredBefore, in: "[\(elements.count)]")
             }
             elements.append(element)
         }

@@ -1,6 +1,7 @@
 import HTTPProtocol
 
-/// The name of a field as words, so that `refundAmount` and `refund_amounts` are the same.
+/// The name of an unknown field, split into words, so that the API can guess what the client meant
+/// by it. `refundAmount` and `refund_amounts` both become `refund` and `amount`.
 struct FieldName {
     /// Real field names are never longer.
     private static let bytesMax = 64
@@ -9,7 +10,8 @@ struct FieldName {
     /// In lower case and in the singular.
     private(set) var words: [String] = []
 
-    /// Words end at anything but a letter, and before a capital that follows a small letter.
+    /// A word ends at any character that isn't a letter, and before a capital that follows a
+    /// lower-case letter.
     init(_ text: String) {
         self.text = text
         var (word, wasSmall) = ("", false)
@@ -23,6 +25,7 @@ struct FieldName {
         end(&word)
     }
 
+    /// Adds the finished word without a plural "s", and drops "is", as in `isPaid`.
     private mutating func end(_ word: inout String) {
         if word.utf8.count > 2, word.hasSuffix("s"), !word.hasSuffix("us") { word.removeLast() }
         if !word.isEmpty, word != "is" { words.append(word) }
@@ -46,7 +49,8 @@ struct FieldName {
 }
 
 extension JSONValue {
-    /// The value as yes or no, in the ways that programs write these. Nil for other values.
+    /// The value as a Boolean. Also accepts 0, 1, and strings such as "yes" and "false". Nil for
+    /// other values.
     var asFlag: Bool? {
         switch self {
         case .boolean(let flag): flag

@@ -2,7 +2,8 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-// Rules for fields that occur in several requests.
+// Checks for values that occur in several requests, such as ids, names and lists of seats, and the
+// conversion of parsing errors into a `Problem` (an HTTP error response).
 
 extension Problem {
     init(_ error: JSONError) {
@@ -25,7 +26,8 @@ extension Problem {
         }
     }
 
-    /// For a body that isn't JSON. Adds the place and name of the invalid character.
+    /// Returns the problem for a body that isn't JSON, with the position and the name of the
+    /// invalid character in its detail.
     func placed(in body: [UInt8]) -> Problem {
         var problem = self
         do {
@@ -56,6 +58,7 @@ extension UnsafeBufferPointer<UInt8> {
         if isPrintableASCII { return true }
         var last: UInt8 = 0
         for byte in self {
+            // In UTF-8, the C1 control characters are C2 80 to C2 9F.
             guard byte >= 0x20, byte != 0x7F, last != 0xC2 || byte >= 0xA0 else { return false }
             last = byte
         }
@@ -70,12 +73,13 @@ extension String {
         return text.withUTF8 { $0.isPrintable(bytesMax: bytesMax) }
     }
 
-    /// The end of a sentence, which names the first control character. Empty if there is none.
+    /// The end of an error message, which names the first control character and its position. Empty
+    /// if the text has none.
     fileprivate var unprintable: String {
-        let place = TextPosition(
+        let position = TextPosition(
             in: Array(utf8), ofFirst: { $0.properties.generalCategory == .control })
-        guard let place, let character = place.character else { return "" }
-        return ", but contains \(character.title) at \(place)"
+        guard let position, let character = position.character else { return "" }
+        return ", but contains \(character.title) at \(position)"
     }
 }
 
@@ -113,14 +117,14 @@ enum FieldRule {
         }
         // Compared by bytes, so two Unicode spellings of an id are different ids here. Holds have
         // few seats, and for few seats a set would take longer.
-        let areFew = seats.count <= 16
+        let isShortList = seats.count <= 16
         var seen: Set<[UInt8]> = []
         for index in 0..<seats.count {
             guard seats.withText(at: index, \.isID) else {
                 throw .invalidID(seats.wrappedValue[index], "\(field())[\(index)]")
             }
             let isRepeated = seats.withText(at: index) { seat in
-                areFew
+                isShortList
                     ? (0..<index).contains { seats.withText(at: $0, seat.hasSameBytes) }
                     : !seen.insert(Array(seat)).inserted
             }

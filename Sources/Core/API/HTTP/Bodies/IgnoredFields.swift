@@ -1,6 +1,10 @@
 import HTTPProtocol
 
-/// The fields and parameters that were ignored, for the header `Holdfast-Warning`.
+/// The fields and query parameters of a request that were ignored. The response lists them in its
+/// header `Holdfast-Warning`, for example `unknown field "ttl"; did you mean "ttl_seconds"?`.
+///
+/// A client that sends `Prefer: handling=strict` (strict handling) gets an error for most of them
+/// instead: see `refusal`.
 struct IgnoredFields: Sendable {
     /// A body may have thousands of unknown fields. Only the first are named.
     private static let countMax = 32
@@ -19,13 +23,16 @@ struct IgnoredFields: Sendable {
     }
 
     private enum Reason {
-        /// `object` is the type of the field's object, so that a list's elements count as one.
+        /// `object` is the type of the object that has the field, so that a field which all
+        /// elements of a list have is reported only once.
         case unknown(object: ObjectIdentifier, meant: StaticString?)
+        /// The field is known, but its value is invalid.
         case misfit(Problem)
-        /// A release accepted the value, so even strict handling only warns.
-        case formerlyFit(Problem)
+        /// The value is invalid, but an earlier version accepted it, so even strict handling only
+        /// warns.
+        case formerlyAccepted(Problem)
         case parameter(meant: StaticString?)
-        /// A payment was reported before, with this other reference.
+        /// The payment was already reported, with the reference that is given here.
         case recorded(String)
     }
 
@@ -58,18 +65,21 @@ struct IgnoredFields: Sendable {
         fields.append(Field(name: name, reason: .parameter(meant: meant)))
     }
 
-    /// Comes first, so that other warnings can't crowd it out.
+    /// Warns that a payment was already recorded with another reference. This warning comes first,
+    /// so that other warnings can't crowd it out.
     mutating func addReference(_ name: String, recorded: String) {
         fields.insert(Field(name: name, reason: .recorded(recorded)), at: 0)
     }
 
-    /// Adds a known field whose value doesn't fit.
-    mutating func addInvalid(_ name: String, _ problem: Problem, wasFit: Bool = false) {
-        fields.append(Field(name: name, reason: wasFit ? .formerlyFit(problem) : .misfit(problem)))
+    /// Adds a known field whose value is invalid.
+    /// - Parameter wasAccepted: whether an earlier version accepted this value.
+    mutating func addInvalid(_ name: String, _ problem: Problem, wasAccepted: Bool = false) {
+        fields.append(
+            Field(name: name, reason: wasAccepted ? .formerlyAccepted(problem) : .misfit(problem)))
     }
 
-    /// Why the value of a field of the object that is being read doesn't fit.
-    /// - Parameter name: nil for any such field.
+    /// Returns the problem for which a field of the current object was ignored, or nil.
+    /// - Parameter name: the field's name, or nil for the first invalid field.
     func misfit(_ name: String? = nil) -> Problem? {
         for field in fields where field.parent.isEmpty && field.name == name ?? field.name {
             if case .misfit(let problem) = field.reason { return problem }
@@ -77,7 +87,8 @@ struct IgnoredFields: Sendable {
         return nil
     }
 
-    /// Puts a field's name, or an index in brackets, before the paths that were added last.
+    /// Prefixes the paths of the fields from `start` on with `step`, which is the name of their
+    /// object or an index in brackets. For example, `name` becomes `holder.name`.
     mutating func nest(from start: Int, in step: String) {
         for index in start..<count {
             let inner = fields[index].parent
@@ -85,19 +96,19 @@ struct IgnoredFields: Sendable {
         }
     }
 
-    /// The answer to a client that wants nothing to be ignored. Nil if nothing was.
+    /// The error for a client that asked for strict handling. Nil if warnings are enough.
     var refusal: Problem? {
-        var (unknown, misfit): (Problem?, Problem?)
+        var (unknown, invalid): (Problem?, Problem?)
         for field in fields {
             switch field.reason {
             case .unknown(_, let meant):
                 let problem = Problem.unknownField(field.path, use: meant)
                 if unknown == nil { unknown = problem } else { unknown?.errors += problem.errors }
-            case .misfit(let problem): misfit = misfit ?? problem
-            case .formerlyFit, .parameter, .recorded: break
+            case .misfit(let problem): invalid = invalid ?? problem
+            case .formerlyAccepted, .parameter, .recorded: break
             }
         }
-        return unknown ?? misfit
+        return unknown ?? invalid
     }
 
     /// The header's value, in printable ASCII.
@@ -112,7 +123,7 @@ struct IgnoredFields: Sendable {
                 case .recorded(let reference):
                     "ignored field \"\(name)\"; the recorded reference is "
                         + "\"\(reference.escaped(bytesMax: Self.warningBytesMax / 2))\""
-                case .misfit(let problem), .formerlyFit(let problem):
+                case .misfit(let problem), .formerlyAccepted(let problem):
                     "ignored field \"\(name)\"; "
                         + problem.firstError.escaped(bytesMax: Self.reasonBytesMax)
                 }
@@ -129,12 +140,12 @@ struct IgnoredFields: Sendable {
     }
 }
 
-/// A field that is about to be ignored, for bodies in which that may do harm.
+/// A field that is about to be ignored. A body inspects it if ignoring it could do harm.
 struct IgnoredField {
     let name: String
-    /// Why the value doesn't fit. Nil if the field is unknown.
+    /// Why the value is invalid. Nil if the field is unknown.
     let misfit: Problem?
-    /// Stands before the value.
+    /// A reader that is positioned just before the field's value.
     let reader: JSONReader
 
     func value() throws(JSONError) -> JSONValue {
@@ -157,7 +168,7 @@ extension Problem {
 }
 
 extension String {
-    /// With the escapes of a JSON string for all but printable ASCII, and cut if it is long.
+    /// Escapes everything but printable ASCII as a JSON string does, and truncates a long text.
     fileprivate func escaped(bytesMax: Int) -> String {
         var text = ""
         for unit in utf16 {

@@ -1,18 +1,21 @@
-// Amounts as forms and programs with floating point send them, such as `"1500"` or `15.0`. Such an
-// amount may be in the minor or the major unit, so it is never used. It is only compared with the
-// real amount, to find out whether ignoring it would cost money.
+// Handles amounts that aren't JSON integers, such as `"1500"` from a form or `15.0` from a program
+// with floating point. Such a loose amount may be in the minor unit (cents) or the major unit
+// (euros), so it is never charged or refunded. It is only compared with the real amount, to find
+// out whether ignoring it would cost somebody money.
 
 import HTTPProtocol
 import Inventory
 import NodeCore
 import Primitives
 
+/// An amount whose unit isn't known.
 struct LooseAmount {
     let whole: Int64
     /// The digits after the point. Nil if there is no point.
     var fraction: Substring?
 
-    /// Whether this is the amount in either unit.
+    /// Whether this equals `amount`, which is in minor units, if it is read in either unit. For
+    /// example, `1500`, `15` and `15.00` all match 1500 EUR cents, but `15.5` doesn't.
     func matches(_ amount: Int64, _ currency: String) -> Bool {
         let (digits, decimals) = (fraction ?? "", currencyDecimals(currency))
         guard digits.dropFirst(decimals).allSatisfy({ $0 == "0" }) else { return false }
@@ -42,11 +45,11 @@ extension LooseAmount {
 
 // MARK: expected_amount
 
-/// The value of the lenient field `expected_amount`.
+/// The value of `expected_amount`, with which a client says what it believes the price to be.
 enum ExpectedAmount {
     case exact(Int64)
     /// A text of digits, or a number with a zero fraction.
-    indirect case loose(Int64, misfit: Problem)
+    indirect case loose(Int64, problem: Problem)
 }
 
 struct ExpectedAmountKind: FieldKind {
@@ -59,11 +62,12 @@ struct ExpectedAmountKind: FieldKind {
             guard let number = (try? body.json.value()).flatMap(Self.wholeNumber) else {
                 throw error
             }
-            return .loose(number, misfit: Problem(error))
+            return .loose(number, problem: Problem(error))
         }
     }
 
-    /// A number that is too large becomes the largest one, which is no amount either.
+    /// Returns the value of `"1500"`, `1500.0` or `1.5E3`, or nil if it isn't a whole number. A
+    /// number that is too large becomes `Int64.max`, which matches no real amount either.
     private static func wholeNumber(_ value: JSONValue) -> Int64? {
         if let text = value.text, !text.isEmpty, text.utf8.allSatisfy({ 0x30...0x39 ~= $0 }) {
             return Int64(text) ?? .max
@@ -81,18 +85,20 @@ struct ExpectedAmountKind: FieldKind {
     }
 }
 
-/// How far a loose `expected_amount` has been compared with the real amount.
+/// The progress of comparing a loose `expected_amount` with the real amount.
 ///
 /// For example, the core gets `"20"` as 20, and refuses it, because the hold costs 2000. That is
 /// the same in the major unit, so the request is decoded again, and now expects 2000.
 enum AmountComparison {
+    /// The core is about to compare this number with the real amount.
     case pending(Int64)
-    /// The field is ignored. The core has to find this amount, if any.
+    /// The comparison is over. The command now expects this amount, or any amount if it is nil.
     case done(Int64?)
 }
 
 extension Request {
-    /// The amount that the command has to expect.
+    /// Returns the amount that the core must find for the command to succeed, or nil for any
+    /// amount.
     /// - Parameter applies: false if the request moves no money.
     mutating func expectedAmount(
         _ sent: ExpectedAmount?, applies: Bool = true
@@ -103,24 +109,26 @@ extension Request {
             guard applies else { return nil }
             incoming.notes.newField = "expected_amount"
             return amount
-        case .loose(let number, let misfit)?:
+        case .loose(let number, let problem)?:
             if incoming.notes.comparison == nil {
                 incoming.notes.comparison = applies ? .pending(number) : .done(nil)
-                incoming.notes.ignored.addInvalid("expected_amount", misfit, wasFit: true)
+                incoming.notes.ignored.addInvalid("expected_amount", problem, wasAccepted: true)
             }
             let isStrict = incoming.head.fields.prefersStrictHandling
-            // Strict handling refuses the request in any case, so it expects an impossible amount.
+            // Strict handling rejects the request in any case. So the command expects an impossible
+            // amount, which makes sure that it changes nothing.
             guard case .done(let amount)? = incoming.notes.comparison else {
                 return isStrict ? -Int64.max : number
             }
-            if isStrict { throw misfit }
+            if isStrict { throw problem }
             return amount
         }
     }
 }
 
 extension Incoming {
-    /// The request to decode again. Nil if the answer is for the client.
+    /// Returns the request to decode again now that the core has answered the comparison, or nil if
+    /// the answer goes to the client.
     func comparing(_ number: Int64, with answer: Answer) -> Incoming? {
         var incoming = self
         incoming.notes.comparison = .done(nil)

@@ -2,16 +2,19 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// The body of a request, or an object in it. `visitFields` is the only list of its fields. Reading
-/// them, naming unknown ones, and the schema in the API's description all use it.
+/// The JSON body of a request, or an object in it. `visitFields` is the only list of its fields.
+/// `BodyReader` uses that list to read them, to recognize unknown fields, and to make the body's
+/// schema in `/openapi.json`.
 protocol RequestBody {
     /// Names each field with the variable for its value, required fields first.
     mutating func visitFields(_ fields: inout BodyReader)
 
-    /// Fields of the call's answer that look like misspellings. Some clients send them back.
+    /// Fields of the route's response that look like misspellings of this body's fields. They
+    /// aren't rejected as such, because some clients send a response's fields back.
     static var answerFields: [StaticString] { get }
 
-    /// Looks at a field that is ignored, so that `check` can refuse it if that would do harm.
+    /// Called for each field that is unknown or invalid, before it is ignored. If ignoring the
+    /// field would do harm, remember it here and throw in `check`.
     mutating func notice(_ field: IgnoredField) throws(JSONError)
 
     /// Checks rules that involve several fields.
@@ -39,14 +42,14 @@ extension RequestBody {
         if !reader.ignored.isEmpty, isStrict(), let refusal = reader.ignored.refusal {
             throw refusal
         }
-        if let fault = reader.fault ?? reader.harm { throw fault }
+        if let problem = reader.fault ?? reader.harm { throw problem }
         do { try check() } catch {
-            // If a change's only value doesn't fit, say why, instead of asking for another field.
+            // If the only field that was sent is invalid, report that, not that a field is missing.
             throw reader.hasValue ? error : reader.ignored.misfit() ?? error
         }
     }
 
-    /// Reads a body as a node does when one of our commands sends it.
+    /// Reads a body in strict handling, as a node does when a `holdfast` command sends it.
     mutating func read(_ bytes: [UInt8]) throws(Problem) {
         var reader = BodyReader(bytes)
         try read(with: &reader, isStrict: true)
@@ -58,7 +61,7 @@ extension RequestBody {
 }
 
 extension ResourceID {
-    /// For a command's schema, which doesn't depend on the id.
+    /// A placeholder, for building a command whose only use is to make a schema.
     static var blank: Self { Self(group: .first, shard: ShardID(0), bits: 0) }
 }
 
@@ -74,8 +77,8 @@ struct UserBody: RequestBody {
 }
 
 extension BodyReader {
-    /// A field of something that exists. If it is omitted, its value doesn't change. `null` removes
-    /// the value.
+    /// Visits a field that changes a stored value. If the field is omitted, `value` stays nil and
+    /// the stored value doesn't change. `null` gives `.some(nil)`, which removes the stored value.
     mutating func settable<Kind: FieldKind>(
         _ name: StaticString, _ value: inout Kind.Value??, _ kind: @autoclosure () -> Kind
     ) {

@@ -2,17 +2,17 @@ import HTTPProtocol
 package import Inventory
 package import Primitives
 
-/// Everything in the HTTP contract that operators can set. The defaults are the contract's own
-/// values.
+/// The settings that affect the HTTP API. The defaults are those that the API reference states.
 package struct APIConfiguration: Equatable, Sendable {
     package var node: NodeID
     /// The cluster's id as operators see it.
     package var clusterID: String
-    /// The program that runs this node. Nil if there is none.
+    /// The version of the program that runs this node. Nil if it isn't known.
     package var program: ProgramVersion?
     /// The members that this node's configuration names, including itself.
     package var members: [MemberAddress]
-    /// This cluster's place among those that share an address, and their number.
+    /// Several clusters, called groups, may share an address. These are this cluster's index among
+    /// them, and their number.
     package var group = GroupID.first
     package var groupCount = 1
     /// The number of the inventory's shards, 1…64. It never changes in a cluster.
@@ -24,7 +24,7 @@ package struct APIConfiguration: Equatable, Sendable {
     package var tokenSecrets: [TokenSecret] = []
     /// Whether `holdfast mail` runs, so that the pages may promise mail.
     package var sendsMail = false
-    /// The programs whose silence is an incident.
+    /// The daemons that must report regularly. `GET /health` fails if one of them stops.
     package var watched: [WatchedProgram] = []
     /// Whether buyers need no key.
     package var openSales = false
@@ -38,24 +38,25 @@ package struct APIConfiguration: Equatable, Sendable {
     package var mayBeKilled = false
     /// Whether this is the node of `holdfast dev`. No setting can switch this on.
     package var isDev = false
-    /// The limit for an ordinary request.
+    /// The size limit for an ordinary request's body.
     package var bodyBytesMax: Int = HTTPLimits().bodyBytesMax
-    /// The limit for a venue import.
+    /// The size limit for the body of a venue, a drawing or a seating plan.
     package var venueBodyBytesMax: Int = 16 * 1_024 * 1_024
     /// The most seat ids in one request, at least 1.
     package var seatsPerRequestMax: Int = 10
-    /// The same for keys from `seller` up, if it differs.
+    /// The most seat ids in a request from a seller, organizer or admin, if that differs.
     package var sellerSeatsPerRequestMax: Int?
     var seatsOfAnyRequestMax: Int { max(seatsPerRequestMax, sellerSeatsPerRequestMax ?? 0) }
     /// The TTL of events that don't set one. `minSeconds` and `maxSeconds` are also the widest
     /// limits that an event may set.
     package var holdTTL = HoldTTL(minSeconds: 1, defaultSeconds: 600, maxSeconds: 900)
-    /// A node whose data is older isn't ready.
+    /// The most time since the node last knew that its data was current. After that it isn't ready.
     package var stalenessMax: Milliseconds
     /// How long caches may keep a seat map: 5…15.
     package var seatMapMaxAgeSeconds: Int = 5
-    /// How much longer they may show it while they fetch a newer one. It outlasts an edge's wait
-    /// for a silent node, because the whole crowd would otherwise reach the other nodes.
+    /// How much longer caches may serve a seat map while they fetch a newer one. This is longer
+    /// than a proxy waits for a silent node, because all buyers' requests would otherwise reach the
+    /// other nodes in the meantime.
     package var seatMapStaleSeconds: Int = 3
     /// The shortest time between two renderings of an event's map.
     package var seatMapInterval: Milliseconds = Milliseconds(100)
@@ -65,8 +66,8 @@ package struct APIConfiguration: Equatable, Sendable {
     package var seatMapSeatsCachedMax: Int = 4_000_000
     /// Memory for rendered venues, layouts and lists. A single document may be larger.
     package var documentBytesCachedMax = 32 << 20
-    /// Memory for the events that clients follow: thirty thousand of a theatre, or thirty of a
-    /// million seats.
+    /// Memory for the events that clients stream. It is enough for thirty thousand events of a
+    /// theatre's size, or for thirty events with a million seats each.
     package var followedBytesMax = 192 << 20
     /// The setting `payment_provider.kind`.
     package var paymentProvider = "none"
@@ -119,5 +120,26 @@ package struct WebhookSecret: Hashable, Sendable {
     package init(provider: String, secret: [UInt8]) {
         self.provider = provider
         self.secret = secret
+    }
+}
+
+/// The program that a node runs, for operators who compare nodes.
+package struct ProgramVersion: Hashable, Sendable {
+    /// The release's version.
+    package var version: String
+    package var commit: String
+    /// The versions of the protocol between nodes, such as `4 to 5`.
+    package var peerProtocol: String
+    /// The newest commands that it understands, as a `feature_level`.
+    package var commands: Int
+    /// The version of its files' format.
+    package var files: Int
+
+    package init(version: String, commit: String, peerProtocol: String, commands: Int, files: Int) {
+        self.version = version
+        self.commit = commit
+        self.peerProtocol = peerProtocol
+        self.commands = commands
+        self.files = files
     }
 }

@@ -1,5 +1,7 @@
 package import Primitives
 
+// API keys from the configuration file, their roles, and how a request's key is looked up.
+
 /// A key's permissions.
 package enum KeyRole: String, CaseIterable, Sendable {
     case buyer
@@ -36,7 +38,7 @@ package struct APIKey: Hashable, Sendable {
 /// The sender of a request.
 package enum Caller: Hashable, Sendable {
     case anonymous
-    /// The holder of an API key, as `Owner` writes its name and organization.
+    /// The holder of an API key. The text has the key's name and organization (see `Owner`).
     case holder(of: String)
 }
 
@@ -54,8 +56,8 @@ extension ArraySlice<UInt8> {
 }
 
 extension APIConfiguration {
-    /// The key with exactly this text. All digests are compared, each in one step, so the time
-    /// reveals nothing about them.
+    /// Returns the configured key with exactly this text. All digests are compared, each in
+    /// constant time, so the duration reveals nothing about them.
     func key(text: ArraySlice<UInt8>) -> APIKey? {
         var hash = SHA256()
         hash.update(text)

@@ -2,8 +2,8 @@ package import HTTPProtocol
 import Inventory
 import Primitives
 
-/// The API's description for programs, `GET /openapi.json`, in OpenAPI 3.1. It is made from the
-/// table of routes, this configuration's limits, and the texts in `descriptions.txt`.
+/// The document that `GET /openapi.json` serves, in OpenAPI 3.1. It is built once, from the table
+/// of routes, this configuration's limits, and the texts in `descriptions.txt`.
 package struct APIDescription: Sendable {
     private let bytes: [UInt8]
     private let tag: EntityTag?
@@ -17,10 +17,11 @@ package struct APIDescription: Sendable {
 
     /// The description, or 304 if the client already has it.
     package func response(to incoming: Incoming) -> HTTPResponse {
-        let isKnown =
+        let isUnchanged =
             tag?.isNamed(ifNoneMatch: incoming.head.fields.values("if-none-match")) ?? false
-        return incoming.response(isKnown ? .notModified : .ok, isKnown ? [] : bytes) { headers in
-            if !isKnown { headers.add("Content-Type", "application/json") }
+        return incoming.response(isUnchanged ? .notModified : .ok, isUnchanged ? [] : bytes) {
+            headers in
+            if !isUnchanged { headers.add("Content-Type", "application/json") }
             if let tag { headers.add("ETag", tag.headerValue) }
             headers.add("Cache-Control", "public, max-age=300")
         }
@@ -62,8 +63,8 @@ extension APIDescription {
         for route in Route.all {
             let operation = JSONValue.Member(
                 "\(route.method.name)".lowercased(), route.operation(configuration, texts))
-            if let place = paths.firstIndex(where: { $0.path == "\(route.path)" }) {
-                paths[place].operations.append(operation)
+            if let index = paths.firstIndex(where: { $0.path == "\(route.path)" }) {
+                paths[index].operations.append(operation)
             } else {
                 paths.append(("\(route.path)", [operation]))
             }
@@ -87,8 +88,8 @@ extension APIDescription {
         let webhooks = (FeedKind.words + NamedSchema.noticeTypes).map { type in
             let message: NamedSchema =
                 NamedSchema.noticeTypes.contains(type) ? .webhookNotice : .webhookMessage
-            let words = type.split { $0 == "." || $0 == "_" }
-            let name = "on" + words.map { $0.prefix(1).uppercased() + $0.dropFirst() }.joined()
+            let parts = type.split { $0 == "." || $0 == "_" }
+            let name = "on" + parts.map { $0.prefix(1).uppercased() + $0.dropFirst() }.joined()
             let body = JSONValue.members([
                 ("required", .boolean(true)), ("content", .json(.named(message))),
             ])

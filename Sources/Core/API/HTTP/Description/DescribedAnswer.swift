@@ -1,6 +1,6 @@
 import HTTPProtocol
 
-/// An answer to a successful request.
+/// A successful response of a route, as `/openapi.json` describes it.
 struct DescribedAnswer: Hashable, Sendable {
     /// One format of the body.
     struct Content: Hashable, Sendable {
@@ -30,7 +30,7 @@ struct DescribedAnswer: Hashable, Sendable {
     }
 }
 
-/// A value in a request's query or headers.
+/// A query parameter or header of a route, as `/openapi.json` describes it.
 struct DescribedParameter: Sendable {
     var name: StaticString
     var schema: Schema

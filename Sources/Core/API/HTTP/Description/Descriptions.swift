@@ -1,13 +1,14 @@
 import HTTPProtocol
 
-/// The prose of the API's description. It comes from `descriptions.txt` in the manual, which
-/// explains its own format. The code that reads and writes bodies never touches it.
+/// The prose in `/openapi.json`. It is parsed from `descriptions.txt` in the manual, whose first
+/// lines explain the format. The code that reads and writes bodies never uses it.
 package struct Descriptions: Sendable {
-    /// By an owner's name, such as `Hold`, or by the names of owner and member: `Hold.status`.
+    /// The texts by key. A key is a section's name, such as `Hold`, or the names of a section and
+    /// one of its members, such as `Hold.status`.
     var texts: [String: String] = [:]
 
     package init(parsing file: [UInt8]) {
-        var owners: [Substring] = []
+        var sections: [Substring] = []
         var keys: [String] = []
         var separator = ""
         for bytes in file.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
@@ -19,12 +20,12 @@ package struct Descriptions: Sendable {
                 continue
             }
             if line.hasPrefix("[") {
-                owners = line.dropFirst().prefix { $0 != "]" }.split(separator: " ")
-                (keys, separator) = (owners.map(String.init), "")
+                sections = line.dropFirst().prefix { $0 != "]" }.split(separator: " ")
+                (keys, separator) = (sections.map(String.init), "")
                 text = line.drop { $0 != "]" }.dropFirst()
             } else if !line.hasPrefix(" ") {
                 let member = line.prefix { $0 != ":" }
-                (keys, separator) = (owners.map { "\($0).\(member)" }, "")
+                (keys, separator) = (sections.map { "\($0).\(member)" }, "")
                 text = line[member.endIndex...].dropFirst()
             }
             text = text.drop { $0 == " " }

@@ -1,6 +1,7 @@
 import HTTPProtocol
 
-// A call as OpenAPI's "Operation Object".
+// Describes a `Route` as an "Operation Object" of OpenAPI, for `/openapi.json`: who may call it,
+// its parameters and body, and all its possible responses.
 
 extension Route {
     func operation(_ configuration: APIConfiguration, _ texts: Descriptions) -> JSONValue {
@@ -71,12 +72,13 @@ extension Route {
             + query.map {
                 .parameter("query", "\($0.name)", $0.schema, isRequired: $0.isRequired)
             }
-            + (headers + (savesBytes ? tag : []) + (request == nil ? [] : [.prefer])).map {
+            + (headers + (supportsNotModified ? tag : []) + (request == nil ? [] : [.prefer])).map {
                 .parameter("header", "\($0.name)", $0.schema, isRequired: $0.isRequired)
             }
     }
 
-    /// A path's variable is shared under the path that leads to it, such as `/events/{id}`, because
+    /// Adds the parameter's description: the route's own text, or else a shared one. The shared
+    /// text of a path variable is found under the path up to it, such as `/events/{id}`, because
     /// `id` alone has many meanings.
     private func describe(_ parameter: JSONValue, _ texts: Descriptions) -> JSONValue {
         let name = parameter["name"]?.text ?? ""
@@ -91,7 +93,7 @@ extension Route {
     private var requestBody: JSONValue? {
         guard takesBody else { return nil }
         guard let request else {
-            // Signed bytes with any content.
+            // A webhook's body is signed as a whole, and may be any object.
             return .members([("required", .boolean(true)), ("content", .json(Schema("object")))])
         }
         let examples = request.examples.map { example in
@@ -112,7 +114,7 @@ extension Route {
         var responses = answers.map {
             $0.response(texts["\(endpoint).\($0.status.rawValue)"], headers(of: $0), texts)
         }
-        if savesBytes {
+        if supportsNotModified {
             let answer = DescribedAnswer(status: .notModified, contents: [])
             responses.append(answer.response(texts["responses.304"], ["ETag"], texts))
         }
@@ -129,10 +131,10 @@ extension Route {
         return responses
     }
 
-    /// Whether the answer is 304 if the client already has it.
-    private var savesBytes: Bool { method == .get && traits.contains(.tagged) }
+    /// Whether the route answers 304 if the client already has the current body.
+    private var supportsNotModified: Bool { method == .get && traits.contains(.tagged) }
 
-    /// Every possible refusal. For each status, a code occurs only once.
+    /// Every error that the route can answer with. For each status, a code occurs only once.
     func problems(_ configuration: APIConfiguration) -> [(status: HTTPStatus, code: ProblemCode)] {
         var codes: [ProblemCode] = [.malformedRequest, .targetTooLong]
         if takesBody || !parameters.isEmpty { codes.append(.invalidField) }
@@ -172,9 +174,9 @@ extension Route {
 
     private func headers(of answer: DescribedAnswer) -> [String] {
         var names: [String] = []
-        // A session and a request for tickets can't be read again.
-        let hasAddress = endpoint != .beginSession && endpoint != .resendTickets
-        if [.created, .accepted, .seeOther].contains(answer.status), hasAddress {
+        // These two have no `Location`, because what they create can't be read again.
+        let hasLocation = endpoint != .beginSession && endpoint != .resendTickets
+        if [.created, .accepted, .seeOther].contains(answer.status), hasLocation {
             names.append("Location")
         }
         if traits.contains(.tagged) { names.append("ETag") }
@@ -206,10 +208,10 @@ extension DescribedAnswer {
 
 extension JSONValue {
     static func parameter(
-        _ place: String, _ name: String, _ schema: Schema, isRequired: Bool
+        _ location: String, _ name: String, _ schema: Schema, isRequired: Bool
     ) -> JSONValue {
         .members([
-            ("name", .string(name)), ("in", .string(place)), ("required", .boolean(isRequired)),
+            ("name", .string(name)), ("in", .string(location)), ("required", .boolean(isRequired)),
             ("schema", schema.value),
         ])
     }

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Inventory
 
-/// A JSON Schema (draft 2020-12), with as much as the API's description needs.
+/// A JSON Schema (draft 2020-12), with only the keywords that `/openapi.json` needs.
 struct Schema: Hashable, Sendable {
     private(set) var keywords: [JSONValue.Member]
 
@@ -29,7 +29,7 @@ struct Schema: Hashable, Sendable {
         Schema(keywords: keywords + [JSONValue.Member(keyword, value)])
     }
 
-    /// Adds an example for everything that the pattern or format allows.
+    /// Adds an example value.
     func such(as example: String) -> Schema { with("examples", .array([.string(example)])) }
 
     /// The same, or `null`.
@@ -49,14 +49,14 @@ extension Schema {
     static let flag = Schema("boolean")
     static let bytes = Schema("string").with("format", .string("binary"))
 
-    /// Text that a client chooses: printable, with limits in bytes of UTF-8.
+    /// A string that a client chooses: printable, with limits in bytes of UTF-8.
     static func text(bytesMin: Int = 1, bytesMax: Int = FieldRule.idBytesMax) -> Schema {
         Schema("string").with("minLength", .integer(Int64(bytesMin)))
             .with("maxLength", .integer(Int64(bytesMax)))
             .with("pattern", .string(#"^[^\u0000-\u001F\u007F-\u009F]*$"#))
     }
 
-    /// Text that Holdfast chooses.
+    /// Any string, without limits.
     static let word = Schema("string")
 
     /// A value that matches exactly one of them.
@@ -64,12 +64,12 @@ extension Schema {
         Schema(keywords: [JSONValue.Member("oneOf", .array(choices.map(\.value)))])
     }
 
-    static func oneOf(_ words: [String]) -> Schema {
-        Schema("string").with("enum", .array(words.map { .string($0) }))
+    static func oneOf(_ names: [String]) -> Schema {
+        Schema("string").with("enum", .array(names.map { .string($0) }))
     }
 
-    static func oneOf<Word: CaseIterable & RawRepresentable<String>>(_: Word.Type) -> Schema {
-        oneOf(Word.allCases.map { $0.rawValue })
+    static func oneOf<Choice: CaseIterable & RawRepresentable<String>>(_: Choice.Type) -> Schema {
+        oneOf(Choice.allCases.map { $0.rawValue })
     }
 
     static func integer(_ range: ClosedRange<Int64>? = nil) -> Schema {
@@ -170,4 +170,40 @@ extension Schema {
             Field(name: name, schema: schema, isRequired: false)
         }
     }
+}
+
+/// The schema of a request or response body, with the name under which `/openapi.json` and
+/// generated clients know it. It is immutable, but `Sendable` is unchecked because Swift checks it
+/// only for classes without subclasses.
+class NamedSchema: @unchecked Sendable {
+    let name: String
+    /// An answer's schema. Nil for request bodies, because they depend on the configuration.
+    let answer: Schema?
+    private let request: @Sendable (APIConfiguration) -> Schema
+    /// Complete bodies that can be sent. Empty for an answer.
+    let examples: [(name: String, body: String)]
+
+    init(
+        _ name: String, examples: [(name: String, body: String)] = [],
+        request: @escaping @Sendable (APIConfiguration) -> Schema
+    ) {
+        self.name = name
+        self.examples = examples
+        self.request = request
+        answer = nil
+    }
+
+    init(_ name: String, _ fields: [Schema.Field]) {
+        let schema = Schema.object(fields)
+        self.name = name
+        examples = []
+        answer = schema
+        request = { _ in schema }
+    }
+
+    /// The schema of a field that contains this document.
+    final var reference: Schema { name.isEmpty ? answer ?? .any : .named(self) }
+
+    /// The document's schema in a cluster with this configuration.
+    func schema(_ configuration: APIConfiguration) -> Schema { request(configuration) }
 }

@@ -1,6 +1,9 @@
 package import HTTPProtocol
 
-/// Calls that share limits.
+// The configuration of rate limits. A `CallLimit` says how many calls of one `CallClass` each user,
+// address or key may make.
+
+/// A set of routes that share rate limits.
 package enum CallClass: String, CaseIterable, Sendable {
     /// Calls that take seats, or keep them for longer.
     case holds
@@ -22,13 +25,14 @@ package enum CallClass: String, CaseIterable, Sendable {
     case door
     /// Seats that were held, and haven't been paid for.
     case unpaidSeats = "unpaid_seats"
-    /// A shop's calls for each order: cancellations, refunds, and reading the changes. Without a
-    /// limit of their own, they count as `backOffice`.
+    /// The calls that a shop makes for each order: cancellations, refunds, and reading the feed of
+    /// changes. Without a limit of their own, they count as `backOffice`.
     case orders
-    /// Requests for lost tickets. Each is an entry in the log, whatever address it names.
+    /// Requests to mail lost tickets again. They are limited because each one adds an entry to the
+    /// log, whatever email address it names.
     case resends
 
-    /// The class that includes this one, or this one itself.
+    /// The broader class that includes this one, or this class itself.
     var broad: CallClass {
         switch self {
         case .joins, .wishes, .resends: .queue
@@ -79,10 +83,11 @@ package struct CallRules: Equatable, Sendable {
     package var trustedProxies: [IPNetwork] = []
     package init() {}
 
-    /// A door's gates share a key, and make this many times as many calls as an office.
+    /// All scanners at a venue share a key, so the door's default quota is this many times the back
+    /// office's.
     private static let doorFactor = 50
 
-    /// Without a limit of its own, the door gets one that follows from the back office's.
+    /// Returns these rules with default limits for the door, unless the door has a limit already.
     func limitingDoor() -> CallRules {
         guard !limits.contains(where: { $0.calls == .door }) else { return self }
         var rules = self

@@ -3,25 +3,38 @@ package import Inventory
 package import NodeCore
 package import Primitives
 
+// The limit `unpaid_seats`, which stops a buyer from hoarding seats without paying. A hold takes
+// its seats from the quotas of its user and its sender. Paying gives them back. Releasing doesn't,
+// because a hoarder could then release seats and hold them again for free.
+//
+// For example, with a quota of 10, a buyer holds 6 seats and releases them. Another hold of 6 gets
+// 429 until the quota has refilled. Had the buyer paid, all 10 would be available again.
+//
+// A wish is a buyer's standing request for seats. It counts only if it is offered seats at once.
+
 /// The seats that a request has taken from its quotas while it waits for its answer. They are taken
-/// first, because otherwise simultaneous requests would all find the quota full.
+/// before the core decides, because otherwise simultaneous requests would all find seats left in
+/// the quota.
 package final class SeatCharge: Sendable {
-    fileprivate typealias Note = (hold: HoldID, subject: HoldNotes.Subject, value: UInt64)
+    fileprivate typealias Fact = (hold: HoldID, subject: HoldNotes.Subject, value: UInt64)
 
     fileprivate let charges: [CallQuotas.Charge]
     fileprivate let count: Int
-    /// Lets a repetition of the request pass, even if the quota is empty by then.
-    fileprivate let receipt: Note?
-    /// Set for a wish that has found the quota empty. It may still wait for seats.
+    /// Recorded once the request succeeds, so that a retry passes even if the quota is empty by
+    /// then.
+    fileprivate let retryPass: Fact?
+    /// Set for a wish that found the quota empty. Such a wish may still join the waiting list.
     private let refusal: Problem?
 
     fileprivate init(
-        _ charges: [CallQuotas.Charge], count: Int, receipt: Note?, refusal: Problem? = nil
+        _ charges: [CallQuotas.Charge], count: Int, retryPass: Fact?, refusal: Problem? = nil
     ) {
-        (self.charges, self.count, self.receipt, self.refusal) = (charges, count, receipt, refusal)
+        (self.charges, self.count, self.retryPass, self.refusal) = (
+            charges, count, retryPass, refusal
+        )
     }
 
-    /// The operation as the core should get it.
+    /// Returns the operation for the core. A wish beyond the quota is marked as such.
     package func limiting(_ operation: Operation) -> Operation {
         guard refusal != nil, case .write(.feature(.wishes(.make(var wish)))) = operation else {
             return operation
@@ -40,51 +53,54 @@ package final class SeatCharge: Sendable {
     }
 }
 
-/// The limit `unpaid_seats`. Paying gives seats back. Releasing doesn't, because a hoarder could
-/// then release seats and hold them again for free.
+/// Charging, settling and giving back seats.
 extension CallQuotas {
-    /// An ended hold is forgotten some day, and then the same request creates a new one.
-    private static let receiptNanoseconds: UInt64 = 900_000_000_000
+    /// How long a retry of a hold is free. This has a limit because an ended hold is eventually
+    /// forgotten, and the same request then creates a new hold.
+    private static let freeRetryNanoseconds: UInt64 = 900_000_000_000
 
-    /// - Returns: what to `settle` once the core has answered. Nil if the operation is free.
+    /// Takes the operation's seats from the quotas, or throws if too few are left.
+    /// - Returns: the charge to `settle` once the core has answered. Nil if the operation is free.
     package mutating func takeSeats(
         of operation: Operation, _ incoming: Incoming, from peer: IPAddress?, at now: MonotonicTime
     ) throws(Problem) -> SeatCharge? {
         guard !incoming.isBySeller else { return nil }
-        let (hold, count, receipt): (HoldID, Int, SeatCharge.Note)
+        let (hold, count, retryPass): (HoldID, Int, SeatCharge.Fact)
         if case .write(.hold(let new)) = operation {
             hold = HoldID(beside: new.event, bits: new.holdBits)
             count = new.options?.pick.map { Int($0.quantity) } ?? new.seats.count
             let request = buckets.code(of: "\(new.user)\n\(new.key)".utf8, count)
             let name = HoldID(beside: new.event, bits: new.event.bits ^ UInt128(request))
-            if let time = notes?[name, .creation], now.nanoseconds < time + Self.receiptNanoseconds
+            if let time = notes?[name, .creation],
+                now.nanoseconds < time + Self.freeRetryNanoseconds
             {
                 return nil
             }
-            receipt = (name, .creation, now.nanoseconds)
-            // A request that has waited for a leader gets a new id.
+            retryPass = (name, .creation, now.nanoseconds)
+            // Record the user again, because a request that has waited for a leader gets a new id.
             noteUser(new.user, of: hold, incoming)
         } else if case .write(.amendHold(let change)) = operation {
             (hold, count) = (change.hold, change.addSeats.count)
             let seats = change.addSeats + change.releaseSeats
-            receipt = (hold, .change, buckets.code(of: seats.joined(separator: "\n").utf8, count))
-            if seats.isEmpty || notes?[hold, .change] == receipt.value { return nil }
+            retryPass = (hold, .change, buckets.code(of: seats.joined(separator: "\n").utf8, count))
+            if seats.isEmpty || notes?[hold, .change] == retryPass.value { return nil }
         } else if case .write(.feature(.wishes(.make(let wish)))) = operation {
             let (hold, count) = (HoldID(beside: wish.event, bits: wish.bits), wish.pick.quantity)
             noteUser(wish.user, of: hold, incoming)
             let charges = charges(.unpaidSeats, for: hold, of: incoming, from: peer)
             let refusal = take(charges, count: Int(count), at: now)
             return SeatCharge(
-                refusal == nil ? charges : [], count: Int(count), receipt: nil, refusal: refusal)
+                refusal == nil ? charges : [], count: Int(count), retryPass: nil, refusal: refusal)
         } else {
             return nil
         }
         let charges = count > 0 ? charges(.unpaidSeats, for: hold, of: incoming, from: peer) : []
         if let problem = take(charges, count: count, at: now) { throw problem }
-        return SeatCharge(charges, count: count, receipt: receipt)
+        return SeatCharge(charges, count: count, retryPass: retryPass)
     }
 
-    /// A refusal, a repetition and a wish that has to wait cost nothing.
+    /// Keeps the charge if the request has newly taken seats, and otherwise gives it back. So a
+    /// refusal, a retry and a wish that has to wait cost nothing.
     package mutating func settle(_ charge: SeatCharge, with answer: Answer) {
         let hold: HoldID
         if case .outcome(.hold(let view, .first)) = answer {
@@ -98,13 +114,16 @@ extension CallQuotas {
         }
         let count = (notes?[hold, .seats] ?? 0) + UInt64(charge.count)
         notes?[hold, .seats] = count
-        if let receipt = charge.receipt { notes?[receipt.hold, receipt.subject] = receipt.value }
+        if let retryPass = charge.retryPass {
+            notes?[retryPass.hold, retryPass.subject] = retryPass.value
+        }
         for (limit, quota) in charge.charges where notes?[hold, .charge(limit: limit)] == nil {
             notes?[hold, .charge(limit: limit)] = quota
         }
     }
 
-    /// Does nothing unless money has been paid for the order, or if it was called before.
+    /// Gives a paid order's seats back to the quotas. Does nothing if the order is unpaid or free,
+    /// or if its seats were already given back.
     package mutating func giveBackSeats(of order: OrderView) {
         guard order.status == .confirmed, order.amount > 0, let count = notes?[order.hold, .seats]
         else { return }

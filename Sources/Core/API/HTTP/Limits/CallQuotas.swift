@@ -3,10 +3,15 @@ import Inventory
 package import NodeCore
 package import Primitives
 
-/// Applies the configured limits to calls. A call is checked twice: when its head has arrived, and
-/// when its body is decoded. If it is refused, it may still use up a little of its broad class.
+/// Applies the configured rate limits to requests. A request is checked twice. When its head has
+/// arrived, it counts against its address or key in its broad class. When its body is decoded, it
+/// counts against its user and its narrow class. So a request that the second check rejects has
+/// still used up a little of its broad class.
+///
+/// For example, joining a waiting room first counts as `queue` for the address, and then as `joins`
+/// for both the user and the address.
 package struct CallQuotas: Sendable {
-    /// One call's cost under the limit with this index.
+    /// One quota that a call counts against: the index of its limit, and its id in `CallBuckets`.
     typealias Charge = (limit: Int, quota: UInt64)
 
     let rules: CallRules
@@ -36,20 +41,21 @@ package struct CallQuotas: Sendable {
         guard var calls = incoming.endpoint.callClass, !incoming.endpoint.isReport else {
             return nil
         }
-        // A buyer's own orders are no work for the back office.
+        // A buyer who lists their own orders with a token counts as a reader, not as back office.
         if incoming.buyer != nil, calls == .backOffice { calls = .reads }
-        // Repeating a commit is how a buyer learns what their bank has decided.
+        // A buyer repeats a commit to learn what their bank has decided, so that counts as a read.
         if calls == .payments, isLimited(.commits), let hold = HoldID(incoming.parameter),
             notes?[hold, .waiting] != nil
         {
             calls = .reads
         }
-        let isApart = calls == .door || calls == .orders && isLimited(.orders)
-        return take(charges(isApart ? calls : calls.broad, of: incoming, from: peer), at: now)
+        let hasOwnLimits = calls == .door || calls == .orders && isLimited(.orders)
+        return take(charges(hasOwnLimits ? calls : calls.broad, of: incoming, from: peer), at: now)
     }
 
-    /// Counts a report that has had no effect. A report that settles a payment or a refund is never
-    /// limited, because the money has already moved. Only its answer tells the two apart.
+    /// Counts a seller's report of a payment or payout that has changed nothing. A report that
+    /// settles a payment or a refund is never limited, because the money has already moved. Only
+    /// the core's answer tells the two apart.
     /// - Returns: the refusal that replaces its answer, or nil.
     package mutating func take(idleReport incoming: Incoming, at now: MonotonicTime) -> Problem? {
         take(charges(.backOffice, of: incoming, from: nil), at: now)
@@ -69,7 +75,8 @@ package struct CallQuotas: Sendable {
         }
         if case .hold(let hold) = write {
             let user = incoming.name(ofUser: hold.user)
-            // A till may name the same user for all its buyers, so its holds count one by one.
+            // A till may name the same user for all its buyers, so a seller's hold doesn't record
+            // its user. Later calls then count against the hold itself.
             if !incoming.isBySeller, notes != nil {
                 noteUser(hold.user, of: HoldID(beside: hold.event, bits: hold.holdBits), incoming)
             }
@@ -89,7 +96,8 @@ package struct CallQuotas: Sendable {
         notes?[hold, .user] = code
     }
 
-    /// Notes the answer to a commit. An attempt that succeeds has tested no card in vain.
+    /// Records the response to a commit. A successful payment attempt is given back, because the
+    /// limit is only there to stop people from testing cards.
     package mutating func note(_ status: HTTPStatus, ofCommit incoming: Incoming) {
         guard let hold = HoldID(incoming.parameter) else { return }
         if status == .accepted { notes?[hold, .waiting] = 1 }
@@ -97,7 +105,8 @@ package struct CallQuotas: Sendable {
         if status == .ok { giveBack(.payments, count: 1, of: hold) }
     }
 
-    /// Repetitions are free, because a hold gets at most one payment for each idempotency key.
+    /// Counts a payment attempt. Retries are free, because a hold gets at most one payment for each
+    /// idempotency key.
     private mutating func take(
         _ payment: NewPayment, of incoming: Incoming, from peer: IPAddress?, at now: MonotonicTime
     ) -> Problem? {
@@ -110,13 +119,13 @@ package struct CallQuotas: Sendable {
         return nil
     }
 
-    /// Takes all or nothing. Otherwise a user who is refused would still use up the quota of an
-    /// address that others share.
+    /// Takes `count` from all these quotas, or from none. Otherwise a user who is rejected would
+    /// still use up the quota of an address that others share.
     mutating func take(_ charges: [Charge], count: Int = 1, at now: MonotonicTime) -> Problem? {
-        for (place, charge) in charges.enumerated() {
+        for (index, charge) in charges.enumerated() {
             let limit = rules.limits[charge.limit]
             if let wait = buckets.take(limit, count: count, from: charge.quota, at: now) {
-                giveBack(charges[..<place], count: count)
+                giveBack(charges[..<index], count: count)
                 return Problem(limit, wait: wait)
             }
         }
@@ -129,17 +138,17 @@ package struct CallQuotas: Sendable {
         }
     }
 
-    /// Gives back what was noted for the hold, once.
+    /// Gives back to the quotas that were recorded for the hold. A second call does nothing.
     mutating func giveBack(_ calls: CallClass, count: Int, of hold: HoldID) {
-        for (place, limit) in rules.limits.enumerated() where limit.calls == calls {
-            guard let quota = notes?[hold, .charge(limit: place)] else { continue }
-            notes?[hold, .charge(limit: place)] = nil
+        for (index, limit) in rules.limits.enumerated() where limit.calls == calls {
+            guard let quota = notes?[hold, .charge(limit: index)] else { continue }
+            notes?[hold, .charge(limit: index)] = nil
             buckets.giveBack(limit, count: count, to: quota)
         }
     }
 
-    /// The charges for the hold's user and the call's sender. If the user isn't known, the hold
-    /// stands for them.
+    /// Returns the quotas of the hold's user and of the request's sender. If the user isn't known,
+    /// the hold's id takes the user's role.
     func charges(
         _ calls: CallClass, for hold: HoldID, of incoming: Incoming, from peer: IPAddress?
     ) -> [Charge] {
@@ -155,16 +164,16 @@ package struct CallQuotas: Sendable {
     private func charges(
         _ calls: CallClass, by kind: CallerKind, _ caller: some Collection<UInt8>
     ) -> [Charge] {
-        rules.limits.indices.compactMap { place in
-            guard rules.limits[place].calls == calls, rules.limits[place].caller == kind else {
+        rules.limits.indices.compactMap { index in
+            guard rules.limits[index].calls == calls, rules.limits[index].caller == kind else {
                 return nil
             }
-            return (place, buckets.code(of: caller, place))
+            return (index, buckets.code(of: caller, index))
         }
     }
 
-    /// The charges for the call's key or address. A shop's token counts as a key of its user's own,
-    /// and comes from the buyer's address.
+    /// Returns the quotas of the request's key or address. A buyer's token that a shop has signed
+    /// counts twice: as a key that belongs to this user alone, and against the buyer's address.
     private func charges(
         _ calls: CallClass, of incoming: Incoming, from peer: IPAddress?
     ) -> [Charge] {
@@ -190,11 +199,12 @@ extension Endpoint {
 }
 
 extension Answer {
-    /// Whether the leader has answered a report, and has changed nothing for it.
+    /// Whether the leader has answered a report of a payment or payout without changing anything.
     package var isOfIdleReport: Bool {
         switch self {
         case .outcome(.refused), .outcome(.paidOut(_, .replayed)): true
-        // A late payment for another event's seats is booked by steps, before its own command.
+        // A late payment for an exchange into another event is booked in steps that run before the
+        // report's own command. So it looks like a replay, although it had an effect.
         case .outcome(.order(let order, .replayed)): order.terms?.move == nil
         default: false
         }
@@ -216,7 +226,7 @@ extension Incoming {
     /// Whether the call may count for `unpaid_seats`, which only the leader applies.
     package var mayTakeSeats: Bool { endpoint.callClass == .holds || endpoint.callClass == .wishes }
 
-    /// Two organizations may have users with the same id.
+    /// The user's id together with the organization, because two organizations may use the same id.
     fileprivate func name(ofUser user: String) -> String.UTF8View {
         Owner(name: user, organization: organization).text.utf8
     }

@@ -3,8 +3,12 @@ import Inventory
 import NodeCore
 import Primitives
 
+// Turns a `Refusal`, with which the inventory's rules reject a command, into a `Problem`: the HTTP
+// error with its code and its message for the client.
+
 extension Incoming {
-    /// Calls that have always refused such an order keep their codes.
+    /// The problem for an order whose seats have moved to `successor` by a reissue or an exchange.
+    /// Routes that rejected such an order before `order_replaced` existed keep their old codes.
     private func replaced(by successor: OrderID) -> Problem {
         var problem =
             switch endpoint {
@@ -22,7 +26,7 @@ extension Incoming {
     /// The problem for a refusal by the rules.
     func problem(_ refusal: Refusal) -> Problem {
         switch refusal {
-        case .notFound(.queue), .notFound(.ticket), .notFound(.draw): ofGroup(refusal)
+        case .notFound(.queue), .notFound(.ticket), .notFound(.draw): routeGroupProblem(refusal)
         case .notFound(let missing): Problem(missing)
         case .seatsUnavailable(let conflicts, let layout): unavailable(conflicts, layout)
         case .seatsRefused(let isOverLimit): refusedSeats(isOverLimit: isOverLimit)
@@ -56,14 +60,14 @@ extension Incoming {
                 "must be from \(bounds.minSeconds) to \(bounds.maxSeconds)")
         case .paymentDeclined(let payment): payment.cause.problem
         case .unknownSeat: unknownSeats([])
-        case .pricesInvalid(let fault): fault.problem(in: "prices")
+        case .pricesInvalid(let reason): reason.problem(in: "prices")
         case .amountMismatch(let amount, let currency):
             Problem(.amountMismatch, "The hold costs \(amount) \(currency) (in minor units).")
         case .noProvider: .noProvider
         case .refundPaid: Problem(.refundPaid, "This refund was already paid out. Pay nothing.")
         case .amountChanged(let amount, let currency):
             .amountChanged(to: amount, currency, isPayout: endpoint == .payOutRefund)
-        case .eventInvalid(let fault): fault.problem
+        case .eventInvalid(let reason): reason.problem
         case .tooFewSeats(let available):
             Problem(
                 .seatsUnavailable,
@@ -71,8 +75,8 @@ extension Incoming {
                     ? "No matching seats are available."
                     : "Too few matching seats are available, or they aren't next to each other.",
                 available: available)
-        case .optionRefused(let fault): fault.problem ?? ofGroup(refusal)
-        case .fareInvalid(let fault): fault.problem
+        case .optionRefused(let reason): reason.problem ?? routeGroupProblem(refusal)
+        case .fareInvalid(let reason): reason.problem
         case .refundTooHigh(let max) where endpoint == .refundOrder:
             .unprocessable("amount", "must be at most \(max), which was paid and not refunded")
         case .refundDiffers(let refunded):
@@ -86,7 +90,7 @@ extension Incoming {
             Problem(
                 .forbidden,
                 "This key didn't make the sale, so this call requires an organizer's key.")
-        case .feature: ofGroup(refusal)
+        case .feature: routeGroupProblem(refusal)
         }
     }
 
@@ -95,8 +99,8 @@ extension Incoming {
             .with(.retryAfter(seconds: 1))
     }
 
-    /// The problem for a refusal that only one group of calls knows.
-    private func ofGroup(_ refusal: Refusal) -> Problem {
+    /// The problem for a refusal that only one `RouteGroup` knows.
+    private func routeGroupProblem(_ refusal: Refusal) -> Problem {
         for group in RouteGroup.all {
             if let problem = group.problem(refusal, endpoint) { return problem }
         }
@@ -135,9 +139,10 @@ extension Incoming {
         return problem
     }
 
-    /// The limit is about a buyer's seats, unless `errors` names a field.
+    /// The problem for an exceeded limit. A limit on a hold is about the buyer's seats, unless
+    /// `errors` names a field.
     private func exceeded(_ limit: Limit) -> Problem {
-        var problem = Problem(.limitExceeded, limit.sentence)
+        var problem = Problem(.limitExceeded, limit.message)
         let error: (field: String, message: String)? =
             switch (limit, endpoint) {
             case (.amendments, .amendHold): ("Idempotency-Key", "exceeds the limit of changes")
@@ -159,13 +164,14 @@ extension Incoming {
         return problem
     }
 
+    /// The problem for a seller who reports a late payment whose seats can't be booked.
     private func refusedSeats(isOverLimit: Bool) -> Problem {
         let cause =
             isOverLimit
             ? "With these seats, the buyer would have more than max_seats_per_user."
             : "The seats weren't available when this payment was first reported."
         var problem = Problem(.seatsUnavailable, "\(cause) Return the money.")
-        // Released shops may read this member.
+        // Shops that were written for earlier versions may read this member.
         problem.members = [JSONValue.Member("conflicts", .array([]))]
         return problem
     }
@@ -246,8 +252,8 @@ extension EventFault {
         case .endBeforeStart: .unprocessable("ends_at", "must be after starts_at")
         case .startAfterEnd:
             .unprocessable("starts_at", "must be before ends_at; to move the event, send both")
-        case .pricesOfType(let place, let fault):
-            fault.problem(in: "ticket_types[\(place)].prices")
+        case .pricesOfType(let index, let reason):
+            reason.problem(in: "ticket_types[\(index)].prices")
         case .defaultTypeForSellers:
             .unprocessable("ticket_types[0].sellers_only", "can't be set for the default type")
         case .cancellationScheduled:
@@ -260,7 +266,7 @@ extension EventFault {
 }
 
 extension Limit {
-    fileprivate var sentence: String {
+    fileprivate var message: String {
         switch self {
         case .seatsPerUser(let max): "A user can have at most \(max) seats for this event."
         case .seatsPerHold(let max):

@@ -2,8 +2,11 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
+// Renders a `Problem` as an HTTP response with a problem document (RFC 9457), and describes that
+// document for `/openapi.json`.
+
 extension NamedSchema {
-    /// The parts of every refusal.
+    /// The schemas of a problem document and its parts.
     static let problems: [NamedSchema] = [problem, fieldError, conflict]
 
     static let problem = NamedSchema(
@@ -23,7 +26,8 @@ extension NamedSchema {
 }
 
 extension Problem {
-    /// Not a `ResponseBody`, which would copy the problem, because a busy sale refuses most holds.
+    /// Lists the document's fields. This isn't a `ResponseBody`, because that would copy the
+    /// problem, and problems are on the hot path: a busy sale rejects most holds.
     fileprivate func visitFields(_ fields: inout BodyWriter, _ request: String, _ instance: String?)
     {
         fields.always("type", ProblemType(code: code))
@@ -33,7 +37,8 @@ extension Problem {
         fields.maybe("instance", instance)
         fields.always("code", code.rawValue, as: .oneOf(ProblemCode.self))
         fields.always("request_id", request)
-        // Described below, because `maybe` would cost every other refusal a call.
+        // `available` is described with the members below, because `optional` would cost every
+        // other problem a function call.
         if let available { fields.always("available", available) }
         fields.maybe("reason", reason, as: .oneOf(DeclineCause.self))
         fields.members(

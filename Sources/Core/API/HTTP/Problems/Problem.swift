@@ -6,7 +6,7 @@ import Raft
 
 /// Why a request failed, as reported in a problem document (RFC 9457) and its headers.
 package struct Problem: Error, Hashable, Sendable {
-    /// A place in the request, such as `seat_ids[2]`, a header or a query parameter.
+    /// An invalid part of the request, such as `seat_ids[2]`, a header or a query parameter.
     package struct FieldError: Hashable, Sendable {
         package var field: String
         package var message: String
@@ -30,7 +30,7 @@ package struct Problem: Error, Hashable, Sendable {
         case acceptEncoding
     }
 
-    /// For programs.
+    /// The code by which programs tell problems apart.
     package var code: ProblemCode
     /// The code's own status, or 422 for a field whose value is out of range.
     package var status: HTTPStatus
@@ -112,8 +112,9 @@ extension Problem {
 }
 
 extension Problem {
-    /// An edge takes a 503 for a node's failure, and tries all other nodes. That would multiply the
-    /// load, so its requests get the answer that it gives at its own limits.
+    /// The problem for a hold that is shed under load. A proxy in front of the nodes takes a 503
+    /// for a node's failure, and tries all other nodes, which would multiply the load. So requests
+    /// that came through a proxy get 429, the status that the proxy gives at its own limits.
     package static func tooManyHolds(for head: RequestHead) -> Problem {
         let isFromEdge = head.fields.first("x-forwarded-for") != nil
         return Problem(
@@ -122,12 +123,13 @@ extension Problem {
         ).with(.retryAfter(seconds: 1))
     }
 
-    /// The caller's quota is used up for this long.
+    /// The problem for a caller whose quota is used up for `wait`.
     package init(_ limit: CallLimit, wait: Milliseconds) {
         var seconds = Int((wait.rawValue + 999) / 1_000)
         var rule = "make at most \(limit.quota) of these calls"
         if limit.calls == .unpaidSeats {
-            // Others at the same address may pay at any moment.
+            // Ask for an early retry, because the quota refills as soon as another buyer at the
+            // same address pays.
             seconds = min(seconds, 60)
             rule = "hold at most \(limit.quota) seats without paying"
         }
@@ -137,7 +139,7 @@ extension Problem {
 }
 
 extension Problem {
-    /// Why leadership isn't transferred.
+    /// The problem for a rejected transfer of leadership.
     init(_ error: TransferError) {
         switch error {
         case .notLeader:
@@ -153,7 +155,7 @@ extension Problem {
 }
 
 extension Problem {
-    /// Why the members don't change.
+    /// The problem for a rejected membership change.
     init(_ error: MembershipChangeError) {
         switch error {
         case .notLeader:
@@ -176,16 +178,17 @@ extension Problem {
         case .tooMany(let limit):
             self.init(
                 .limitExceeded, "A cluster can have at most \(limit) voters. Remove one first.")
-        case .noQuorum(let silent, let doubtful):
-            var faults: [String] = []
-            if !silent.isEmpty { faults.append("\(Self.names(silent)) can't be reached") }
-            if !doubtful.isEmpty {
-                faults.append("the clock of \(Self.names(doubtful)) differs from the leader's")
+        case .noQuorum(let silent, let withWrongClock):
+            var causes: [String] = []
+            if !silent.isEmpty { causes.append("\(Self.names(silent)) can't be reached") }
+            if !withWrongClock.isEmpty {
+                causes.append(
+                    "the clock of \(Self.names(withWrongClock)) differs from the leader's")
             }
             self.init(
                 .noQuorum,
                 "The remaining voters would have no majority because "
-                    + "\(faults.joined(separator: ", and ")). Fix this first, or remove the "
+                    + "\(causes.joined(separator: ", and ")). Fix this first, or remove the "
                     + "faulty node.")
         }
     }

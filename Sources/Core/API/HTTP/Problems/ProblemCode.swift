@@ -1,6 +1,7 @@
 package import HTTPProtocol
 
-/// The `code` of a problem document, which programs use for decisions.
+/// The `code` of an HTTP error (a problem document, RFC 9457), by which programs decide what to do.
+/// Each code has a fixed status and title.
 package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
     case malformedRequest = "malformed_request"
     case invalidField = "invalid_field"
@@ -24,7 +25,7 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
     case alreadyAdmitted = "already_admitted"
     /// The user already has a different wish for the event.
     case wishExists = "wish_exists"
-    /// The sale isn't finished, or has no record.
+    /// No certificate can be issued, because the sale isn't finished or wasn't recorded.
     case notCertifiable = "not_certifiable"
     case holdExpired = "hold_expired"
     case holdReleased = "hold_released"
@@ -37,7 +38,7 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
     case targetTooLong = "uri_too_long"
     case unsupportedMediaType = "unsupported_media_type"
     case expectationFailed = "expectation_failed"
-    /// Another cluster at the same address has what the call names.
+    /// The request names something that belongs to another cluster at the same address.
     case wrongGroup = "wrong_group"
     case idempotencyKeyReused = "idempotency_key_reused"
     case limitExceeded = "limit_exceeded"
@@ -51,7 +52,7 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
     case noProvider = "no_provider"
     /// Somebody has already paid the refund out.
     case refundPaid = "refund_paid"
-    /// A reader of the feed has fallen too far behind.
+    /// The changes after the reader's cursor in `GET /changes` were already deleted.
     case changesGone = "changes_gone"
     /// The caller has used up a quota.
     case rateLimited = "rate_limited"

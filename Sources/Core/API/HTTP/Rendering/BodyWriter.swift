@@ -1,11 +1,13 @@
 import HTTPProtocol
 
-/// Visits the fields of a `ResponseBody`, and either writes or describes them.
+/// Writes a response's JSON, or collects its schema for `/openapi.json`. A `ResponseBody` lists its
+/// fields with calls such as `fields.always("amount", order?.amount)`, and the same calls serve
+/// both purposes. While the writer describes, all values are nil.
 struct BodyWriter {
-    /// Whether the reader may see metadata, disputes and the ids of other users' orders.
+    /// Whether the client may see metadata, disputes and the ids of other users' orders.
     private(set) var isForSeller = false
     private var bytes: [UInt8] = []
-    /// Nil while a response is written.
+    /// The schema's fields so far. Nil while a response is written.
     private var described: [Schema.Field]?
 
     static func describe(_ visit: (inout BodyWriter) -> Void) -> [Schema.Field] {
@@ -51,7 +53,8 @@ struct BodyWriter {
         maybe(name, flag == true ? flag : nil)
     }
 
-    /// Fields that only some responses have. An `if` would hide them from the description.
+    /// Fields that a response has only if `condition` is true. Use this instead of an `if`, which
+    /// would hide them from the schema.
     mutating func when(_ condition: Bool?, _ visit: (inout BodyWriter) -> Void) {
         let start = described?.count
         if start != nil || condition == true { visit(&self) }

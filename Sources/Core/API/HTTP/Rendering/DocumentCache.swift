@@ -1,8 +1,10 @@
 package import Inventory
 
+// A small cache of rendered JSON documents, which evicts the least recently used one.
+
 /// Identifies a document's content in the cache.
 package enum DocumentKey: Hashable, Sendable {
-    /// With the digest of its name and time zone.
+    /// A venue, with the digest of its changeable details, such as its name and time zone.
     case venue(VenueID, UInt64)
     /// By the layout's hash.
     case layout(UInt128)
@@ -34,8 +36,8 @@ struct DocumentCache: Sendable {
     func has(_ key: DocumentKey) -> Bool { documents.contains { $0.key == key } }
 
     mutating func bytes(of key: DocumentKey, _ render: () -> [UInt8]) -> [UInt8] {
-        if let place = documents.firstIndex(where: { $0.key == key }) {
-            let document = documents.remove(at: place)
+        if let index = documents.firstIndex(where: { $0.key == key }) {
+            let document = documents.remove(at: index)
             documents.append(document)
             return document.bytes
         }

@@ -2,8 +2,10 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// A state of an event. After a restore, the same revision can stand for another state. So the tags
-/// of events and seat maps, and the ids in event streams, begin with revision and history.
+/// Identifies a state of an event. The revision alone doesn't, because after a restore the same
+/// revision can stand for another state. The history tells them apart: a cluster gets a new one
+/// when it is founded or restored. The `ETag`s of events and seat maps, and the ids in event
+/// streams, begin with both.
 struct EventVersion: Hashable {
     var revision: Revision
     var history: HistoryID
@@ -31,14 +33,14 @@ struct EventVersion: Hashable {
         self.init(revision: Revision(revision), history: HistoryID(history))
     }
 
-    /// A tag for something that depends on this state and on `rest`.
+    /// Returns an `ETag` for a document that depends on this state and on `rest`.
     func tag(_ rest: String) -> EntityTag? { EntityTag("\(text).\(rest)") }
 }
 
 extension EventView {
     var version: EventVersion { EventVersion(revision: revision, history: history) }
 
-    /// Everything that decides the content of the event's document.
+    /// Adds everything that decides the content of the event's document to the hash.
     func combine(into hash: inout StableHash) {
         hash.combine(content.event.event.bits)
         hash.combine(UInt64(history.rawValue))
@@ -54,8 +56,8 @@ extension EventView {
     }
 }
 
-/// Identifies the fields that documents with tags have. If a later version of the program adds
-/// fields, clients must not be told that a document is unchanged.
+/// A hash of the schemas of the documents that have an `ETag`. It is part of their tags, so that
+/// clients aren't told that a document is unchanged after an upgrade has added fields to it.
 enum DocumentForm {
     static let number: UInt64 = {
         var bytes: [UInt8] = []
@@ -67,6 +69,6 @@ enum DocumentForm {
         return hash.value
     }()
 
-    /// For tags that cover everything else.
+    /// The hash as text, to append to a tag.
     static let text = Hex.encode(number)
 }

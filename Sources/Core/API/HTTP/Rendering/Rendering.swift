@@ -3,9 +3,11 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// Renders the core's answer to one request.
+/// Turns the answer of the core (`NodeCore`) to one request into an HTTP response. This file
+/// dispatches on the kind of answer. The files with the routes extend it with their own responses.
 struct Rendering {
     let incoming: Incoming
+    /// The time since this node last knew that its data was current. Nil if that isn't known.
     let staleness: Milliseconds?
     let shared: Shared
     var configuration: APIConfiguration { shared.configuration }
@@ -16,7 +18,7 @@ struct Rendering {
         init(_ configuration: APIConfiguration) { self.configuration = configuration }
     }
 
-    /// The answer, or `staleResponse`.
+    /// Returns the response for the answer, or `staleResponse` if the data is too old.
     func responseUnlessStale(_ answer: Answer) -> HTTPResponse {
         if case .unavailable = answer { return response(answer) }
         return staleResponse ?? response(answer)
@@ -41,8 +43,8 @@ struct Rendering {
         case .changesForgotten: changesGone
         // `ResponseRenderer` renders these, from its caches.
         case .events, .layout, .seatMap: unexpected(answer)
-        case .feature: ofGroup(answer)
-        // The core is asked again for the rest.
+        case .feature: routeGroupResponse(answer)
+        // The request handler never renders this. It asks the core again for the rest.
         case .unfinished: unexpected(answer)
         case .orders(let page): orders(page)
         case .status(let status): self.status(status)
@@ -70,7 +72,7 @@ struct Rendering {
         case .event(let event, let replay): return self.event(event, replay)
         case .blocked(let event, let revision):
             return incoming.json(.ok, .blockResult, (event, revision))
-        case .feature: return ofGroup(.outcome(outcome))
+        case .feature: return routeGroupResponse(.outcome(outcome))
         case .hold(let hold, let replay): return self.hold(hold, replay)
         case .released: return incoming.response(.noContent) { _ in }
         case .payment, .venue: unexpected(.outcome(outcome))
@@ -78,26 +80,26 @@ struct Rendering {
         case .paidOut(let amount, _):
             return incoming.json(.ok, .paidOut, (incoming.parameter, amount))
         case .refused(let refusal):
-            // "Not found" is also a read's answer, and can be just as stale.
+            // A "not found" answers a read too, so it reports the data's staleness like any read.
             var response = incoming.problemResponse(incoming.problem(refusal))
             addRevision(nil, to: &response.headers)
             return response
         }
     }
 
-    /// The answer to an operator's call. A flush or a change of members is complete. A transfer or
-    /// a snapshot has only begun.
+    /// The response for an outcome without data. A flush or a membership change is complete by now.
+    /// A transfer of leadership, a snapshot or the resending of tickets has only begun.
     private var done: HTTPResponse {
         switch incoming.endpoint {
-        case .transferLeadership: begun("transferring", at: "/cluster/status")
-        case .beginSnapshot: begun("copying", at: "/metrics")
+        case .transferLeadership: accepted("transferring", at: "/cluster/status")
+        case .beginSnapshot: accepted("copying", at: "/metrics")
         case .resendTickets: incoming.json(.accepted, .resending, ())
         default: incoming.response(.noContent) { _ in }
         }
     }
 
     /// - Parameter location: where to see its progress.
-    private func begun(_ status: String, at location: HTTPHeaderValue) -> HTTPResponse {
+    private func accepted(_ status: String, at location: HTTPHeaderValue) -> HTTPResponse {
         incoming.json(.accepted, .progress, status) { $0.add("Location", location) }
     }
 
@@ -116,8 +118,8 @@ struct Rendering {
         }
     }
 
-    /// The response for an answer that only one group of calls gets.
-    private func ofGroup(_ answer: Answer) -> HTTPResponse {
+    /// The response for an answer that only one `RouteGroup` knows.
+    private func routeGroupResponse(_ answer: Answer) -> HTTPResponse {
         for group in RouteGroup.all {
             if let response = group.response(answer, self) { return response }
         }
@@ -136,7 +138,7 @@ struct Rendering {
         }
     }
 
-    /// The core never gives this kind of answer to this operation.
+    /// Crashes, because the core must never give this kind of answer to this route.
     func unexpected(_ answer: Answer) -> Never {
         // Leaves out the answer itself, because anyone who reads a hold's id in a log could act on
         // the hold.

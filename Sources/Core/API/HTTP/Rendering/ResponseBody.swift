@@ -1,10 +1,11 @@
-/// The body of a response, or an object in it. Its closure is the only list of its fields. The
-/// closure gets a subject to write a response, and nil to make the schema in the API's description.
+/// The JSON body of a response, or an object in it. Its closure is the only list of its fields. To
+/// write a response, the closure is called with the value to show (the subject). To make the schema
+/// in `/openapi.json`, it is called with nil.
 ///
 /// ```
 /// static let beacon = ResponseBody<DrawBeacon>("Beacon") { beacon, fields in
 ///     fields.always("chain", beacon?.chain)
-///     fields.maybe("value", beacon?.value)
+///     fields.optional("value", beacon?.value)
 /// }
 /// ```
 ///
@@ -37,7 +38,7 @@ final class ResponseBody<Subject>: NamedSchema, @unchecked Sendable {
     }
 }
 
-/// Makes a subject of two values. Nil if either is missing.
+/// Pairs two values, for a body whose subject is a tuple. Nil if either is missing.
 func both<First, Second>(_ first: First?, _ second: Second?) -> (First, Second)? {
     if let first, let second { (first, second) } else { nil }
 }

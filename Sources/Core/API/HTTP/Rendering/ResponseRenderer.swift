@@ -3,15 +3,17 @@ import Inventory
 package import NodeCore
 package import Primitives
 
-/// Turns the core's answers into responses. It caches rendered seat maps, venues, layouts and
-/// lists, so every HTTP loop has its own.
+/// Turns the answers of the core (`NodeCore`) into responses. It caches rendered seat maps, venues,
+/// layouts and lists without a lock, so every HTTP thread has its own renderer. Answers that need
+/// no cache are passed on to `Rendering`.
 package struct ResponseRenderer: Sendable {
     private let shared: Rendering.Shared
     package var configuration: APIConfiguration { shared.configuration }
     private let seatMapCacheControl: HTTPHeaderValue
     private var seatMaps: SeatMapCache
     private var documents: DocumentCache
-    /// The next hold's response is written over this one, which has been copied to its connection.
+    /// The last response to a new hold. It has already been copied to its connection, so the next
+    /// response reuses its storage.
     private var lastHold = HTTPResponse(.ok)
 
     package init(_ configuration: APIConfiguration) {
@@ -47,7 +49,7 @@ package struct ResponseRenderer: Sendable {
         return seatMap(index, incoming, at: now)
     }
 
-    /// The answer that replaces a local read that is too old. Nil if it isn't.
+    /// Returns the error that replaces a local read whose data is too old, or nil if it is fresh.
     package func staleness(of reply: Reply, at now: MonotonicTime) -> Answer? {
         guard let staleness = reply.freshAsOf.map({ now.milliseconds(since: $0) }),
             staleness > configuration.stalenessMax
@@ -122,7 +124,8 @@ package struct ResponseRenderer: Sendable {
     }
 }
 
-/// The document of a large hall. Writing it takes longer than other requests may wait.
+/// The JSON of a large venue or layout. Writing it would delay other requests for too long, so
+/// another thread does that.
 package struct LargeDocument: Sendable {
     package let key: DocumentKey
     /// Roughly the memory for writing it.
@@ -144,15 +147,15 @@ package struct LargeDocument: Sendable {
 }
 
 extension ResponseRenderer {
-    /// A document to write and pass to `keep` before the core's answer is rendered. Usually nil.
-    /// Only `mutating` because Swift would otherwise copy the renderer for the call.
+    /// Returns a document that must be written and passed to `keep` before this answer is rendered.
+    /// Usually nil. Only `mutating` because Swift would otherwise copy the renderer for the call.
     package mutating func largeDocument(for incoming: Incoming, _ answer: Answer) -> LargeDocument?
     {
         switch answer {
-        case .layout(let layout): missing(layout)
+        case .layout(let layout): unlessCached(layout)
         case .seatMap(let view): largeDocument(of: view, incoming)
         case .outcome(.venue(let venue, _)):
-            missing(
+            unlessCached(
                 LargeDocument(venue.documentKey, of: venue.layout) { .json(.venue, venue) })
         default: nil
         }
@@ -160,14 +163,14 @@ extension ResponseRenderer {
 
     private func largeDocument(of view: SeatMapView, _ incoming: Incoming) -> LargeDocument? {
         incoming.endpoint == .readSeatMap && incoming.seatMapForm == .full
-            ? missing(view.event.content.layout) : nil
+            ? unlessCached(view.event.content.layout) : nil
     }
 
-    private func missing(_ layout: Layout) -> LargeDocument? {
-        missing(LargeDocument(.layout(layout.hash), of: layout) { .json(.layout, layout) })
+    private func unlessCached(_ layout: Layout) -> LargeDocument? {
+        unlessCached(LargeDocument(.layout(layout.hash), of: layout) { .json(.layout, layout) })
     }
 
-    private func missing(_ document: LargeDocument?) -> LargeDocument? {
+    private func unlessCached(_ document: LargeDocument?) -> LargeDocument? {
         document.flatMap { documents.has($0.key) ? nil : $0 }
     }
 

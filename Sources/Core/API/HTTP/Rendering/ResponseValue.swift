@@ -2,7 +2,8 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// The value of a response's field: how to write it, and its schema in the API's description.
+/// A type that can be the value of a response's field. It knows how to write itself as JSON, and
+/// its schema in `/openapi.json`.
 protocol ResponseValue {
     static var schema: Schema { get }
 
@@ -41,7 +42,7 @@ extension String: ResponseValue {
         text.withUTF8 { bytes.appendField(name, utf8: $0) }
     }
 
-    /// For a field that has no value if there is nothing to say.
+    /// Nil for an empty string, so that the field is omitted or `null`.
     var nilIfEmpty: String? { isEmpty ? nil : self }
 }
 
@@ -69,7 +70,8 @@ extension Digest256: ResponseValue {
     }
 }
 
-/// A value that takes a step of its own after the field's name.
+/// A value that writes its own JSON after the field's name. The types above write name and value in
+/// one step, which is faster.
 protocol EncodedValue: ResponseValue {
     func appendJSON(to bytes: inout [UInt8])
 }
@@ -110,7 +112,8 @@ extension [UInt8] {
         appendJSONString(utf8)
     }
 
-    /// Makes space for the name and the value at once, because that costs more than writing them.
+    /// Appends `,"name":` and a value of at most `countMax` bytes. It reserves space for both at
+    /// once, because reserving costs more than writing.
     @inline(__always) fileprivate mutating func appendField(
         _ name: StaticString, countMax: Int, _ putValue: (inout TextCursor) -> Void
     ) {

@@ -2,6 +2,9 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
+// Writes seat ids and the labels of a row's seats as JSON. A venue can have a million seats, so
+// these types write straight into the response's bytes.
+
 /// The names of seats, in the given order.
 struct SeatNames: EncodedValue {
     static var schema: Schema { .list(of: .word) }
@@ -15,8 +18,8 @@ struct SeatNames: EncodedValue {
 
     func appendJSON(to bytes: inout [UInt8]) {
         bytes.append(UInt8(ascii: "["))
-        for (place, seat) in seats.enumerated() {
-            if place > 0 { bytes.append(UInt8(ascii: ",")) }
+        for (index, seat) in seats.enumerated() {
+            if index > 0 { bytes.append(UInt8(ascii: ",")) }
             SeatName(seat: seat, layout: layout).appendJSON(to: &bytes)
         }
         bytes.append(UInt8(ascii: "]"))
@@ -45,7 +48,7 @@ package struct SeatName: EncodedValue, Hashable, Sendable {
     }
 }
 
-/// The labels of a row's seats, with their marks.
+/// The labels of a row's seats, with its aisles (`null`) and accessible seats.
 struct SeatLabels: EncodedValue {
     static var schema: Schema { .list(of: .any) }
     let row: LayoutRow
@@ -119,16 +122,16 @@ extension [UInt8] {
         append(addingCapacity: numbers.count * lengthMax) { span in
             span.withUnsafeMutableBufferPointer { buffer, written in
                 var digitCount = 1
-                var tooLong: UInt64 = 10
+                var nextPowerOfTen: UInt64 = 10
                 for number in numbers {
-                    while number >= tooLong {
+                    while number >= nextPowerOfTen {
                         digitCount += 1
-                        tooLong *= 10
+                        nextPowerOfTen *= 10
                     }
                     buffer[written] = UInt8(ascii: "\"")
                     var rest = number
-                    for place in stride(from: written + digitCount, to: written, by: -1) {
-                        buffer[place] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10)
+                    for offset in stride(from: written + digitCount, to: written, by: -1) {
+                        buffer[offset] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10)
                         rest /= 10
                     }
                     buffer[written + digitCount + 1] = UInt8(ascii: "\"")

@@ -2,10 +2,11 @@ import Inventory
 import NodeCore
 import Primitives
 
-// `next_cursor`: the position of a page's last element. Clients only send it back.
+// Cursors for paging through lists. A cursor, such as a response's `next_cursor`, encodes the
+// position of a page's last element in Base32. Clients only send it back.
 
-/// Writes and reads such positions. The number identifies the list, and allows for other
-/// encodings.
+/// Writes and reads the cursors of one list. A cursor's first byte is `number`, so that one list
+/// rejects another's cursors, and so that the encoding can change later.
 struct CursorForm {
     let number: UInt8
 
@@ -38,6 +39,7 @@ struct CursorForm {
         }
     }
 
+    /// Reads a cursor that `text(_:_:)` has written.
     func place<Kind>(_ text: String) -> (time: WallTime, id: ResourceID<Kind>)? {
         position(text) { reader throws(ByteReaderError) in
             let time = WallTime(try reader.i64())
@@ -71,7 +73,7 @@ enum OrderCursor {
     }
 }
 
-/// The number of a hold.
+/// A position in an event's live holds, which is a hold's number.
 enum HoldCursor {
     private static let form = CursorForm(number: 14)
 
@@ -82,7 +84,7 @@ enum HoldCursor {
     }
 }
 
-/// A position among an event's orders.
+/// A position as one number, usually how many elements to skip. Several lists use it.
 enum EventOrderCursor {
     private static let form = CursorForm(number: 3)
 
@@ -94,23 +96,24 @@ enum EventOrderCursor {
     }
 }
 
-/// A position in a group's feed of changes. Every group but the first appends its number, because
-/// another group would skip changes if it took the cursor for its own.
+/// A position in the feed of changes. If several clusters (groups) share an address, every group
+/// but the first appends its number, because a group would skip changes if it took another group's
+/// cursor for its own.
 enum FeedCursor {
     private static let form = CursorForm(number: 4)
 
-    static func text(_ place: FeedPlace, in group: GroupID) -> String {
+    static func text(_ cursor: FeedPlace, in group: GroupID) -> String {
         form.text { writer in
-            writer.u32(place.history.rawValue)
-            writer.u64(place.position.index.rawValue)
-            writer.u8(place.position.shard.rawValue)
-            writer.u32(place.position.step)
+            writer.u32(cursor.history.rawValue)
+            writer.u64(cursor.position.index.rawValue)
+            writer.u8(cursor.position.shard.rawValue)
+            writer.u32(cursor.position.step)
             if group != .first { writer.u8(group.rawValue) }
         }
     }
 
     static func place(_ text: String, in group: GroupID) -> FeedPlace? {
-        let place = form.position(text) { reader throws(ByteReaderError) -> FeedPlace? in
+        let cursor = form.position(text) { reader throws(ByteReaderError) -> FeedPlace? in
             let history = HistoryID(try reader.u32())
             let position = FeedPosition(
                 index: LogIndex(try reader.u64()), shard: ShardID(try reader.u8()),
@@ -118,7 +121,7 @@ enum FeedCursor {
             if group != .first, try reader.u8() != group.rawValue { return nil }
             return FeedPlace(history: history, position: position)
         }.flatMap(\.self)
-        // No log gets that far, and the feed computes the next index.
-        return place.flatMap { $0.position.index.rawValue <= Int64.max ? $0 : nil }
+        // Reject an index that no log reaches, because the feed adds 1 to it, which could overflow.
+        return cursor.flatMap { $0.position.index.rawValue <= Int64.max ? $0 : nil }
     }
 }

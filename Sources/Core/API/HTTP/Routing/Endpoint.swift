@@ -1,7 +1,7 @@
 package import HTTPProtocol
 
-/// The name of every call of the HTTP contract. Its `Route` describes it. The raw value is the
-/// route's index in metrics.
+/// Names every route of the HTTP API. Its `Route` has the details. A case's name is its
+/// `operationId` in `/openapi.json`, and its raw value is the route's index in metrics.
 package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case createVenue, readVenue, readLayout, createEvent, listEvents, readEvent, amendEvent
     case listVenues, amendVenue, setDrawing, readDrawing, readSeatingPlan
@@ -44,9 +44,9 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     package var method: HTTPMethod { route.method }
     /// Whether an answer may have megabytes. A connection gets only one of these at a time.
     package var mayHaveLargeResponse: Bool { route.traits.contains(.long) }
-    /// Whether its requests share the thread with each other and with the sale.
+    /// Whether its requests can take long, so that a thread runs them in turns between other work.
     package var isScheduled: Bool { route.isScheduled }
-    /// How many of those requests a thread works on at once, if they are cheap.
+    /// How many scheduled requests of this route a thread works on at once, if they are cheap.
     package var readsAtOnceMax: Int { route.isList ? 8 : 64 }
     /// Whether even a short request, or its answer, may name a million seats.
     package var takesHall: Bool {

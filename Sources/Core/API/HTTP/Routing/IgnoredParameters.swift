@@ -1,6 +1,9 @@
 import HTTPProtocol
 import Primitives
 
+// Finds the query parameters that a route doesn't read. The response warns about them, and some
+// routes check that ignoring them does no harm.
+
 extension Request {
     /// The query's parameters that the route doesn't read. Malformed ones keep their escapes.
     private var unknownParameters: [(name: String, value: String)] {
@@ -26,7 +29,8 @@ extension Request {
             || hasFeedCursor && name.elementsEqual("cursor".utf8)
     }
 
-    /// The same as PHP and Rails read them: `a[b]=c` is the field `a` with the value `{"b": "c"}`.
+    /// The unknown parameters as JSON fields, nested as PHP and Rails do: `a[b]=c` is the field `a`
+    /// with the value `{"b": "c"}`.
     var parameterFields: [JSONValue.Member] {
         unknownParameters.map { name, text in
             let path = name.split { $0 == "[" || $0 == "]" }.prefix(JSONReader.depthMax)
@@ -37,16 +41,17 @@ extension Request {
         }
     }
 
-    /// Even strict handling only warns, because released programs add parameters to avoid caches.
-    /// Pages, probes and providers' webhooks get no warning.
+    /// Adds a warning for each unknown parameter. Even strict handling only warns, because existing
+    /// clients add parameters to bypass caches. Pages, probes and providers' webhooks get no
+    /// warning.
     mutating func warnOfParameters() {
         guard incoming.route.access != .open else { return }
         let unknown = unknownParameters
         guard !unknown.isEmpty else { return }
-        var notes = incoming.notes
+        var decoding = incoming.notes
         for (name, _) in unknown {
-            notes.ignored.addParameter(name, known: incoming.route.queryNames)
+            decoding.ignored.addParameter(name, known: incoming.route.queryNames)
         }
-        incoming.notes = notes
+        incoming.notes = decoding
     }
 }

@@ -3,14 +3,18 @@ import HTTPProtocol
 import Inventory
 import NodeCore
 
+// Reads the parts of a request that many routes need: ids in the path, the idempotency key, and the
+// caller's identity.
+
 extension Incoming {
-    /// The id in the path. If this cluster can't have created it, the answer is 404.
+    /// The id in the path. If it is malformed, this throws 404 for the kind of thing that `missing`
+    /// names.
     func id<Kind>(_ missing: Missing) throws(Problem) -> ResourceID<Kind> {
         guard let id = ResourceID<Kind>(sharedParameter) else { throw Problem(missing) }
         return id
     }
 
-    /// The event and the name in the path.
+    /// The two variables of a path such as `/events/{id}/allotments/{name}`.
     func eventAndName() throws(Problem) -> (event: EventID, name: String) {
         let parts = parameter.split(
             separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
@@ -36,7 +40,7 @@ extension Incoming {
         return key
     }
 
-    /// For fields that only callers who take money themselves may send.
+    /// Throws 403 unless the caller is a seller. Use it for a field that only sellers may send.
     func requireSeller(_ field: String) throws(Problem) {
         guard isBySeller else {
             throw Problem(
@@ -44,8 +48,8 @@ extension Incoming {
         }
     }
 
-    /// The caller's API key, as `Owner` writes it. It owns what the caller creates. Only for
-    /// endpoints that need a key.
+    /// The name and organization of the caller's API key, as one text (see `Owner`). It owns what
+    /// the caller creates. Only for routes that need a key.
     var owner: String {
         switch caller {
         case .holder(let key): key
@@ -77,7 +81,9 @@ struct IdempotencyKey {
         [text, quoted].contains { $0?.utf8.elementsEqual(key.utf8) == true }
     }
 
-    /// The operation with this key, or with the key under which version 0.1 stored it.
+    /// Builds the operation for this key. Version 0.1 stored a quoted key with its quotes. So for a
+    /// quoted key, the core first looks for a stored result under that form, and otherwise runs the
+    /// operation with the plain key.
     func operation(
         _ make: (_ key: String) throws(Problem) -> WriteOperation
     ) throws(Problem) -> WriteOperation {
@@ -96,7 +102,7 @@ extension Problem {
             case .order: "order"
             case .payment: "seller's payment"
             case .refund: "refund awaiting manual payout"
-            // Their calls have other words.
+            // The routes for these have their own messages.
             case .queue, .ticket, .draw: "place"
             }
         self.init(.notFound, "There is no \(thing) with this id.")

@@ -3,8 +3,9 @@ package import Inventory
 package import NodeCore
 package import Primitives
 
-/// One request: its endpoint, its caller, and the form of its answer. It is kept while the core
-/// works on the request, because rendering the answer needs it.
+/// A request whose head was accepted: its route, its caller, and the form that its response must
+/// have. It is kept while the core (`NodeCore`) works on the request, because rendering the
+/// response needs it.
 package struct Incoming: Sendable {
     /// The data from the head. A class, so that a request is cheap to copy.
     private final class Call: Sendable {
@@ -12,7 +13,7 @@ package struct Incoming: Sendable {
         let head: RequestHead
         let requestID: RequestTag
         let credential: Credential
-        /// Something that only the answer may show.
+        /// A newly created API key. Only the response may show it.
         let secret: String?
         let parameter: SharedText
         let sharing: OriginSharing?
@@ -48,7 +49,7 @@ package struct Incoming: Sendable {
         get { call.timing }
         nonmutating set { call.timing = newValue }
     }
-    // Every request uses these three, so they don't copy the timing.
+    // Every request uses the next three members, so they avoid copying `timing`.
     package var arrivedAt: MonotonicTime { call.timing.arrivedAt }
     package func arrive(at time: MonotonicTime) { call.timing.begin(at: time) }
     package func enter(_ phase: RequestTiming.Phase, at time: MonotonicTime) {
@@ -56,11 +57,14 @@ package struct Incoming: Sendable {
     }
     package var caller: Caller { call.credential.caller }
     var role: KeyRole? { call.credential.role }
+    /// The user that a buyer's token proves. Nil without a token.
     var buyer: Buyer? { call.credential.buyer }
-    /// The caller, if the cluster has issued their key, or their token is restricted.
+    /// The caller with their restrictions. Nil for keys from the configuration file, and for tokens
+    /// that aren't restricted to an organization or an event.
     package var issued: Requester? { call.credential.issued }
     package var organization: String? { issued?.organization }
-    /// Whether the request must be admitted again once the core has answered.
+    /// Whether this node doesn't know the request's key, which may have just been issued. The node
+    /// then catches up with the leader, and admits the request again.
     package var hasUnconfirmedKey: Bool { call.credential.isUnconfirmed }
     var secret: String? { call.secret }
     /// Whether the caller takes money itself, or has a role that includes this.
@@ -145,7 +149,7 @@ package struct Incoming: Sendable {
         return response
     }
 
-    /// The same in the storage of an earlier response.
+    /// Like `json(_:_:_:isForSeller:headers:)`, but reuses the storage of an earlier response.
     func json(
         _ status: HTTPStatus, over response: inout HTTPResponse, isForSeller: Bool? = nil,
         headers add: (inout HeaderBlock) -> Void, _ visit: (inout BodyWriter) -> Void
@@ -169,4 +173,46 @@ enum SeatMapForm: Int, Hashable, Sendable, CaseIterable {
     case availability
     /// Availability alone, two bits per seat.
     case binary
+}
+
+// The header `Holdfast-Call`. A client or proxy sends the same value with every attempt of one
+// call, so that the leader can recognize a retry. See `NodeCore+Attempts.swift`.
+
+extension Incoming {
+    /// The call that this request is an attempt of. Nil for reads and holds, and for requests
+    /// without `Holdfast-Call`.
+    ///
+    /// The digest covers the request and its key. So a caller who reuses an id by mistake, or
+    /// learns somebody else's, doesn't get the answer to another request.
+    package func callID(body: [UInt8]) -> CallID? {
+        guard endpoint != .hold, endpoint.method != .get,
+            let id = head.fields.first("holdfast-call"), !id.isEmpty
+        else { return nil }
+        // The round is part of the id, because a request that is decoded again must not get the
+        // answer that the leader remembers for its first decoding.
+        var hash = StableHash(seed: UInt64(endpoint.rawValue) | UInt64(notes.round) << 32)
+        id.withUnsafeBytes { hash.combine($0) }
+        let high = hash.value
+        head.pathAndQuery.withUnsafeBytes { hash.combine($0) }
+        // The last 64 bytes identify the caller: keys are shorter, and a token ends with its
+        // signature.
+        head.fields.first("authorization")?.suffix(64).withUnsafeBytes { hash.combine($0) }
+        // For a change to a hold, the key is left out, because a proxy makes up a new one for each
+        // request that has none.
+        if endpoint != .amendHold {
+            head.fields.first("idempotency-key")?.withUnsafeBytes { hash.combine($0) }
+        }
+        head.fields.first("if-match")?.withUnsafeBytes { hash.combine($0) }
+        hash.combine(body)
+        return CallID(high: high, low: hash.value)
+    }
+
+    /// The answer to an attempt whose caller has closed the connection.
+    package var withdrawn: HTTPResponse {
+        problemResponse(
+            Problem(
+                .requestTimeout,
+                "Nothing was done. With Holdfast-Call, closing the connection withdraws a request.")
+        )
+    }
 }

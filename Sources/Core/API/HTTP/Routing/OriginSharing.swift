@@ -31,12 +31,12 @@ package struct WebOrigin: Hashable, Sendable {
     }
 }
 
-/// The pages that may read an answer. Indirect, because few requests have one, and the others then
-/// carry only a single word.
+/// Whether the page that made a request may read the response. The enum is indirect, because few
+/// requests have one, and the others then carry only a pointer.
 indirect enum OriginSharing: Hashable, Sendable {
-    /// This page may not, but another page could.
+    /// This page may not read it, but a page of another origin could.
     case refused
-    /// The page of this origin may.
+    /// The page of this origin may read it.
     case allowed(HTTPHeaderValue)
 
     func addSharingHeaders(to headers: inout HeaderBlock) {
@@ -50,7 +50,7 @@ indirect enum OriginSharing: Hashable, Sendable {
         headers.add("Vary", "Origin")
     }
 
-    /// Answers a browser that asks before it makes a call.
+    /// Adds the headers that answer a browser's preflight request.
     static func permit(
         _ method: HTTPMethod, from origin: HTTPHeaderValue, in headers: inout HeaderBlock
     ) {
@@ -76,8 +76,9 @@ indirect enum OriginSharing: Hashable, Sendable {
 }
 
 extension APIConfiguration {
-    /// The page that may read the answer to a request. Nil if no page of another origin ever may.
-    /// If a member's node has stopped, its page may continue with another member.
+    /// Decides whether the requesting page may read the response. Nil if no page of another origin
+    /// ever may. Pages that other nodes of the cluster serve are allowed, so that a page can
+    /// continue with another node if its own has stopped.
     func sharing(of route: Route, with head: RequestHead) -> OriginSharing? {
         if isDev {
             let origin = head.fields.text("origin") ?? ""
@@ -89,8 +90,8 @@ extension APIConfiguration {
             route.limit?.broad == .backOffice || route.traits.contains(.forOperatorsPage)
         guard isForBuyers || isForStaff else { return nil }
         let origin = head.fields.text("origin")
-        let isNamed = isForBuyers && corsOrigins.contains { $0.text == origin }
-        if let origin, isNamed || isMember(origin), let value = HTTPHeaderValue(origin) {
+        let isConfigured = isForBuyers && corsOrigins.contains { $0.text == origin }
+        if let origin, isConfigured || isMember(origin), let value = HTTPHeaderValue(origin) {
             return .allowed(value)
         }
         return isForBuyers && !corsOrigins.isEmpty ? .refused : nil
@@ -112,4 +113,46 @@ extension APIConfiguration {
     private static let loopbackPrefixes = [
         "http://localhost:", "http://127.0.0.1:", "http://[::1]:",
     ]
+}
+
+// Protection against cross-site request forgery. In open sales, requests need no key, so any
+// website could make its visitors' browsers hold seats. Browsers send a body of type JSON to
+// another origin only if the server agrees, which this API does not (Fetch Standard,
+// "CORS-safelisted request-header"). So browsers must send this type.
+
+extension RequestHead {
+    /// Whether a web page's script made the request. A script can't follow a redirect to a node
+    /// whose address the page doesn't know. Programs other than browsers send none of these
+    /// headers.
+    var isByPage: Bool {
+        fields.first("origin") != nil
+            || fields.text("sec-fetch-mode").map { $0 != "navigate" } ?? false
+    }
+
+    /// Whether a page of another origin made the request. Other programs send none of these
+    /// headers.
+    func isCrossOrigin(_ configuration: APIConfiguration) -> Bool {
+        // Set by the browser, never by a page, and correct even if a proxy changes `Host`.
+        switch fields.text("sec-fetch-site") {
+        case "same-origin", "none": return false
+        case "same-site", "cross-site": return true
+        default: break
+        }
+        guard let origin = fields.text("origin") else { return false }
+        // An opaque origin is `null`.
+        guard let page = HTTPURL(origin) else { return true }
+        let hosts = (fields.values("host") + fields.values("x-forwarded-host")).flatMap { value in
+            String(decoding: value, as: UTF8.self).split(separator: ",").compactMap { host in
+                HTTPURL("\(page.scheme)://\(host.drop { $0 == " " })")
+            }
+        }
+        let own = configuration.members.compactMap { HTTPURL($0.httpURL) }
+        return !(hosts + own).contains { $0.isOnSameServer(as: page) }
+    }
+}
+
+extension HTTPURL {
+    fileprivate func isOnSameServer(as other: HTTPURL) -> Bool {
+        port == other.port && host.lowercased() == other.host.lowercased()
+    }
 }

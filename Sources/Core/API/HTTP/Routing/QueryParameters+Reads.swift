@@ -3,6 +3,9 @@ import Inventory
 import NodeCore
 import Primitives
 
+// Reads typed values from a request's query, such as times, cursors and limits. An invalid value
+// throws a `Problem` that names the parameter.
+
 extension QueryParameters {
     static func of(_ incoming: Incoming) throws(Problem) -> QueryParameters {
         do {
@@ -18,9 +21,9 @@ extension QueryParameters {
         do { return try value(name) } catch { throw Problem(error) }
     }
 
-    func consistency(default normal: Consistency) throws(Problem) -> Consistency {
+    func consistency(default defaultValue: Consistency) throws(Problem) -> Consistency {
         switch try text("consistency") {
-        case nil: normal
+        case nil: defaultValue
         case "linearizable"?: .linearizable
         case "local"?: .local
         case _?: throw .invalid("consistency", "must be linearizable or local")

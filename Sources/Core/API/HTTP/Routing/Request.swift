@@ -4,6 +4,9 @@ package import NodeCore
 package import Primitives
 package import Wire
 
+// The second step of handling a request: once its body has arrived, its route decodes it into a
+// `Decision`. That is usually an operation for the core (`NodeCore`), which owns the state.
+
 /// The next step for a request whose body has arrived.
 package enum Decision: Sendable {
     /// Pass it to the core, and the core's answer to a `ResponseRenderer`.
@@ -33,17 +36,18 @@ struct Request {
     /// This machine's clock, for signatures.
     let now: WallTime
     let decoder: RequestDecoder
-    /// Whether `/changes` has taken `cursor` in place of `after`.
+    /// Whether `GET /changes` has used the parameter `cursor` instead of `after`, so that no
+    /// warning about it is needed.
     var hasFeedCursor = false
     var configuration: APIConfiguration { decoder.configuration }
 
-    /// The id in the path. If this cluster can't have created it, the answer is 404.
+    /// The id in the path. If it is malformed, this throws 404.
     func id<Kind>(_ missing: Missing) throws(Problem) -> ResourceID<Kind> {
         try incoming.id(missing)
     }
 
-    /// The body with the client's values.
-    /// - Parameter empty: its value if the client omits everything.
+    /// Reads and checks the JSON body.
+    /// - Parameter empty: the body before any field is read.
     mutating func body<Body: RequestBody>(_ empty: consuming Body) throws(Problem) -> Body {
         var body = consume empty
         var reader = BodyReader(
@@ -57,9 +61,10 @@ struct Request {
 
     func query() throws(Problem) -> QueryParameters { try QueryParameters.of(incoming) }
 
+    /// Submits a read, with the consistency that the client asks for.
     /// - Parameters:
-    ///   - query: the request's, if it has been read.
-    ///   - consistency: what the client gets that names none.
+    ///   - query: the request's query, if the route has already parsed it.
+    ///   - consistency: the default, if the query has no `consistency`.
     mutating func read(
         _ operation: ReadOperation, _ query: QueryParameters? = nil,
         normally consistency: Consistency = .local
@@ -108,8 +113,9 @@ extension RequestDecoder {
             incoming = request.incoming
             return decision
         } catch let error where error.code == .malformedRequest && route.request != nil {
-            if let meant = normalizedJSON(body) {
-                return decode(&incoming, body: meant, at: now, random: random)
+            // The body may only have a byte-order mark, another encoding or unusual spaces.
+            if let normalized = normalizedJSON(body) {
+                return decode(&incoming, body: normalized, at: now, random: random)
             }
             return .respond(incoming.problemResponse(error.placed(in: body)))
         } catch {

@@ -3,8 +3,9 @@ import Inventory
 package import NodeCore
 import Primitives
 
-/// Turns clients' requests into operations for the core. First it decides by a request's head
-/// whether to accept it, and then it decodes the body. It has no state, and every HTTP loop has its
+/// Turns clients' requests into operations for the core (`NodeCore`), in two steps. `admit`, in
+/// this file, finds the route and checks the key from the request's head alone. `decode`, in
+/// `Request.swift`, then reads the body. The decoder has no state, and every HTTP thread has its
 /// own.
 package final class RequestDecoder: Sendable {
     package let configuration: APIConfiguration
@@ -28,7 +29,7 @@ package final class RequestDecoder: Sendable {
     ///   - tag: the request's id, if it was admitted before.
     ///   - random: 128 bits that nobody can guess, different in each call.
     ///   - keys: those that the cluster has issued, besides those in the configuration.
-    ///   - isUnderRepair: whether the cluster has the key of a repair.
+    ///   - isUnderRepair: whether the cluster is being repaired after a restore.
     package func admit(
         _ head: RequestHead, as tag: RequestTag? = nil, isUnderRepair: Bool = false,
         random: () -> UInt128, keys: () -> KnownKeys? = { nil }
@@ -41,7 +42,7 @@ package final class RequestDecoder: Sendable {
                 ? configuration.bodyBytesMax : bodyBytesMax(of: incoming.endpoint)
             return .admitted(incoming, bodyBytesMax: limit)
         } catch {
-            // No endpoint has the method OPTIONS.
+            // A browser's preflight request ends up here, because no route has the method OPTIONS.
             if let response = preflight(head, requestID) { return .refused(response) }
             return .refused(refusal(error, of: head, requestID))
         }
@@ -113,10 +114,10 @@ package final class RequestDecoder: Sendable {
     ///   log's addresses are set with an operator's key, and a client that follows a redirect sends
     ///   its own key, a hold's id or a payment's token there.
     package func shouldForward(_ incoming: Incoming, bodyBytes: Int, to hint: LeaderHint) -> Bool {
-        let concernsItself =
+        let removesThisNode =
             incoming.endpoint == .removeMember
             && incoming.parameter == configuration.node.description
-        guard incoming.endpoint != .webhook, !concernsItself,
+        guard incoming.endpoint != .webhook, !removesThisNode,
             let leader = configuration.member(hint.leader),
             hint.httpURL == nil || hint.httpURL == leader.httpURL
         else { return true }
@@ -144,7 +145,8 @@ package final class RequestDecoder: Sendable {
         switch router.route(head.method, head.path) {
         case .found(let endpoint, let parameter):
             let route = endpoint.route
-            // Before the key, because the other group may have issued it.
+            // Check the group (the cluster at this address) before the key, because a request for
+            // another group may have a key that only that group knows.
             if configuration.groupCount > 1 {
                 try configuration.checkGroup(of: head, for: route, parameter)
             }
@@ -180,14 +182,16 @@ package final class RequestDecoder: Sendable {
         let text = authorization.bearerToken ?? []
         let found: Credential
         if route.endpoint == .listProblems {
-            // A key only adds details. It mustn't need a leader, whose absence may be the cause.
+            // For `GET /health`, a key only adds details, so an unknown key is ignored. Confirming
+            // it would need a leader, whose absence may be the very problem to report.
             guard let key = configuration.key(text: text) else {
                 return (try? keys()?.credential(of: text)) ?? Credential()
             }
             found = Credential(caller: .holder(of: key.name), role: key.role)
         } else if isPublic {
-            // Anybody may call, but an organization's key gets only the organization's answers.
-            // One of the pages' files names the members, to keys that may know them.
+            // Anybody may call a public route, so a key matters in two cases only. An
+            // organization's key gets only that organization's answers. And one file of the web
+            // pages lists the nodes, for keys that may know them.
             guard KnownKeys.mayHaveIssued(text),
                 let issued = try? keys()?.credential(of: text),
                 route.endpoint == .readPageFile
@@ -232,7 +236,7 @@ package final class RequestDecoder: Sendable {
             if token == nil { token = try keys.tokens.verify(text) }
             return try token?.credential(at: keys.tokenTime)
         } catch {
-            // A key may have two dots, too.
+            // The text looked like a token, but a configured key may have two dots, too.
             guard configuration.key(text: text) != nil else { throw error }
             return nil
         }
@@ -243,7 +247,8 @@ package final class RequestDecoder: Sendable {
     ) throws(Problem) -> Credential {
         if let keys, KnownKeys.mayHaveIssued(text) {
             if let credential = try keys.credential(of: text) { return credential }
-            // Strangers must not make a node read large bodies.
+            // The key may be too new for this node. Wait and see only if the body is small, because
+            // strangers must not make a node read large bodies.
             let bytes = head.fields.text("content-length").flatMap { Int($0) } ?? 0
             if !keys.areCurrent, bytes <= configuration.bodyBytesMax {
                 return Credential(isUnconfirmed: true)

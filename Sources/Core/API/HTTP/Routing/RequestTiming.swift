@@ -1,7 +1,7 @@
 package import Primitives
 
-/// Where a request's time has gone. A request is in one phase at a time, so the phases add up to
-/// the whole.
+/// Measures how long a request spends in each phase of its handling. A request is in one phase at a
+/// time, so the phases add up to the whole.
 package struct RequestTiming: Sendable {
     package enum Phase: Int, Sendable {
         /// The body is arriving.
@@ -50,7 +50,7 @@ package struct RequestTiming: Sendable {
         phase = next
     }
 
-    /// Counts the last `span` of the current phase as `other`.
+    /// Counts the last `span` of the current phase as `other`, and then enters `respond`.
     package mutating func attribute(last span: Milliseconds, to other: Phase, at now: MonotonicTime)
     {
         let nanoseconds = min(now.nanoseconds, UInt64(span.rawValue) * 1_000_000)

@@ -1,6 +1,6 @@
-// A call's rights stand in its `Route`: `for:` names the key that it needs, and `also:` the
-// exceptions. Without an exception, every key is as restricted as it can be, so a forgotten
-// exception refuses a caller and never admits one.
+// Who may call a route. In a `Route`, `for:` names the `Access` that it needs, and `also:` the
+// `Grants` that admit further callers. Without a grant, every key is as restricted as it can be, so
+// a forgotten grant rejects a caller and never admits one.
 //
 // The role is checked before the body is read. Only the core knows who owns an event or a sale, so
 // `NodeCore+Rights.swift` keeps each key to its own organization, event and sales.
@@ -17,7 +17,8 @@ package enum Access: Hashable, Sendable {
     /// A buyer's key, even in an open sale, because the answer has data that nobody may find by
     /// guessing.
     case keyedBuyer
-    /// For the programs that follow a cluster.
+    /// A seller's or an operator's key, for the daemons that send mail and webhooks or make
+    /// backups.
     case sellerOrOperator
     case seller
     case organizer
@@ -68,7 +69,8 @@ extension Route {
 
     var isOpenToTokens: Bool { access == .buyer || grants.contains(.ownUser) }
 
-    /// If so, the key of an organization is refused, whatever its role.
+    /// Whether the route is about the cluster itself. If so, an organization's key is rejected,
+    /// whatever its role.
     var isAboutCluster: Bool { access == .monitoring || access == .operator }
 }
 

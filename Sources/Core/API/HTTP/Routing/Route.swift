@@ -1,8 +1,9 @@
 import HTTPProtocol
 import Inventory
 
-/// One call of the HTTP contract, declared once. The router, admission, limits, metric labels and
-/// the API's description all use it.
+/// One route of the HTTP API: its method and path, who may call it, and how its request is decoded.
+/// Each route is declared once, in a `RouteGroup`. The router, the checks of keys, rate limits,
+/// metric labels and `/openapi.json` all use that declaration.
 final class Route: Sendable {
     let endpoint: Endpoint
     let method: HTTPMethod
@@ -12,7 +13,7 @@ final class Route: Sendable {
     /// The class whose limits apply.
     let limit: CallClass?
     let traits: Traits
-    /// Whether the path's first variable segment may be an id, which names its group.
+    /// Whether the path's first variable is an id. An id names the cluster (group) that owns it.
     let hasID: Bool
     /// A description in one line.
     let summary: String
@@ -30,13 +31,13 @@ final class Route: Sendable {
     /// Decides the next step for a request whose body has arrived.
     let decide: Decide
 
-    /// - Parameter draw: returns 128 bits that nobody can guess, different in each call.
+    /// - Parameter random: returns 128 bits that nobody can guess, different in each call.
     typealias Decide =
         @Sendable (
-            _ request: inout Request, _ draw: () -> UInt128
+            _ request: inout Request, _ random: () -> UInt128
         ) throws(Problem) -> Decision
 
-    /// Differences between calls.
+    /// Properties that only some routes have.
     struct Traits: OptionSet {
         let rawValue: UInt16
 
@@ -48,11 +49,11 @@ final class Route: Sendable {
         static let tagged = Traits(rawValue: 4)
         /// A write that every node handles itself or forwards. Clients are never redirected.
         static let anyNode = Traits(rawValue: 8)
-        /// Every value of the path's variable segment exists.
+        /// The path's variable is a free name, such as a user's id, so no value of it gives 404.
         static let anyName = Traits(rawValue: 16)
-        /// Pages of the configured origins may call it, like all buyers' calls.
+        /// Web pages of the configured origins may call it, as they may call all routes for buyers.
         static let forBuyersPages = Traits(rawValue: 32)
-        /// The operator's page calls it on each member.
+        /// The operator's web page calls it on every node, so the other nodes' origins are allowed.
         static let forOperatorsPage = Traits(rawValue: 64)
     }
 
@@ -105,7 +106,7 @@ extension Route {
             && (isRead || limit != nil || access == .monitoring)
     }
 
-    /// Whether the answer is a list that is made anew for each request.
+    /// Whether the response is a list that is built anew for each request, not a cached document.
     var isList: Bool {
         access != .buyer && access != .open || query.contains { "\($0.name)" == "limit" }
     }

@@ -31,14 +31,14 @@ struct Router: Sendable {
         path.withUnsafeBufferPointer { route(method, $0, of: path) }
     }
 
-    // By index and in place, because copying a node or a segment would cost more than everything
-    // else.
+    // Walks the tree by index, without copying, because copying a node or a segment would cost more
+    // than everything else here.
     private func route(
         _ method: HTTPMethod, _ path: UnsafeBufferPointer<UInt8>, of whole: ArraySlice<UInt8>
     ) -> Result {
         var node = 0
         var parameter = ArraySlice<UInt8>()
-        // The root has a slash, but no segment.
+        // The path `/` has no segment, so start beyond its end.
         var start = path.count == 1 && path[0] == UInt8(ascii: "/") ? 2 : 1
         while start <= path.count {
             var end = start
@@ -91,26 +91,26 @@ struct Router: Sendable {
     }
 
     private mutating func insert(_ route: Route) {
-        var place = 0
+        var node = 0
         let path = route.path.withUTF8Buffer { Array($0) }
         for segment in path.dropFirst().split(separator: UInt8(ascii: "/")) {
             let isVariable = segment.first == UInt8(ascii: "{")
             let known =
                 isVariable
-                ? nodes[place].variable
-                : nodes[place].literals.first { segment.elementsEqual($0.text) }?.node
+                ? nodes[node].variable
+                : nodes[node].literals.first { segment.elementsEqual($0.text) }?.node
             if let known {
-                place = known
+                node = known
                 continue
             }
             nodes.append(Node())
             if isVariable {
-                nodes[place].variable = nodes.count - 1
+                nodes[node].variable = nodes.count - 1
             } else {
-                nodes[place].literals.append((Array(segment), nodes.count - 1))
+                nodes[node].literals.append((Array(segment), nodes.count - 1))
             }
-            place = nodes.count - 1
+            node = nodes.count - 1
         }
-        nodes[place].routes.append(route)
+        nodes[node].routes.append(route)
     }
 }

@@ -3,6 +3,9 @@ import Inventory
 import NodeCore
 import Primitives
 
+// The JSON responses for venues, their layouts and events. Each `ResponseBody` lists a document's
+// fields once, both for writing it and for its schema in `/openapi.json`.
+
 extension NamedSchema {
     static let venue = ResponseBody<VenueView>("Venue") { venue, fields in
         fields.venue(venue) { $0.list("sections", venue?.layout.sections, .section) }
@@ -32,11 +35,11 @@ extension NamedSchema {
     }
 
     static let event = ResponseBody<EventView>("Event") { view, fields in
-        let (content, place) = (view?.content, view?.place)
+        let (content, location) = (view?.content, view?.place)
         fields.always("event_id", content?.event.event)
         fields.always("name", content?.event.name.visible)
         fields.always("venue_id", content?.event.venue)
-        fields.nullable("time_zone", place?.timeZone)
+        fields.nullable("time_zone", location?.timeZone)
         fields.always("starts_at", content?.event.startsAt)
         fields.nullable("on_sale_at", content?.event.onSaleAt)
         fields.always("currency", content?.event.currency, as: .currency)
@@ -55,7 +58,7 @@ extension NamedSchema {
         fields.nullable("cancel_at", content?.cancelAt)
         fields.nullable("description", content?.event.description)
         fields.nullable("image_url", content?.event.imageURL)
-        fields.nullable("venue_address", place?.address)
+        fields.nullable("venue_address", location?.address)
         fields.always("group", content?.event.event.group.rawValue)
     }
 
@@ -83,6 +86,7 @@ extension NamedSchema {
 }
 
 extension BodyWriter {
+    /// The fields that a single venue and a venue in a list share. `seats` adds those that differ.
     fileprivate mutating func venue(_ venue: VenueView?, seats: (inout BodyWriter) -> Void) {
         always("venue_id", venue?.content.venue)
         // An earlier version stored names without normalising them.
@@ -95,7 +99,7 @@ extension BodyWriter {
     }
 }
 
-/// Amounts by section.
+/// Prices as a JSON object, such as `{"STALLS": 4500}`.
 struct Prices: EncodedValue {
     static var schema: Schema { .map(to: .price) }
     let list: [SectionPrice]?
@@ -108,7 +112,8 @@ struct Prices: EncodedValue {
 }
 
 extension Schema {
-    /// An element of a row's list.
+    /// An element of a row's `seats`: a label, an object for an accessible seat, or `null` for an
+    /// aisle.
     static func seatOrAisle(_ label: Schema) -> Schema {
         .either([label, .named(.namedSeat), Schema("null")])
     }

@@ -4,7 +4,7 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
-    /// Venues and events.
+    /// The routes that create, read and change venues and events, together called the catalog.
     static let catalog = RouteGroup(
         routes: [
             Route(
@@ -59,7 +59,7 @@ extension RouteGroup {
                 let query = try request.query()
                 var events = try query.eventQuery()
                 request.incoming.isSearch = !events.words.isEmpty
-                // Releases ignored this parameter, so other values still mean nothing.
+                // Earlier versions ignored `listed`, so any value but `any` is still ignored.
                 events.hasUnlisted = (try? query.text("listed")) == "any"
                 guard events.hasUnlisted else { return try request.read(.events(events), query) }
                 guard request.incoming.role?.permits(.door) == true else {
@@ -68,7 +68,7 @@ extension RouteGroup {
                         "requires a key with role organizer, door or admin")
                 }
                 events.only = request.incoming.issued?.event
-                // No cache keeps a linearizable read.
+                // Unlisted events must not reach a cache, and no cache keeps a linearizable read.
                 request.incoming.consistency = .linearizable
                 return .submit(.read(.events(events), .linearizable))
             },
@@ -99,13 +99,15 @@ extension RouteGroup {
 }
 
 extension QueryParameters {
+    /// The allowed values of `limit` in lists of events and venues.
     static let eventCounts = 1...200
-    /// Folding the case of a longer text takes too long.
+    /// The limit for a search text, because folding the case of a longer text takes too long.
     static let searchBytesMax = 256
-    /// Each word is compared with every event's name.
+    /// The limit for a search's words, because each word is compared with every event's name.
     private static let wordsMax = 8
 
-    /// The parameter `q`, and its words.
+    /// Returns the search text in the parameter `q`, and its words.
+    /// - Parameter findsAddresses: whether an email address counts as one word.
     func search(findsAddresses: Bool = true) throws(Problem) -> (text: String, words: [String]) {
         let text = try text("q") ?? ""
         guard text.utf8.count <= Self.searchBytesMax else {

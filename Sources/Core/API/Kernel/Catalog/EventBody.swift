@@ -3,7 +3,7 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// `POST /events`.
+/// The body of `POST /events`, which creates an event.
 struct EventBody: RequestBody {
     /// The widest TTL limits that an event may ask for.
     let bounds: HoldTTL
@@ -62,8 +62,9 @@ struct EventBody: RequestBody {
         return terms
     }
 
-    /// The same for two requests with the same values, in whatever order. The terms are left out:
-    /// see `storedHash`.
+    /// A hash that tells a retry from another request with the same idempotency key. It is the same
+    /// for two requests with the same values, in whatever order. It leaves out `terms`: see
+    /// `storedHash`.
     private func hash(at venue: VenueID) -> UInt128 {
         var writer = ByteWriter(capacity: 256)
         writer.string(name)
@@ -74,7 +75,8 @@ struct EventBody: RequestBody {
         writer.i64(onSaleAt?.rawValue ?? -1)
         writer.string(currency)
         writer.varint(UInt64(prices.count))
-        // `<` treats strings that look the same as equal, and would keep the request's order.
+        // Sort by bytes, because `<` treats two spellings of `é` as equal, and would leave them in
+        // the request's order.
         let byBytes = prices.sorted {
             $0.section.utf8.lexicographicallyPrecedes($1.section.utf8)
         }
@@ -88,7 +90,7 @@ struct EventBody: RequestBody {
         return SHA256.first128(writer.bytes)
     }
 
-    /// - Parameter id: derived from the same owner and key.
+    /// - Parameter id: the event's id, which is derived from the owner and the idempotency key.
     func command(_ id: EventID, of owner: String) throws(Problem) -> CreateEvent {
         guard let venue = VenueID(venue.normalized) else { throw Problem(.venue) }
         var command = CreateEvent(
@@ -135,7 +137,7 @@ extension NamedSchema {
     ) { EventBody(bounds: $0.holdTTL).schema }
 }
 
-// MARK: fields that changes have, too
+// MARK: fields that `PATCH /events/{id}` has, too
 
 /// `"hold_ttl_seconds": {"min", "default", "max"}`
 struct TTLBody: RequestBody {
@@ -166,7 +168,8 @@ struct TTLBody: RequestBody {
     }
 }
 
-/// If seconds are out of bounds, all three are refused together, with a code of their own.
+/// Reads any number of seconds. `TTLBody.check` checks the bounds of all three values together,
+/// because that error has a code of its own.
 private struct SecondsKind: FieldKind {
     let bounds: HoldTTL
     var schema: Schema { .integer(bounds.minSeconds...bounds.maxSeconds) }
@@ -217,4 +220,51 @@ struct PricesKind: FieldKind {
 
 extension FieldKind where Self == PricesKind {
     static var prices: Self { PricesKind() }
+}
+
+/// Finds the ignored fields of a new event that ask for a draft, such as `"published": false`. If
+/// such a field were ignored, the event would go on sale, and seats that were sold can't be taken
+/// back. So the request is rejected, and the error names the right field.
+struct DraftIndicators {
+    /// A field that asks for `"status": "paused"`.
+    private(set) var pausing: IgnoredField?
+    /// A field that asks for `"listed": false`.
+    private(set) var hiding: IgnoredField?
+
+    /// The names of flags that ask for a draft if they are true, or if they are false. Names are
+    /// compared without separators, so `onsale` also matches `on_sale`.
+    private static let draftIfTrue: Set = [
+        "draft", "paused", "cancelled", "unpublished", "hidden", "unlisted", "private",
+    ]
+    private static let draftIfFalse: Set = [
+        "onsale", "active", "listed", "published", "publish", "public", "visible", "visibility",
+    ]
+    /// The names of fields that have a string as their value, and the strings that ask for a draft.
+    private static let choices: Set = ["status", "state", "visibility", "listed"]
+    private static let draftWords: Set = [
+        "draft", "paused", "ended", "cancelled", "canceled", "closed", "inactive", "off",
+        "unpublished", "hidden", "unlisted", "private",
+    ]
+    /// The names that are about the sale. All others are about whether the event is listed.
+    private static let saleKeywords: Set = [
+        "draft", "paused", "cancelled", "onsale", "active", "status", "state",
+    ]
+
+    mutating func notice(_ field: IgnoredField) throws(JSONError) {
+        let sent = FieldName(field.name).words.filter { $0 != "event" }.joined()
+        // Correct misspellings only of the API's own fields. `stage` and `craft` resemble `state`
+        // and `draft`, but are probably a shop's own fields.
+        let name = similarName(to: sent, among: ["status", "listed"]).map { "\($0)" } ?? sent
+        guard try Self.asksForDraft(field, named: name) else { return }
+        if Self.saleKeywords.contains(name) { pausing = field } else { hiding = field }
+    }
+
+    private static func asksForDraft(
+        _ field: IgnoredField, named name: String
+    ) throws(JSONError) -> Bool {
+        if draftIfTrue.contains(name), try field.value().asFlag == true { return true }
+        if draftIfFalse.contains(name), try field.value().asFlag == false { return true }
+        guard choices.contains(name), let text = try field.value().text else { return false }
+        return FieldName(text).words.first.map(draftWords.contains) == true
+    }
 }

@@ -3,10 +3,11 @@ import Inventory
 import NodeCore
 import Primitives
 
-// Answers about venues, events and layouts, which caches may keep.
+// The responses for venues, events and layouts. Caches may keep them, so this file also handles
+// `ETag`, `If-None-Match`, `Cache-Control` and `Vary`.
 
 extension Rendering {
-    /// The answer to a write.
+    /// The response after a venue was created or changed.
     func writtenVenue(
         _ venue: VenueView, _ replay: Replay, _ document: () -> [UInt8]
     ) -> HTTPResponse {
@@ -66,15 +67,17 @@ extension Rendering {
             cacheControl: configuration.cacheControl("max-age=31536000, immutable"), document)
     }
 
-    /// A read's answer with its entity tag. 304 if the client already has it (RFC 9110 §13.1.2).
+    /// Returns a read's response with its `ETag`, or 304 if the client already has that version
+    /// (RFC 9110 §13.1.2).
     func conditional(
         _ tag: EntityTag?, revision: Revision?, cacheControl: HTTPHeaderValue,
         contentType: HTTPHeaderValue = "application/json", _ body: () -> [UInt8]
     ) -> HTTPResponse {
-        let isKnown =
+        let isUnchanged =
             tag?.isNamed(ifNoneMatch: incoming.head.fields.values("if-none-match")) ?? false
-        return incoming.response(isKnown ? .notModified : .ok, isKnown ? [] : body()) { headers in
-            if !isKnown { headers.add("Content-Type", contentType) }
+        return incoming.response(isUnchanged ? .notModified : .ok, isUnchanged ? [] : body()) {
+            headers in
+            if !isUnchanged { headers.add("Content-Type", contentType) }
             if let tag { headers.add("ETag", tag.headerValue) }
             switch incoming.consistency {
             // A shared cache must not give an organization's list to the public.
@@ -119,9 +122,11 @@ extension Rendering {
 }
 
 extension APIConfiguration {
+    /// Whether venues, events and seat maps can be read without a key.
     var hasPublicCatalog: Bool { openSales || openReads }
 
-    /// Shared caches may keep only answers that need no key.
+    /// Returns a `Cache-Control` value with this lifetime. It is `public` only if the catalog needs
+    /// no key, because shared caches must not keep other responses.
     func cacheControl(_ age: String) -> HTTPHeaderValue {
         HTTPHeaderValue((hasPublicCatalog ? "public, " : "private, ") + age) ?? "no-store"
     }

@@ -3,15 +3,17 @@ package import Inventory
 import NodeCore
 import Primitives
 
-/// `POST /venues`.
+/// The checked body of `POST /venues`, which creates a venue with its layout: sections, their rows,
+/// and each row's seats. `VenueFields` reads the JSON, and this type validates and encodes it.
 struct VenueBody {
     /// Without invisible characters, like the names of its sections.
     let name: String
-    /// Every id and label has only one spelling, so two different ones never look the same.
+    /// The sections, with normalized ids and labels, so two different ones never look the same.
     let sections: [LayoutSection]
     /// `sections`, encoded for storage.
     let layout: [UInt8]
-    /// The same for two requests whose names and sections are spelled the same.
+    /// A hash that tells a retry from another request with the same idempotency key. It covers the
+    /// name and the sections as they were spelled.
     let hash: UInt128
 
     init(_ body: [UInt8]) throws(Problem) {
@@ -63,7 +65,8 @@ struct VenueBody {
         return sections
     }
 
-    /// Only standing places have no row.
+    /// Requires an id for every row. A standing section instead needs an id of its own, and must
+    /// have no rows.
     private static func requireRowsNamed(
         _ sections: [LayoutSection], _ bodies: [SectionFields]
     ) throws(Problem) {
@@ -85,7 +88,7 @@ struct VenueBody {
         }
     }
 
-    /// A seat map lists rows by id within each section.
+    /// Requires that the rows of a section have different ids, because a seat map lists them by id.
     private static func requireRowsDiffer(_ sections: [LayoutSection]) throws(Problem) {
         for (index, section) in sections.enumerated() {
             var seen: Set<[UInt8]> = []
@@ -228,7 +231,7 @@ extension Request {
 }
 
 extension LayoutRow {
-    /// `field` is the value's path in the body.
+    /// Reads a row's `seats`, which is a range or a list. `field` is the value's path in the body.
     fileprivate init(id: String, _ value: JSONValue, _ field: String) throws(Problem) {
         switch value {
         case .object:
@@ -299,28 +302,28 @@ extension LayoutRow {
 }
 
 extension Problem {
-    fileprivate init(_ fault: LayoutFault) {
-        switch fault.kind {
+    fileprivate init(_ error: LayoutFault) {
+        switch error.kind {
         case .text:
             self = .invalid(
-                fault.field, "must be 1 to \(Layout.textBytesMax) bytes of printable UTF-8")
+                error.field, "must be 1 to \(Layout.textBytesMax) bytes of printable UTF-8")
         case .tooMany(let max):
-            self.init(.limitExceeded, field: fault.field, "exceeds the limit of \(max)")
+            self.init(.limitExceeded, field: error.field, "exceeds the limit of \(max)")
         case .tooManyLabels(let max):
             self.init(
-                .limitExceeded, field: fault.field,
+                .limitExceeded, field: error.field,
                 "exceeds \(max) listed seats; use from and to for numbered rows")
         case .empty:
-            self = .invalid(fault.field, "must not be empty")
+            self = .invalid(error.field, "must not be empty")
         case .range:
-            self = .unprocessable(fault.field, "must not end before it starts")
+            self = .unprocessable(error.field, "must not end before it starts")
         case .repeatedSection:
-            self = .invalid(fault.field, "is the id of an earlier section")
+            self = .invalid(error.field, "is the id of an earlier section")
         case .longSeat:
             self = .invalid(
-                fault.field, "leads to a seat id longer than \(Layout.textBytesMax) bytes")
+                error.field, "leads to a seat id longer than \(Layout.textBytesMax) bytes")
         case .repeatedSeat(let name):
-            self = .invalid(fault.field, "repeats the seat id \(name)")
+            self = .invalid(error.field, "repeats the seat id \(name)")
         }
     }
 }

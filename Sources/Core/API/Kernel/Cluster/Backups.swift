@@ -1,7 +1,10 @@
 package import HTTPProtocol
 package import Primitives
 
-/// The headers that describe the backup that follows.
+// The HTTP side of `GET /cluster/backup`, which downloads a backup, and of `GET /cluster/log`, with
+// which `holdfast backup --follow` then copies the log's later entries.
+
+/// The facts about a backup that its response's headers state.
 package struct BackupView: Hashable, Sendable {
     package var bytes: Int
     /// The last entry of the log whose changes are in the backup.
@@ -21,13 +24,16 @@ package struct BackupView: Hashable, Sendable {
     }
 }
 
-/// A request for a page of the log.
+/// A request for a page of the log. For example, a caller that has entries up to 120 sends
+/// `after=120&entries=16&checksum=…`. The node checks that its own entries 105 to 120 have that
+/// checksum, and answers with the entries from 121 on.
 package struct LogQuery: Sendable {
     /// The page begins after this entry. If nil, it is empty and only says where the log ends.
     package var after: LogIndex?
     /// The last entry that the caller's backup can restore.
     package var saved: LogIndex?
-    /// The history of the caller's entries. Released programs send neither this nor `tail`.
+    /// The history that the caller's entries belong to. A cluster gets a new history when it is
+    /// founded or restored. Earlier versions send neither this nor `tail`.
     package var history: UInt32?
     /// The checksum of the caller's entries from `first` to `after`.
     package var tail: (first: LogIndex, checksum: UInt32)?
@@ -35,7 +41,7 @@ package struct LogQuery: Sendable {
     package static let tailEntriesMax = 16
     static let words = 0...Int(UInt32.max)
 
-    /// JSON numbers are exact up to here.
+    /// The allowed log indexes. JSON numbers are exact only up to 2^53 - 1.
     static let indexes = 0...(1 << 53 - 1)
 
     init(_ query: QueryParameters) throws(Problem) {

@@ -4,7 +4,8 @@ import Primitives
 import Raft
 
 extension RouteGroup {
-    /// Operators' calls.
+    /// The routes with which operators inspect the cluster, change its members and leader, and
+    /// download backups.
     static let cluster = RouteGroup(
         routes: [
             Route(
@@ -34,8 +35,8 @@ extension RouteGroup {
                 "Transfer leadership to another node", body: .json(.transfer),
                 answers: [.json(.accepted, .progress)], refusals: [.idempotencyInProgress]
             ) { request, _ throws(Problem) in
-                let anybody = TransferBody()
-                let wanted = request.bytes.isEmpty ? anybody : try request.body(anybody)
+                let anySuccessor = TransferBody()
+                let wanted = request.bytes.isEmpty ? anySuccessor : try request.body(anySuccessor)
                 return .submit(.administer(.transferLeadership(to: wanted.successor)))
             },
             Route(

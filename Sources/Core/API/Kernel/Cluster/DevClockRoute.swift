@@ -1,7 +1,8 @@
 package import HTTPProtocol
 package import Primitives
 
-/// The body of `POST /dev/clock`.
+/// The body of `POST /dev/clock`, which moves the clock of `holdfast dev` forward, so that a shop's
+/// tests needn't wait for holds to expire.
 package struct ClockAdvance: RequestBody {
     /// Fifty years, for one request and for all of them together.
     package static let secondsMax: UInt32 = 50 * 365 * 86_400
@@ -23,7 +24,8 @@ extension Route {
         do throws(Problem) {
             return .advanceClock(.seconds(Int64(try request.body(ClockAdvance()).seconds)))
         } catch {
-            // Other routes answer a number that is out of range with 422.
+            // This route answers every invalid body with 400, although other routes answer a number
+            // that is out of range with 422.
             var problem = error
             problem.status = .badRequest
             throw problem

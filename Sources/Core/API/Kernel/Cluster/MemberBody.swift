@@ -2,7 +2,9 @@ import HTTPProtocol
 import Primitives
 import Raft
 
-/// `POST /cluster/members`: a node, described by the fields of its own `GET /cluster/status`.
+/// The body of `POST /cluster/members`, which adds a node. The operator copies the values from the
+/// new node's own `GET /cluster/status`. The incarnation is a random number that tells this node
+/// from an earlier one with the same id, whose data was wiped.
 struct MemberBody: RequestBody {
     private var id = NodeID(1)
     private var incarnation = Incarnation.zero
@@ -38,7 +40,7 @@ struct MemberBody: RequestBody {
     }
 }
 
-/// `POST /cluster/transfer`
+/// The body of `POST /cluster/transfer`, which hands leadership to another node.
 struct TransferBody: RequestBody {
     /// Nil if the leader should choose its successor.
     private(set) var successor: NodeID?
@@ -82,7 +84,7 @@ extension FieldKind where Self == NodeIDKind {
 }
 
 extension NodeID {
-    /// A node's id in the API's notation.
+    /// Parses a node's id: a decimal number from 1 to 65535, without a sign or leading zeros.
     init?(text: String) {
         guard let number = UInt16(text), number > 0, "\(number)" == text else { return nil }
         self.init(number)

@@ -1,9 +1,9 @@
 package import HTTPProtocol
-import NodeCore
+package import NodeCore
 import Primitives
 
 extension RouteGroup {
-    /// Calls for load balancers, monitoring and programs.
+    /// The routes that load balancers and monitoring poll, and `/openapi.json`.
     static let probes = RouteGroup(
         routes: [
             Route(
@@ -43,7 +43,7 @@ extension NamedSchema {
         fields.always("minutes", minutes, as: .list(of: .named(.minute)))
     }
 
-    /// The node passes these in as JSON.
+    /// Only a schema, because the server renders the minutes itself.
     fileprivate static let minute = NamedSchema(
         "Minute",
         [
@@ -53,20 +53,26 @@ extension NamedSchema {
             .always("hold_p99_ms", .count.orNull),
         ])
 
-    /// A node that can do part of its work is ready. Otherwise full disks would also stop payments,
-    /// releases and reads. The body says what doesn't work.
-    fileprivate static let probe = ResponseBody<(status: String, faults: [Impairment])>("Probe") {
+    /// The body of a successful probe. A node that can do part of its work counts as ready, because
+    /// otherwise full disks would also stop payments, releases and reads. The body lists what
+    /// doesn't work.
+    fileprivate static let probe = ResponseBody<(status: String, impairments: [Impairment])>(
+        "Probe"
+    ) {
         probe, fields in
         fields.always("status", probe?.status)
-        fields.when(probe?.faults != []) { $0.list("impairments", probe?.faults, .impairment) }
+        fields.when(probe?.impairments != []) {
+            $0.list("impairments", probe?.impairments, .impairment)
+        }
     }
 }
 
 extension Rendering {
-    /// `/cluster/status`, `/readyz` and `/leaderz` all use the core's status.
+    /// The response of `/cluster/status`, `/readyz` or `/leaderz`, which all use the core's status.
     func status(_ status: StatusView) -> HTTPResponse {
         if incoming.endpoint == .leadership {
-            // A leader that was suspended may not know yet that another node leads.
+            // Require current data too, because a leader that was suspended may not know yet that
+            // another node leads.
             return status.role == .leader && isReady(status)
                 ? incoming.report(.probe, ("leader", status.impairments))
                 : incoming.problemResponse(Problem(.notLeader, "This node is not the leader."))
@@ -107,10 +113,58 @@ extension Incoming {
     /// `GET /metrics/day`
     package func lastDay(_ json: [UInt8]) -> HTTPResponse { report(.lastDay, JSONFragment(json)) }
 
-    /// An answer that no cache may keep.
+    /// A JSON response that no cache may keep.
     func report<Subject>(
         _ body: ResponseBody<Subject>, _ subject: Subject, _ status: HTTPStatus = .ok
     ) -> HTTPResponse {
         json(status, body, subject) { $0.add("Cache-Control", "no-store") }
+    }
+}
+
+// An impairment is something that doesn't work on a node that still answers, such as a full disk.
+// These are their names and descriptions in the API.
+extension NamedSchema {
+    static let impairment = ResponseBody<Impairment>("Impairment") { impairment, fields in
+        fields.always("code", impairment?.code, as: .oneOf(Impairment.allCases.map(\.code)))
+        fields.always("detail", impairment?.detail)
+    }
+}
+
+extension Impairment {
+    /// The name in probes and `GET /cluster/status`.
+    package var code: String {
+        switch self {
+        case .storageFull: "storage_full"
+        case .memoryFull: "memory_full"
+        case .logClockAhead: "log_clock_ahead"
+        case .writesStalled: "writes_stalled"
+        case .overloaded: "overloaded"
+        case .stateDisputed: "state_disputed"
+        case .diskFull: "disk_full"
+        case .logStalled: "log_stalled"
+        case .clockDiffers: "clock_differs"
+        case .filesDamaged: "files_damaged"
+        }
+    }
+
+    /// A description of what doesn't work, for operators.
+    package var detail: String {
+        switch self {
+        case .storageFull:
+            "Too many nodes are low on disk space. New holds, events and venues are rejected."
+        case .memoryFull: "A node is low on memory. New holds, events and venues are rejected."
+        case .logClockAhead:
+            "The log's clock is ahead of the nodes' clocks, so sales open and close too early."
+        case .writesStalled:
+            "All writes fail because too few nodes have a working disk with free space. Reads work."
+        case .overloaded: "New holds are rejected until this leader's SQLite files have caught up."
+        case .stateDisputed: "The nodes disagree about the data, so there is no leader."
+        case .diskFull: "This node's disk is nearly full or rejects writes."
+        case .logStalled: "This node can't lead because its disk is too slow for the log."
+        case .clockDiffers:
+            "This node's clock differs from the other nodes'. It leads only if no majority agrees."
+        case .filesDamaged:
+            "A file on this node is damaged. Read the runbook before you restart the node."
+        }
     }
 }

@@ -5,7 +5,7 @@ import Primitives
 import Raft
 
 extension NamedSchema {
-    /// The cluster as a node sees it.
+    /// The response of `GET /cluster/status`: the cluster as one node sees it.
     static let clusterStatus = ResponseBody<(StatusView, APIConfiguration)>("ClusterStatus") {
         subject, fields in
         let (status, configuration) = (subject?.0, subject?.1)

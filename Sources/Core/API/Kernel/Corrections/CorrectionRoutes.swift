@@ -3,6 +3,8 @@ import Inventory
 import NodeCore
 
 extension RouteGroup {
+    /// The routes that correct a confirmed order. A reissue gives the same seats a new order, which
+    /// makes the old ticket codes invalid. A goodwill refund gives money back and keeps the seats.
     static let corrections = RouteGroup(
         routes: [
             Route(
@@ -15,8 +17,8 @@ extension RouteGroup {
                 let order: OrderID = try request.id(.order)
                 let key = try request.incoming.requiredIdempotencyKey()
                 let body = request.bytes.isEmpty ? ReissueBody() : try request.body(ReissueBody())
-                if let lookup = try request.require(body.seats, of: order, for: body.user) {
-                    return lookup
+                if let orderRead = try request.require(body.seats, of: order, for: body.user) {
+                    return orderRead
                 }
                 let reissue = Reissue(
                     order: OrderID(beside: order, bits: draw()),

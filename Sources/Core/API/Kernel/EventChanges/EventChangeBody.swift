@@ -3,15 +3,16 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// `PATCH /events/{id}`: an organizer's changes to an event.
+/// The body of `PATCH /events/{id}`, with which an organizer changes, pauses or cancels an event.
 struct EventChangeBody: RequestBody {
     /// The widest TTL limits that an event may ask for.
     let bounds: HoldTTL
     var change: AmendEvent
     private var ttl: TTLBody?
     private var ticketTypes: TicketTypeList??
-    /// An ignored field that asks to keep money, such as `"refund": false`.
-    private var refundLimit: String?
+    /// The name of an unknown field that asks to keep some money, such as `"refund": false`.
+    /// Cancelling an event refunds everything, so a cancellation with such a field is rejected.
+    private var fieldThatLimitsRefunds: String?
 
     init(of event: EventID, bounds: HoldTTL) {
         self.bounds = bounds
@@ -39,22 +40,28 @@ struct EventChangeBody: RequestBody {
 
     mutating func notice(_ field: IgnoredField) {
         let name = FieldName(field.name)
-        // A shop's record of its event may have a `refund_policy`, or count its `refunds`.
+        // A shop may send its own record of the event, with a `refund_policy` or a count of
+        // `refunds`. Neither asks to keep money.
         guard name.has(anyOf: ["refund"]), !name.has(anyOf: ["policy", "type", "mode"]),
             let limit = (try? field.value()).flatMap({ RefundLimit(name, $0) })
         else { return }
         if case .amount = limit, field.name != "refund" { return }
-        if limit.isBelow(1) { refundLimit = field.name }
+        // A partial refund and an amount of 0 are below even the lowest price.
+        if limit.isBelow(1) { fieldThatLimitsRefunds = field.name }
     }
 
     func check() throws(Problem) {
-        guard let refundLimit, change.status == .cancelled || change.cancelAt ?? nil != nil else {
+        guard let fieldThatLimitsRefunds,
+            change.status == .cancelled || change.cancelAt ?? nil != nil
+        else {
             return
         }
-        throw .invalid(refundLimit, "is unknown; cancelling an event refunds all orders in full")
+        throw .invalid(
+            fieldThatLimitsRefunds, "is unknown; cancelling an event refunds all orders in full")
     }
 
-    /// The command for the state of the event that the client has seen.
+    /// Returns the command. If `revision` is set, it applies only while the event has that
+    /// revision.
     func command(seen revision: Revision?) -> AmendEvent {
         var command = change
         command.name = change.name?.visible
@@ -70,10 +77,10 @@ struct EventChangeBody: RequestBody {
 
 extension FieldKind where Self == ChoiceKind<EventStatus> {
     fileprivate static var status: Self {
-        let words = EventStatus.allCases.map(\.word)
+        let names = EventStatus.allCases.map(\.word)
         return .choice(
-            Array(zip(words, EventStatus.allCases)),
-            "must be one of \(words.joined(separator: ", "))")
+            Array(zip(names, EventStatus.allCases)),
+            "must be one of \(names.joined(separator: ", "))")
     }
 }
 
@@ -96,9 +103,11 @@ extension NamedSchema {
 extension Request {
     mutating func eventChange() throws(Problem) -> WriteOperation {
         let event: EventID = try id(.event)
-        // Repeating the request changes nothing, with or without a key.
+        // A retry is harmless with or without an idempotency key, so only the key's form is
+        // checked.
         _ = try incoming.idempotencyKey()
-        // Set if the core has refused the time, and the request is read again without it.
+        // Set if the core has rejected `cancel_at`, and the request is now decoded again without
+        // it. If that leaves nothing to change, the client gets the error after all.
         let refusal = incoming.notes.ignored.misfit("cancel_at")
         let change = try body(EventChangeBody(of: event, bounds: configuration.holdTTL))
         if let refusal, change.command(seen: nil) == AmendEvent(event: event) { throw refusal }
@@ -112,7 +121,8 @@ extension Request {
 }
 
 extension Incoming {
-    /// The event's state according to the `ETag` in `If-Match`.
+    /// The state that `If-Match` expects the event to have. An `ETag` from an earlier version has a
+    /// revision, but names no history (see `EventVersion`).
     fileprivate func expectedState() throws(Problem) -> (Revision?, SeenHistory) {
         guard let text = head.fields.text("if-match"), text != "*" else { return (nil, .any) }
         if let version = EventVersion(text) { return (version.revision, .named(version.history)) }

@@ -2,7 +2,9 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// `{"id", "name", "prices"?}`
+// Reads an event's `ticket_types`, such as adult and child, each with its own prices.
+
+/// One type: `{"id", "name", "prices"?, "sellers_only"?}`.
 private struct TicketTypeBody: RequestBody {
     static let idBytesMax = 32
 
@@ -10,8 +12,9 @@ private struct TicketTypeBody: RequestBody {
     var name = ""
     var prices: [SectionPrice]?
     var isForSellers: Bool??
-    /// A field that was meant to keep the type from buyers, and would be ignored.
-    var slip: String?
+    /// The name of a misspelt or mistyped `sellers_only`. Ignoring it would put the type on public
+    /// sale, so it is rejected.
+    var mistypedSellersOnly: String?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("id", &id, .text(.text(bytesMax: Self.idBytesMax)))
@@ -27,7 +30,7 @@ private struct TicketTypeBody: RequestBody {
             case "seller_only", "sellersOnly": [.boolean(true)]
             default: []
             }
-        if !meant.isEmpty, meant.contains(try field.value()) { slip = field.name }
+        if !meant.isEmpty, meant.contains(try field.value()) { mistypedSellersOnly = field.name }
     }
 
     /// Ids are ASCII, so two ids that look the same are the same.
@@ -40,6 +43,8 @@ private struct TicketTypeBody: RequestBody {
 /// An event's `ticket_types`.
 struct TicketTypeList {
     var types: [TicketType] = []
+    /// The ids of the types with `sellers_only` set to true, and of those where it is false or
+    /// `null`. A type that omits the field is in neither list.
     var sellersTypes, publicTypes: [String]?
 }
 
@@ -55,21 +60,21 @@ struct TicketTypesKind: FieldKind {
             body.note(.unprocessable(field, "must have at most \(TicketType.countMax) types"))
             return TicketTypeList()
         }
-        for (place, type) in sent.enumerated() {
-            if let slip = type.slip, body.harm == nil {
+        for (index, type) in sent.enumerated() {
+            if let name = type.mistypedSellersOnly, body.harm == nil {
                 body.harm = .invalid(
-                    "\(field)[\(place)].\(slip)",
+                    "\(field)[\(index)].\(name)",
                     "would leave the type on public sale; send \"sellers_only\": true")
             }
             if !type.hasValidID {
                 let rule = "must be 1 to \(TicketTypeBody.idBytesMax) of A-Z, a-z, 0-9, _, - and ."
-                body.note(.invalid("\(field)[\(place)].id", rule))
-            } else if sent[..<place].contains(where: { $0.id == type.id }) {
-                body.note(.unprocessable("\(field)[\(place)].id", "repeats an earlier id"))
+                body.note(.invalid("\(field)[\(index)].id", rule))
+            } else if sent[..<index].contains(where: { $0.id == type.id }) {
+                body.note(.unprocessable("\(field)[\(index)].id", "repeats an earlier id"))
             }
         }
-        func ids(forSellers mark: Bool) -> [String]? {
-            let ids = sent.filter { $0.isForSellers.map { $0 ?? false } == mark }.map(\.id)
+        func ids(forSellers isForSellers: Bool) -> [String]? {
+            let ids = sent.filter { $0.isForSellers.map { $0 ?? false } == isForSellers }.map(\.id)
             return ids.isEmpty ? nil : ids
         }
         return TicketTypeList(

@@ -1,22 +1,24 @@
 package import Primitives
 package import Wire
 
-/// Something that a node finds wrong at the moment.
+/// Something that a node finds wrong at the moment, such as a silent peer. If it lasts longer than
+/// its grace period, it becomes an incident, which `GET /health` shows to the operator.
 package struct Finding: Sendable {
     fileprivate let code: String
     fileprivate let organization: String?
     fileprivate let detail: String
-    /// What stays the same for as long as the finding lasts.
+    /// Identifies the finding, together with its code, while its detail changes.
     fileprivate let subject: String
     fileprivate let patience: Milliseconds
     fileprivate let since: WallTime?
 
-    /// The patience for what also happens during a rush, an election or a restart.
+    /// The grace period for things that also happen briefly during a rush, an election or a
+    /// restart.
     package static let moment = Milliseconds.seconds(20)
 
     /// - Parameters:
     ///   - subject: needed if the detail may change while the finding lasts.
-    ///   - patience: how long it may last before it is an incident.
+    ///   - gracePeriod: how long it may last before it is an incident.
     ///   - since: when it began, if the log says so.
     package init(
         code: String, organization: String? = nil, detail: String, subject: String? = nil,
@@ -33,8 +35,9 @@ package struct FindingTimes: Sendable {
 
     package init() {}
 
+    /// Records the current findings, and forgets those that have ended.
     /// - Parameter findings: all that the node has now.
-    /// - Returns: those that have outlasted their patience.
+    /// - Returns: the findings that have outlasted their grace period.
     package mutating func incidents(among findings: [Finding], at now: Instant) -> [Incident] {
         let before = foundAt
         foundAt = [:]

@@ -1,16 +1,19 @@
 package import Primitives
 package import Wire
 
-/// The latest report of each node and program, from which the one list of incidents follows. It is
-/// kept in memory only, because every source repeats its report within seconds.
+/// Keeps the latest health report of each node and each daemon (the mail, webhook and backup
+/// programs), and combines them into the incidents that `GET /health` lists. An incident is
+/// something that an operator has to act on. A watched daemon that stops reporting is an incident,
+/// too. Nodes pass reports on to each other. They are kept in memory only, because every source
+/// repeats its report within seconds.
 package struct HealthBoard: Sendable {
-    private struct Posting {
+    private struct Entry {
         var report: HealthReport
         let identity: HealthReport.Source
-        /// When `report.age` was right.
+        /// When this node stored the report. `report.age` counts up to this time.
         let postedAt: MonotonicTime
         let madeAt: WallTime
-        /// Whether this node has it from the source itself.
+        /// Whether this node got the report from its source, not from another node.
         let isFirstHand: Bool
 
         func age(at now: MonotonicTime) -> Milliseconds {
@@ -23,16 +26,19 @@ package struct HealthBoard: Sendable {
     private let watched: [WatchedProgram]
     private let start: Instant
     /// The least recently posted come first.
-    private var postings: [Posting] = []
-    /// The owners of live events, with nil for keys without an organization. Each of them needs
-    /// the watched programs.
+    private var entries: [Entry] = []
+    /// The organizations that have live events, with nil for keys without an organization. Each of
+    /// them needs its own watched daemons, or ones that serve all organizations.
     package var organizations: [String?] = []
 
-    /// Longer than a restart takes, and than several of a program's reports.
+    /// How long a report counts. That is longer than a restart, and than several intervals between
+    /// a daemon's reports.
     package static let silenceMax = Milliseconds.seconds(55)
-    /// For one program of one organization, so that no key can push out another's reports.
+    /// The most reports that are kept for one program of one organization. The limit is per
+    /// organization, so that no key can push out another's reports.
     private static let copiesMax = 16
-    /// The nodes' own evidence that a backup has everything. A program's word isn't enough.
+    /// The source under which nodes report that they have seen a backup catch up. The backup
+    /// program's own report isn't enough evidence of that.
     package static let matchedBackup = HealthReport.Source(program: "matched backup", name: "")
 
     package init(watching watched: [WatchedProgram], since start: Instant) {
@@ -43,10 +49,11 @@ package struct HealthBoard: Sendable {
     package mutating func post(_ report: HealthReport, isFirstHand: Bool, at now: Instant) {
         var report = report
         let identity = StandbyReport.identity(of: report.source)
-        if let place = postings.firstIndex(where: { $0.identity == identity }) {
-            guard report.age <= postings[place].age(at: now.monotonic) else { return }
-            let former = postings.remove(at: place)
-            // A program doesn't say since when it has had its incidents.
+        if let slot = entries.firstIndex(where: { $0.identity == identity }) {
+            guard report.age <= entries[slot].age(at: now.monotonic) else { return }
+            let former = entries.remove(at: slot)
+            // A daemon doesn't say when its incidents began, so keep the time of their first
+            // report.
             if WatchedProgram(rawValue: report.source.program) != nil,
                 former.isCurrent(at: now.monotonic)
             {
@@ -56,14 +63,14 @@ package struct HealthBoard: Sendable {
                 }
             }
         }
-        let copies = postings.indices.filter {
-            let other = postings[$0].report.source
+        let copies = entries.indices.filter {
+            let other = entries[$0].report.source
             return other.program == report.source.program
                 && other.organization == report.source.organization
         }
-        if copies.count >= Self.copiesMax { postings.remove(at: copies[0]) }
-        postings.append(
-            Posting(
+        if copies.count >= Self.copiesMax { entries.remove(at: copies[0]) }
+        entries.append(
+            Entry(
                 report: report, identity: identity, postedAt: now.monotonic,
                 madeAt: now.wall + (.zero - report.age),
                 isFirstHand: isFirstHand))
@@ -73,38 +80,40 @@ package struct HealthBoard: Sendable {
     package func firstHandReports(since time: MonotonicTime, at now: MonotonicTime)
         -> [HealthReport]
     {
-        postings.filter { $0.isFirstHand && $0.postedAt >= time }.map {
+        entries.filter { $0.isFirstHand && $0.postedAt >= time }.map {
             HealthReport(from: $0.report.source, age: $0.age(at: now), $0.report.incidents)
         }
     }
 
-    /// The reports that were made with the caller's key. Old ones are included, because their
-    /// cursors are still true.
+    /// The reports of webhook senders that use the caller's key. Old reports are included, because
+    /// their cursors are still true.
     package func standbys(of caller: Caller, at now: MonotonicTime) -> [StandbyReport] {
-        postings.compactMap { StandbyReport($0.report.source, age: $0.age(at: now), for: caller) }
+        entries.compactMap { StandbyReport($0.report.source, age: $0.age(at: now), for: caller) }
     }
 
-    /// The oldest first. An incident that several nodes have found is listed once.
+    /// All current incidents, the oldest first. One that several nodes have found is listed once.
     package func incidents(at now: MonotonicTime) -> [Incident] {
-        let reported = postings.filter { $0.isCurrent(at: now) }.flatMap(\.report.incidents)
+        let reported = entries.filter { $0.isCurrent(at: now) }.flatMap(\.report.incidents)
         var listed: Set<[String?]> = []
         return (reported + watched.flatMap { silences(of: $0, at: now) })
             .sorted { ($0.since, $0.detail) < ($1.since, $1.detail) }
             .filter { listed.insert([$0.code, $0.organization, $0.detail]).inserted }
     }
 
+    /// An incident for each organization for which this daemon hasn't reported recently.
     private func silences(of program: WatchedProgram, at now: MonotonicTime) -> [Incident] {
         guard program != .payments, now > start.monotonic + Self.silenceMax else { return [] }
-        let witness = program == .backup ? Self.matchedBackup.program : program.rawValue
-        let heard = Dictionary(
-            grouping: postings.filter { $0.report.source.program == witness },
+        let sourceName = program == .backup ? Self.matchedBackup.program : program.rawValue
+        let byOrganization = Dictionary(
+            grouping: entries.filter { $0.report.source.program == sourceName },
             by: \.report.source.organization)
         return (organizations.isEmpty ? [nil] : organizations).compactMap { organization in
-            let serving = heard[nil, default: []] + heard[organization, default: []]
+            let serving =
+                byOrganization[nil, default: []] + byOrganization[organization, default: []]
             guard !serving.contains(where: { $0.isCurrent(at: now) }) else { return nil }
             return Incident(
                 code: program.code.rawValue,
-                organization: heard[organization] == nil ? nil : organization,
+                organization: byOrganization[organization] == nil ? nil : organization,
                 detail: program.silence, since: serving.map(\.madeAt).max() ?? start.wall)
         }
     }

@@ -1,6 +1,7 @@
 package import NodeCore
 
-/// The codes of `GET /health`, besides the impairments.
+/// The codes of the incidents in `GET /health`. That list also has the codes of `Impairment`, which
+/// are things that don't work on a node that still answers.
 package enum HealthCode: String, CaseIterable, Sendable {
     case backupStale = "backup_stale"
     case offsiteStale = "offsite_stale"
@@ -19,10 +20,10 @@ package enum HealthCode: String, CaseIterable, Sendable {
     package static let all = Impairment.allCases.map(\.code) + allCases.map(\.rawValue)
 }
 
-/// A program beside the nodes. The raw values are the words of the setting `watch`.
+/// A daemon that runs beside the nodes. The raw values are its names in the setting `watch`.
 package enum WatchedProgram: String, CaseIterable, Sendable {
     case backup, mail, webhooks, offsite
-    /// The nodes call this one, so they notice its silence without the setting.
+    /// The nodes call the payment program, so they notice its silence without that setting.
     case payments
 
     package var code: HealthCode {
@@ -35,7 +36,7 @@ package enum WatchedProgram: String, CaseIterable, Sendable {
         }
     }
 
-    /// What its silence means, and what to do.
+    /// The message for operators if the daemon stops reporting.
     package var silence: String {
         let advice = "Start it, or see `journalctl -u holdfast-\(rawValue)`."
         return switch self {
@@ -49,7 +50,7 @@ package enum WatchedProgram: String, CaseIterable, Sendable {
 }
 
 extension Impairment {
-    /// What to do about it.
+    /// What an operator should do about the impairment.
     package var advice: String {
         switch self {
         case .storageFull, .diskFull, .writesStalled:

@@ -3,6 +3,8 @@ package import Primitives
 import Wire
 
 extension RouteGroup {
+    /// `GET /health`, which lists the incidents that an operator has to act on, and the route on
+    /// which the daemons for mail, webhooks and backups report their own.
     static let health = RouteGroup(
         routes: [
             Route(
@@ -21,6 +23,7 @@ extension RouteGroup {
         ], documents: [.health, .healthIncident, .webhookSender, .healthReport])
 }
 
+/// The body of `POST /health/reports`.
 private struct ReportBody: RequestBody {
     var program = WatchedProgram.mail
     var name = ""
@@ -74,6 +77,7 @@ private struct ReportBody: RequestBody {
     }
 }
 
+/// The state of one of several webhook senders. See `StandbyReport`.
 private struct StandbyBody: RequestBody {
     var receiver = ""
     var state = StandbyReport.State.waiting
@@ -131,6 +135,7 @@ extension NamedSchema {
 }
 
 extension Incoming {
+    /// The response to `POST /health/reports`.
     package var reportTaken: HTTPResponse { response(.noContent) { _ in } }
 
     /// The answer to `GET /health`.

@@ -2,10 +2,14 @@ package import NodeCore
 package import Primitives
 import Wire
 
+// Finds what is wrong among the cluster's nodes, for `GET /health`: nodes that are silent, and
+// settings that differ between nodes.
+
 /// The settings that should be the same on all nodes. Nodes send each other a digest of each, in
-/// this order, so only append to it.
+/// this order, so add new cases only at the end.
 package enum SharedSetting: String, CaseIterable, Sendable {
-    /// Isn't compared itself. It shows which nodes' digests of secrets can be compared.
+    /// This one is never reported as a difference. It only shows whether the digests of the other
+    /// secrets can be compared.
     case clusterSecret = "cluster_secret"
     case archiveAfterDays = "archive_after_days"
     case historyDays = "history_days"
@@ -38,35 +42,36 @@ package enum SharedSetting: String, CaseIterable, Sendable {
 }
 
 extension Finding {
-    /// Longer than a machine takes to restart.
+    /// How long a node may be silent. That is longer than a machine takes to restart.
     private static let restartMax = Milliseconds.seconds(180)
-    /// Longer than an operator takes to change a setting on one node after the other.
+    /// How long settings may differ. That is longer than an operator takes to change a setting on
+    /// one node after the other.
     private static let rollingChangeMax = Milliseconds.seconds(3_600)
-    /// Members gossip four times a second.
+    /// A node counts as silent after this time. Nodes send their status four times a second.
     private static let silenceMin = Milliseconds.seconds(2)
 
-    /// Silent members, and settings that differ. Nodes that see the same use the same words, so
-    /// that the list of incidents has each once.
+    /// Returns the silent nodes, and the settings that differ. Nodes that see the same thing
+    /// produce the same text, so that the list of incidents has it only once.
     package static func ofMembers(
         _ members: [MemberNews], seenBy own: NodeID, leader: NodeID?, at now: MonotonicTime
     ) -> [Finding] {
         func isHeard(_ member: MemberNews, within span: Milliseconds) -> Bool {
             member.heardAt.map { now < $0 + span } ?? false
         }
-        let leaderNews = members.first { $0.id == leader }
+        let leaderStatus = members.first { $0.id == leader }
         let present = members.filter { isHeard($0, within: restartMax) }
         let silent = members.filter { !isHeard($0, within: silenceMin) }
         let isInMinority = 2 * silent.count >= members.count
         return silent.map {
-            silence(of: $0, seenBy: own, isInMinority: isInMinority, leader: leaderNews)
+            silence(of: $0, seenBy: own, isInMinority: isInMinority, leader: leaderStatus)
         }
             + SharedSetting.allCases.enumerated().dropFirst().compactMap {
                 difference(in: $1, at: $0, among: present)
             }
     }
 
-    /// A node that doesn't hear a member may have the fault itself. So it blames the member only if
-    /// it hears a majority, and none of them hears the member either.
+    /// Describes a silent member. The cause may be this node's own network. So the text blames the
+    /// member only if this node hears a majority, and none of those nodes hears the member either.
     private static func silence(
         of member: MemberNews, seenBy own: NodeID, isInMinority: Bool, leader: MemberNews?
     ) -> Finding {
@@ -101,24 +106,26 @@ extension Finding {
             patience: restartMax - silenceMin)
     }
 
+    /// Returns a finding if the members' digests of this setting differ. `index` is its position in
+    /// their lists of digests.
     private static func difference(
-        in setting: SharedSetting, at place: Int, among members: [MemberNews]
+        in setting: SharedSetting, at index: Int, among members: [MemberNews]
     ) -> Finding? {
         let known = members.compactMap { member in
-            member.settings.flatMap { $0.digests.count > place ? (member.id, $0.digests) : nil }
+            member.settings.flatMap { $0.digests.count > index ? (member.id, $0.digests) : nil }
         }
         // While the cluster's secret is being changed, equal secrets have different digests.
         guard !setting.isSecret || Set(known.map { $1[0] }).count == 1 else { return nil }
-        let groups = Dictionary(grouping: known) { $1[place] }.values
+        let groups = Dictionary(grouping: known) { $1[index] }.values
             .map { $0.map(\.0).sorted() }.sorted { $0[0] < $1[0] }
         guard groups.count > 1 else { return nil }
-        let places = groups.map { nodes in
+        let nodeLists = groups.map { nodes in
             "on node\(nodes.count > 1 ? "s" : "") \(nodes.map { "\($0)" }.joined(separator: ", "))"
         }
         return Finding(
             code: HealthCode.settingsDiffer.rawValue,
             detail: "`\(setting.rawValue)` has one value "
-                + places.joined(separator: ", and another ") + ". "
+                + nodeLists.joined(separator: ", and another ") + ". "
                 + (setting.decidesDeletion ? "The longest one counts. " : "")
                 + "Use the same value on all nodes, and restart those that you change.",
             subject: setting.rawValue,

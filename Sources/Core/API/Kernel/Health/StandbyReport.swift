@@ -1,7 +1,8 @@
 package import Primitives
 import Wire
 
-/// What one `holdfast webhooks --standby` tells the others, through the `HealthBoard`.
+/// Several `holdfast webhooks --standby` programs may run for one receiver, and only one of them
+/// sends. This is the state that each of them shares with the others, through the `HealthBoard`.
 package struct StandbyReport: Hashable, Sendable {
     package enum State: String, CaseIterable, Sendable {
         case waiting
@@ -18,9 +19,10 @@ package struct StandbyReport: Hashable, Sendable {
     /// A digest of the receiver's URL, which may contain a token.
     package var receiver: String
     package var state: State
-    /// The receiver has accepted all changes up to here.
+    /// The receiver has accepted all changes up to this cursor of the feed.
     package var cursor: String?
-    /// Set if that is true only for the changes after this cursor, because of `--from latest`.
+    /// Set if the sender began at this cursor, because of `--from latest`. Earlier changes weren't
+    /// sent.
     package var start: String?
     package var age = Milliseconds.zero
 
@@ -30,8 +32,9 @@ package struct StandbyReport: Hashable, Sendable {
     }
 }
 
-/// Between nodes, the fields are the lines of a `HealthReport`'s name. A node of an earlier release
-/// then keeps the report like any other, and shows nothing because it has no incidents.
+/// Between nodes, a standby's report travels as a `HealthReport`, with one field in each line of
+/// its source's name. A node of an earlier version then keeps it like any other report, and shows
+/// nothing, because it has no incidents.
 extension StandbyReport {
     private static let program = "webhook standby"
     private static let separator = UInt8(ascii: "\n")
@@ -45,8 +48,8 @@ extension StandbyReport {
         return HealthReport(from: source, [])
     }
 
-    /// Nil for other programs' reports, and for those of another key. Such a key may see another
-    /// feed, and must not be able to make a sender skip changes.
+    /// Decodes a report. Nil for other programs' reports, and for those that were made with another
+    /// key. That key may see another feed, and must not be able to make a sender skip changes.
     init?(_ source: HealthReport.Source, age: Milliseconds, for caller: Caller) {
         guard case let lines = Self.lines(of: source), lines.count >= 6,
             lines[0] == Self.digest(of: caller), let state = State(rawValue: lines[3])
@@ -57,7 +60,7 @@ extension StandbyReport {
         self.age = age
     }
 
-    /// The part of a source that is the same in all of its reports.
+    /// The part of a source that is the same in all of its reports: the key's digest and the name.
     static func identity(of source: HealthReport.Source) -> HealthReport.Source {
         guard source.program == program else { return source }
         var identity = source

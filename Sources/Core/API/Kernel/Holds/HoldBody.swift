@@ -3,9 +3,11 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// `POST /events/{id}/reservations`.
+/// The body of `POST /events/{id}/reservations`, which holds seats for a user for a limited time.
+/// It either names the seats in `seat_ids`, or lets the cluster choose them with `pick`.
 struct HoldBody: RequestBody {
     let seatsMax: Int
+    /// `client_reservation_id`, which is the hold's idempotency key.
     private(set) var key = SharedText.empty
     private(set) var user = SharedText.empty
     private(set) var seats: InlineTexts?
@@ -13,13 +15,15 @@ struct HoldBody: RequestBody {
     private(set) var exchange: ExchangeBody?
     /// The core checks it against the event's limits.
     private(set) var ttlSeconds: UInt32?
-    /// By seat, in minor units.
+    /// Prices that a seller sets for single seats, in minor units.
     private(set) var amounts: [String: Int64]?
     private(set) var allotment = AllotmentFields()
+    /// The buyer's ticket from the waiting room.
     private(set) var ticket: String?
+    /// The ticket type for each seat, such as `child`.
     var tickets: [String: String]?
     private(set) var annotations = AnnotationFields()
-    private var hasAmount = false
+    private var hasMisspeltAmounts = false
 
     init(seatsMax: Int) { self.seatsMax = seatsMax }
 
@@ -39,22 +43,25 @@ struct HoldBody: RequestBody {
 
     static var answerFields: [StaticString] { ["amount"] }
 
-    /// `amount` is a hold's total. But an object was meant to be `amounts`.
+    /// An `amount` that is a number was copied from a response, where it is the hold's total, and
+    /// is ignored. An object was meant to be `amounts`, so `check` rejects it.
     mutating func notice(_ field: IgnoredField) throws(JSONError) {
-        if field.name == "amount", case .object = try field.value() { hasAmount = true }
+        if field.name == "amount", case .object = try field.value() { hasMisspeltAmounts = true }
     }
 
     func check() throws(Problem) {
-        if hasAmount { throw .unknownField("amount", use: "amounts") }
+        if hasMisspeltAmounts { throw .unknownField("amount", use: "amounts") }
         guard seats != nil || pick != nil else { throw .invalid("seat_ids", "is missing") }
         guard seats == nil || pick == nil else {
             throw .invalid("pick", "can't be combined with seat_ids")
         }
         guard let amounts else { return }
         let seats = seats?.wrappedValue ?? []
-        // There may be thousands of amounts, but few seats.
-        let others = amounts.count > seats.count || !seats.allSatisfy { amounts[$0] != nil }
-        guard others, let seat = amounts.keys.filter({ !seats.contains($0) }).min() else { return }
+        // Search the amounts only if needed, because there may be thousands of them, but few seats.
+        let mayNameOtherSeats =
+            amounts.count > seats.count || !seats.allSatisfy { amounts[$0] != nil }
+        guard mayNameOtherSeats, let seat = amounts.keys.filter({ !seats.contains($0) }).min()
+        else { return }
         throw .unprocessable("amounts.\(seat)", "is not one of the requested seats")
     }
 
@@ -88,6 +95,7 @@ struct HoldBody: RequestBody {
     }
 }
 
+/// `"amounts": {"STALLS-A-1": 2500}`
 struct AmountsKind: FieldKind {
     var schema: Schema { .map(to: .price) }
 
@@ -109,7 +117,7 @@ extension Request {
             ?? configuration.seatsPerRequestMax
     }
 
-    mutating func newHold(_ draw: () -> UInt128) throws(Problem) -> WriteOperation {
+    mutating func newHold(_ random: () -> UInt128) throws(Problem) -> WriteOperation {
         let event: EventID = try id(.event)
         var hold = try body(HoldBody(seatsMax: seatsPerHoldMax))
         if hold.tickets != nil, let problem = hold.ticketsProblem {
@@ -122,7 +130,7 @@ extension Request {
             event: event, user: try incoming.user(named: hold.user), key: hold.key,
             seats: hold.seats ?? InlineTexts(),
             ttlSeconds: hold.ttlSeconds, amounts: hold.amounts,
-            options: hold.options(mayChangeHands: incoming.isByOrganizer), holdBits: draw())
+            options: hold.options(mayChangeHands: incoming.isByOrganizer), holdBits: random())
         if let order = new.options?.exchange?.order { try configuration.requireOwn(order.group) }
         new.ticket = try incoming.ticket(inBody: hold.ticket, for: event)
         if hold.annotations.areGiven { new.annotations = hold.annotations.additions }
@@ -155,5 +163,71 @@ extension NamedSchema {
     static let pick = NamedSchema("Pick") { PickBody(seatsMax: $0.seatsOfAnyRequestMax).schema }
     static let exchange = NamedSchema("Exchange") {
         ExchangeBody(seatsMax: $0.seatsOfAnyRequestMax).schema
+    }
+}
+
+/// The object `exchange` of a hold, which names the seats of an order that the held seats replace:
+/// `{"order_id", "seat_ids"}`.
+struct ExchangeBody: RequestBody {
+    let seatsMax: Int
+    private(set) var order = ""
+    private(set) var seats: [String] = []
+
+    init(seatsMax: Int) { self.seatsMax = seatsMax }
+
+    mutating func visitFields(_ fields: inout BodyReader) {
+        fields.required("order_id", &order, .text(.id(OrderID.self)))
+        fields.required("seat_ids", &seats, .seats(max: seatsMax))
+    }
+
+    func check() throws(Problem) {
+        guard OrderID(order) != nil else { throw Problem(.order) }
+    }
+}
+
+/// The allotment that a request names, with its access code. An allotment is a set of seats that
+/// are set aside under a name, for example for a presale.
+struct AllotmentFields {
+    var name: String?
+    var code: String?
+
+    mutating func visit(_ fields: inout BodyReader) {
+        fields.nullable("allotment", &name, .label)
+        fields.nullable("code", &code, .id)
+    }
+
+    var key: AllotmentKey? { name.map { AllotmentKey(name: $0, code: code) } }
+}
+
+extension DescribedParameter {
+    static let allotment = DescribedParameter("allotment", .text())
+    static let allotmentCode = DescribedParameter("code", .text())
+}
+
+extension QueryParameters {
+    /// The allotment whose seats are to be shown as available.
+    func allotment() throws(Problem) -> AllotmentKey? {
+        let code = try text("code")
+        guard let name = try text("allotment") else {
+            return code.map { AllotmentKey(name: "", code: $0) }
+        }
+        return AllotmentKey(name: name.normalized, code: code)
+    }
+}
+
+extension DescribedParameter {
+    static let queueTicket = DescribedParameter("Queue-Ticket", .word)
+}
+
+extension Incoming {
+    /// Returns the waiting room's ticket for a hold, from the body or from `Queue-Ticket`. A
+    /// malformed ticket becomes one that belongs to nobody, so it is rejected only if the event
+    /// needs a ticket.
+    func ticket(inBody text: String?, for event: EventID) throws(Problem) -> TicketID? {
+        let header = head.fields.first("queue-ticket").map { String(decoding: $0, as: UTF8.self) }
+        if let text, let header, text != header {
+            throw .invalid("queue_ticket", "differs from the Queue-Ticket header")
+        }
+        return (text ?? header).map { TicketID($0) ?? TicketID(beside: event, bits: 0) }
     }
 }

@@ -3,6 +3,9 @@ import Inventory
 import NodeCore
 import Primitives
 
+// The JSON response for a hold. Every new hold gets one, so this is the hot path, and the code
+// avoids copies and allocations.
+
 extension NamedSchema {
     static let hold = ResponseBody<HoldView>("Hold") { $1.hold($0) }
     static let holdList = hold.page("HoldList")
@@ -11,7 +14,8 @@ extension NamedSchema {
         subject, fields in
         let (exchange, move) = (subject?.terms.exchange, subject?.terms.move)
         let seats = subject.flatMap { terms, layout in terms.exchange?.seats.map(layout.seatName) }
-        // Anyone who knows an order's id can read it, so buyers don't see somebody else's.
+        // Anyone who knows an order's id can read the order, so a buyer sees the id only if the
+        // exchanged order was their own.
         let isShown = fields.isForSeller || (exchange?.changesHands ?? move?.changesHands) == false
         fields.maybe("order_id", isShown ? exchange?.order ?? move?.order : nil)
         fields.always("seat_ids", seats ?? move?.seats)
@@ -20,14 +24,16 @@ extension NamedSchema {
 }
 
 extension BodyWriter {
-    /// A function, so that the response to a new hold can inline it and needn't copy the hold.
+    /// Lists a hold's fields. This is a function, not a `ResponseBody`'s closure, so that the
+    /// response to a new hold can inline it and needn't copy the hold.
     @inline(__always) fileprivate mutating func hold(_ hold: HoldView?) {
         let content = hold?.event.content
-        // Nil for most holds, because they have no terms.
+        // Nil for most holds. Only holds with extras, such as ticket types or metadata, have
+        // `terms`.
         let fares = hold?.terms?.fares
         always("hold_id", hold?.id)
         always("event_id", content?.event.event)
-        // A `String` for each of these would be allocated.
+        // Write these two from the hold's own bytes, because a `String` for each would allocate.
         custom([.always("user_id", .word), .always("client_reservation_id", .word)]) { json in
             hold?.withStrings { user, key in
                 user.withMemoryRebound(to: UInt8.self) { json.appendField("user_id", utf8: $0) }
@@ -109,7 +115,7 @@ extension Rendering {
 }
 
 extension HoldView {
-    /// The answer to a repeated request whose hold has ended.
+    /// The error for a retry of the request that created this hold, if the hold has ended since.
     fileprivate var endedProblem: Problem? {
         switch status {
         case .held, .paymentPending, .booked: nil

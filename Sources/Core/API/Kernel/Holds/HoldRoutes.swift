@@ -4,6 +4,8 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
+    /// The routes that create, read, change and release holds. A hold keeps seats for a user for a
+    /// limited time. The API's paths call it a reservation.
     static let holds = RouteGroup(
         routes: [
             Route(
@@ -15,7 +17,7 @@ extension RouteGroup {
                     .holdReleased, .eventArchived, .idempotencyKeyReused, .limitExceeded,
                     .unknownSeat, .ttlOutOfRange, .paymentPending,
                 ]
-            ) { request, draw throws(Problem) in .write(try request.newHold(draw)) },
+            ) { request, random throws(Problem) in .write(try request.newHold(random)) },
             Route(
                 .listUserHolds, .get, "/events/{id}/reservations", for: .keyedBuyer, also: .ownUser,
                 "List a user's live holds, or everybody's", [.read, .long],
@@ -62,7 +64,7 @@ private struct HoldChangeBody: RequestBody {
     var tickets: [String: String]?
     var amounts: [String: Int64]?
     var annotations = AnnotationFields()
-    /// The members of an `amounts` that would be ignored.
+    /// The members of `amounts`, if that field is ignored because some values aren't integers.
     var looseAmounts: [JSONValue.Member] = []
 
     mutating func visitFields(_ fields: inout BodyReader) {
@@ -83,7 +85,8 @@ private struct HoldChangeBody: RequestBody {
         if members.contains(where: { $0.value.integer == nil }) { looseAmounts = members }
     }
 
-    /// Refuses a price such as `"500"` if the seat would keep another one.
+    /// Throws if an ignored price such as `"500"` differs from the price that its seat has, because
+    /// the seller then meant to change it.
     func checkLooseAmounts(of hold: HoldView) throws(Problem) {
         let content = hold.event.content
         for member in looseAmounts {
@@ -114,9 +117,9 @@ extension Request {
     fileprivate mutating func holdList() throws(Problem) -> Decision {
         let event: EventID = try id(.event)
         let query = try query()
-        if let named = try query.text("user_id") ?? incoming.buyer?.user {
-            try FieldRule.requireID(named, "user_id")
-            let user = try incoming.user(named: named)
+        if let userID = try query.text("user_id") ?? incoming.buyer?.user {
+            try FieldRule.requireID(userID, "user_id")
+            let user = try incoming.user(named: userID)
             return try read(.userHolds(user: user, of: event), query, normally: .linearizable)
         }
         guard incoming.isByOrganizer else { throw .invalid("user_id", "is missing") }
@@ -127,6 +130,8 @@ extension Request {
         return try read(page, query, normally: .linearizable)
     }
 
+    /// Decodes `DELETE /reservations/{id}`, which releases all seats. If the query or the body
+    /// names only some of them, the client meant to keep the others, so the request is rejected.
     fileprivate mutating func holdRelease() throws(Problem) -> Decision {
         let id: HoldID = try id(.hold)
         var (fields, mentions) = (parameterFields, SeatMentions())

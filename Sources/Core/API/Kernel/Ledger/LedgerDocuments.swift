@@ -1,6 +1,9 @@
 import Inventory
 import Primitives
 
+// The JSON responses and CSV rows of the ledger, which lists all money that has moved, and of the
+// refunds that are still owed. A creditor is the person whom a refund is owed to.
+
 extension NamedSchema {
     static let ledgerEntry = ResponseBody<LedgerEntry>("LedgerEntry") { entry, fields in
         fields.always("entry_id", entry?.id)
@@ -26,7 +29,7 @@ extension NamedSchema {
     }
 
     static let openRefund = ResponseBody<OpenRefund>("OpenRefund") { refund, fields in
-        // A shop's balance is none of its buyers' business.
+        // Buyers must not learn that the shop's balance is too low, so they see `review` instead.
         let wait = refund?.wait == .balance && !fields.isForSeller ? .review : refund?.wait
         fields.always("amount", refund?.amount)
         fields.always("waits_for", wait?.rawValue, as: .oneOf(RefundWait.self))
@@ -63,6 +66,7 @@ extension LedgerEntry {
         "payment_id", "order_number", "event_id", "seller",
     ]
 
+    /// The entry as a row of CSV, in the order of `columns`.
     var cells: [String] {
         [
             id, position.at.text, kind.rawValue, "\(amount)", currency, provider, method, reference,

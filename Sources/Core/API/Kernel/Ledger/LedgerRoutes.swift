@@ -4,7 +4,8 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
-    /// Money over all events: what has moved, and what is still owed.
+    /// The routes about money over all events. `GET /ledger` lists every payment and refund that
+    /// has moved, and `GET /ledger/owed` lists the refunds that haven't reached their buyers.
     static let ledger = RouteGroup(
         routes: [
             Route(

@@ -2,13 +2,17 @@ import HTTPProtocol
 import Inventory
 import NodeCore
 
-/// `POST /orders/{id}/cancel`
+/// The body of `POST /orders/{id}/cancel`, which cancels an order or some of its seats, and refunds
+/// them. Without a body, it cancels all seats and refunds their full price.
 struct CancellationBody: RequestBody {
     let seatsMax: Int
     /// Nil for all seats.
     private(set) var seats: [String]?
+    /// The amount to refund. Nil if the field is missing, and `.some(nil)` if it asks for the full
+    /// price.
     private(set) var refund: Int64??
-    /// Any other list was probably meant as seats. Ignoring it would cancel all of them.
+    /// An unknown field whose value is a list, which was probably meant as `seat_ids`. Ignoring it
+    /// would cancel all seats.
     private var misnamedSeatList: IgnoredField?
     var limits = CancellationLimits()
 
@@ -30,8 +34,8 @@ struct CancellationBody: RequestBody {
     }
 }
 
-/// The size of a refund. Nil for the full price, which programs have always been able to ask for in
-/// words.
+/// The amount of a refund. Nil for `true` and `"full"`, with which clients have always been able to
+/// ask for the full price.
 private struct RefundKind: FieldKind {
     var schema: Schema { .count }
 
@@ -46,13 +50,14 @@ private struct RefundKind: FieldKind {
 }
 
 extension Request {
-    mutating func cancellation(_ draw: () -> UInt128) throws(Problem) -> Decision {
+    mutating func cancellation(_ random: () -> UInt128) throws(Problem) -> Decision {
         let id: OrderID = try id(.order)
-        // The request can be repeated without a key, but a key must be well formed.
+        // A retry is harmless without an idempotency key, so only the key's form is checked.
         _ = try incoming.idempotencyKey()
         let all = CancellationBody(seatsMax: configuration.seatsOfAnyRequestMax)
         var wanted = bytes.isEmpty ? all : try body(all)
         for field in parameterFields { wanted.limits.notice(parameter: field.key, field.value) }
+        // If the request has the proper field, guesses from unknown fields don't matter.
         if wanted.seats != nil { wanted.limits.onCount = [] }
         if wanted.refund != nil { wanted.limits.onRefund = [] }
         if !wanted.limits.isEmpty {
@@ -62,6 +67,7 @@ extension Request {
             try wanted.limits.check(cancelling: wanted.seats, of: order)
         }
         return .write(
-            .cancelOrder(id, seats: wanted.seats, refund: wanted.refund ?? nil, refundBits: draw()))
+            .cancelOrder(
+                id, seats: wanted.seats, refund: wanted.refund ?? nil, refundBits: random()))
     }
 }

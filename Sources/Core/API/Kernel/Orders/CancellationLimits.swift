@@ -2,12 +2,19 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// The ignored fields and parameters of a cancellation that may ask for fewer seats or less money,
-/// such as `seat` or `amount`. Neither can be taken back, so such a field is refused if it asks for
-/// less than the cancellation would do. Only the order can tell: an `amount` may be the full price.
+/// Guards a cancellation against unknown fields and parameters that ask for fewer seats or less
+/// money, such as `seat` or `amount`. A cancellation can't be undone, so such a field is rejected
+/// if it asks for less than the cancellation would do. That can only be decided with the order at
+/// hand.
+///
+/// For example, an order has two seats and costs 9000. `{"amount": 4500}` and `{"quantity": 1}` are
+/// rejected, because ignoring them would cancel both seats and refund 9000. `{"amount": 9000}` and
+/// `{"quantity": 2}` are ignored with a warning.
 struct CancellationLimits {
     private var mentions = SeatMentions()
+    /// The fields that may ask for a number of seats, each with the error to give for it.
     var onCount: [(refusal: Problem, count: Int64)] = []
+    /// The fields that may ask for a smaller refund, each with the error to give for it.
     var onRefund: [(refusal: Problem, limit: RefundLimit)] = []
 
     private static let countWords: Set = ["quantity", "qty", "count", "num"]
@@ -18,66 +25,70 @@ struct CancellationLimits {
 
     var isEmpty: Bool { mentions.isEmpty && onCount.isEmpty && onRefund.isEmpty }
 
-    /// - Parameter refusal: makes the answer from the name of the field that was probably meant.
+    /// Records what an unknown field of the body may ask for.
+    /// - Parameter refusal: makes the error, given the name of the field that was probably meant.
     mutating func notice(_ key: String, _ value: JSONValue, refusal: (StaticString) -> Problem) {
-        noticeSeats(key, value, refusal)
-        noticeRefund(key, value, refusal)
+        inspectSeats(key, value, refusal)
+        inspectRefund(key, value, refusal)
     }
 
-    /// A parameter has no type. So `1` may be a flag, and `90` may be in either unit.
+    /// The same for a query parameter. Its value has no type, so `1` may be a flag, and `90` may be
+    /// in the major or the minor unit.
     mutating func notice(parameter key: String, _ value: JSONValue) {
         func refusal(_ known: StaticString) -> Problem {
             .invalid(key, "is not a query parameter; send \(known) in the body")
         }
         if let number = value.text.flatMap({ Int64($0) }) {
-            noticeSeats(key, .integer(number), parameter: value.text, refusal)
-            noticeRefund(
+            inspectSeats(key, .integer(number), parameter: value.text, refusal)
+            inspectRefund(
                 key, value.asFlag.map { $0 ? .boolean(true) : value } ?? .number("\(number).0"),
                 refusal)
         } else if value.text == nil {
             // One element of a list, such as `seat_ids[0]`, says nothing about the list's length.
             mentions.notice(key, value, refusal: refusal("seat_ids"))
-            noticeRefund(key, value, refusal)
+            inspectRefund(key, value, refusal)
         } else if value.text != "" {
-            noticeSeats(key, value, parameter: value.text, refusal)
-            noticeRefund(key, value, refusal)
+            inspectSeats(key, value, parameter: value.text, refusal)
+            inspectRefund(key, value, refusal)
         }
     }
 
     /// - Parameter parameter: the value's text, if it comes from the query.
-    private mutating func noticeSeats(
+    private mutating func inspectSeats(
         _ key: String, _ value: JSONValue, parameter: String? = nil,
         _ refusal: (StaticString) -> Problem
     ) {
         let name = FieldName(key)
-        let isPlain =
+        let isAboutSeats =
             name.has(anyOf: ["seat", "ticket", "only", "quantity", "qty"])
             && name.has(only: Self.seatWords)
-        let isCount = isPlain && name.has(anyOf: Self.countWords)
-        // A `ticket_id` may be that of a help desk.
-        let isSure = isPlain && name.has(anyOf: ["seat", "only"])
+        let isCount = isAboutSeats && name.has(anyOf: Self.countWords)
+        // Only `seat` and `only` are certainly about seats, because a `ticket_id` may be a help
+        // desk's.
+        let isCertain = isAboutSeats && name.has(anyOf: ["seat", "only"])
         let count: Int64? =
             switch value {
             case .string(let text) where isCount: Int64(text)
-            case .integer(let number) where isCount || isPlain && name.isPlural: number
-            case .integer where isSure && parameter == nil, .object where isPlain: 1
+            case .integer(let number) where isCount || isAboutSeats && name.isPlural: number
+            case .integer where isCertain && parameter == nil, .object where isAboutSeats: 1
             default: nil
             }
         if let count { onCount.append((refusal("seat_ids"), count)) }
-        let isSeatText = isSure && !isCount && count == nil
+        let isSeatText = isCertain && !isCount && count == nil
         if let parameter {
-            // A query has words such as `null` or `[]` for no list, so a seat needs a digit.
+            // A query may have `null` or `[]` for an empty list, so only parts with a digit count
+            // as seats.
             let parts: [String] = parameter.split(whereSeparator: ",;|".contains).map { String($0) }
             let labels: [String] = parts.filter { part in part.contains { $0.isNumber } }
             mentions.notice(
                 key, value, labels: isSeatText ? labels : [], refusal: refusal("seat_ids"))
         } else {
             let isNamed = isSeatText && value.text.map { $0.lowercased() != "all" } == true
-            mentions.notice(key, value, isSure: isNamed, refusal: refusal("seat_ids"))
+            mentions.notice(key, value, isCertain: isNamed, refusal: refusal("seat_ids"))
         }
     }
 
-    private mutating func noticeRefund(
+    private mutating func inspectRefund(
         _ key: String, _ value: JSONValue, _ refusal: (StaticString) -> Problem
     ) {
         let name = FieldName(key)
@@ -93,7 +104,8 @@ struct CancellationLimits {
         }
     }
 
-    /// An order only loses seats, so a check that has passed still holds when the command applies.
+    /// Throws if a recorded field asks for less than cancelling these seats would do. An order only
+    /// loses seats, so a check that has passed still holds when the command is applied.
     /// - Parameter names: nil for all seats.
     func check(cancelling names: [String]?, of order: OrderView) throws(Problem) {
         guard order.status == .confirmed || order.status == .pending else { return }
@@ -107,11 +119,12 @@ struct CancellationLimits {
     }
 }
 
-/// The refund that an unknown field may ask for.
+/// A limit on the amount to refund, which an unknown field seems to ask for.
 enum RefundLimit {
     /// No refund, or a part of the price.
     case part
-    /// `fraction` has the digits after the point, so the amount may be in the major unit.
+    /// At most this amount. `fraction` has the digits after the point, if there is a point. The
+    /// amount may then be in the major unit.
     case amount(Int64, fraction: Substring?)
 
     private static let amountWords: Set = [
@@ -125,6 +138,8 @@ enum RefundLimit {
     private static let negations: Set = ["no", "not", "without", "skip", "partial"]
     private static let partWords: Set = ["none", "no", "partial", "half", "voucher", "credit"]
 
+    /// Guesses from a field's name and value. `"refund_amount": 500` is an amount. `"refund":
+    /// false`, `"fee": 200` and `"refund_percent": 50` are a part. Nil if the field limits nothing.
     init?(_ name: FieldName, _ value: JSONValue) {
         let isRefund = name.has(anyOf: ["refund"])
         let isNegated = name.has(anyOf: Self.negations)
@@ -160,6 +175,8 @@ enum RefundLimit {
         self = .part
     }
 
+    /// Whether the field asks for less than `price`, which is in minor units. `90.00` isn't below
+    /// 9000.
     func isBelow(_ price: Int64) -> Bool {
         switch self {
         case .part: true

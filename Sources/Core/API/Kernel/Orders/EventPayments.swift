@@ -3,7 +3,8 @@ import Inventory
 import NodeCore
 import Primitives
 
-// An event's payments and refunds, for accountants.
+// The rows of `GET /events/{id}/payments`, which lists an event's payments and refunds for
+// accountants, as JSON or CSV.
 
 extension NamedSchema {
     static let refund = ResponseBody<RefundView>("Refund") { refund, fields in
@@ -36,7 +37,8 @@ extension NamedSchema {
         fields.nullable("reference", (refund?.reference ?? payment?.reference)?.nilIfEmpty)
         fields.always("created_at", refund?.createdAt ?? payment?.createdAt)
         fields.nullable("settled_at", refund?.settledAt ?? payment?.settledAt)
-        // This field is described above, where a refund has it.
+        // A payment's `reason` is written under an `if`, because the refund's `reason` above
+        // already puts the field into the schema.
         if let reason = payment?.reason { fields.always("reason", reason) }
         fields.disputes(payment?.disputes)
         fields.always("currency", row?.order.event.content.event.currency, as: .currency)
@@ -47,7 +49,8 @@ extension NamedSchema {
 }
 
 extension RefundView {
-    /// If its provider can't make a refund, a person still has to.
+    /// The refund's status in the API. `failed` means that the provider couldn't make the refund,
+    /// and a person still has to.
     var word: String {
         switch status {
         case .confirmed: "succeeded"
@@ -84,6 +87,8 @@ struct LedgerRow {
 }
 
 extension OrderMoney {
+    /// A row for each of the order's payments, followed by rows for its refunds. Payments without
+    /// money are left out, and so are refunds that a payment of another event makes.
     var ledgerRows: [LedgerRow] {
         order.payments.flatMap { payment in
             func row(_ refund: RefundView?) -> LedgerRow {

@@ -1,20 +1,24 @@
 import HTTPProtocol
 import Inventory
 import NodeCore
-import Primitives
 import PaymentProtocol
+import Primitives
+
+// The JSON response for an order and its payments. An order is the purchase of one hold, and a
+// payment is one attempt to pay for it.
 
 extension NamedSchema {
     static let order = ResponseBody<OrderView>("Order") { order, fields in
         fields.include(order, .purchasedOrder)
-        // Optional, because this schema also describes the answer to a purchase.
+        // `when(true)` always writes the field, but makes it optional in the schema, because that
+        // schema also describes the response to a purchase, which lacks it.
         fields.when(true) { $0.list("payments", order?.shownPayments, .payment) }
         fields.when(fields.isForSeller && order?.history != nil) {
             $0.include(order, .orderHistory)
         }
     }
 
-    /// The answer to a purchase has only the deciding payment.
+    /// The response to a purchase. Instead of all payments, it has only `decidingPayment`.
     static let purchasedOrder = ResponseBody<OrderView> { order, fields in
         let (content, successor) = (order?.event.content, order?.successor)
         let payment = order?.decidingPayment
@@ -99,12 +103,13 @@ extension OrderView {
         validSeats.map { (SeatName(seat: $0, layout: event.content.layout), code(of: $0)) }
     }
 
-    /// Usually all payments are shown, and then they aren't copied.
+    /// The payments that involve money. Usually all do, and then the array isn't copied.
     fileprivate var shownPayments: [PaymentView] {
         let all = formerPayments.isEmpty ? payments : formerPayments + payments
         return all.allSatisfy(\.isMoney) ? all : all.filter(\.isMoney)
     }
 
+    /// Whether a reissue or an exchange has moved all seats to another order.
     fileprivate var isReplaced: Bool { successor != nil && status == .cancelled && seats.isEmpty }
 
     /// The payment that paid for the order, or otherwise the last one.
@@ -124,7 +129,8 @@ extension PaymentView {
     /// The last dispute or the reason as one word, for a table.
     var remark: String { disputes.last.map { "dispute_\($0.status.rawValue)" } ?? reason ?? "" }
 
-    /// Whether there was anything to pay, and no other event's payment has the money.
+    /// Whether the payment involves money. It doesn't if the order was free, or if the money stays
+    /// with another event's payment after an exchange.
     var isMoney: Bool { !provider.isEmpty && provider != PaymentRow.moved }
 }
 
@@ -152,5 +158,45 @@ extension PaymentStatus {
         case .declined: "declined"
         case .cancelled: "cancelled"
         }
+    }
+}
+
+extension NamedSchema {
+    /// The fields that sellers get with `GET /orders/{id}?expand=history`.
+    static let orderHistory = ResponseBody<OrderView> { order, fields in
+        let (history, layout) = (order?.history, order?.event.content.layout)
+        fields.list("removals", history?.removals.map { ($0, layout) }, .seatRemoval)
+        fields.list("refunds", history?.refunds, .orderRefund)
+        fields.list("payouts", history?.payouts, .refundMovement)
+        fields.maybe("seller", history?.seller.map { Owner($0).name })
+        fields.always("own_sale", history?.isOwnSale)
+        fields.always("admitted_seat_ids", SeatNames(history?.admitted, layout))
+    }
+
+    static let seatRemoval = ResponseBody<(OrderHistory.Removal, Layout?)>("SeatRemoval") {
+        subject, fields in
+        let removal = subject?.0
+        fields.always("at", removal?.at)
+        fields.always("seat_ids", SeatNames(removal?.seats, subject?.1))
+        fields.maybe("moved_to", removal?.movedTo)
+    }
+
+    static let orderRefund = ResponseBody<OrderHistory.Refund>("OrderRefund") { refund, fields in
+        fields.always("refund_id", refund?.id)
+        fields.always("at", refund?.at)
+        fields.always("amount", refund?.amount)
+        fields.always("reason", refund?.reason)
+        fields.maybe("open", refund?.open, .openRefund)
+        fields.maybe("creditor", refund?.creditor, .creditor)
+        fields.ifTrue("renewed", refund?.isRenewal)
+        fields.list("movements", refund?.movements, .refundMovement)
+    }
+
+    static let refundMovement = ResponseBody<Movement>("RefundMovement") { movement, fields in
+        fields.always("at", movement?.at)
+        fields.always("type", movement?.kind.rawValue, as: .oneOf(Movement.Kind.self))
+        fields.always("amount", movement?.amount, as: .integer())
+        // Always written, but optional in the schema, because version 0.4.0 lacks the field.
+        fields.when(true) { $0.nullable("reference", movement?.reference.nilIfEmpty) }
     }
 }

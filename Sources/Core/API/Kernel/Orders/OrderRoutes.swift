@@ -4,6 +4,8 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
+    /// The routes that read, list, hand over and cancel orders. An order is the purchase of one
+    /// hold.
     static let orders = RouteGroup(
         routes: [
             Route(
@@ -28,9 +30,9 @@ extension RouteGroup {
                         .forbidden, field: "user_id", "requires a key with role organizer or admin")
                 }
                 if let user = change.user,
-                    let lookup = try request.require(change.seats, of: order, for: user)
+                    let orderRead = try request.require(change.seats, of: order, for: user)
                 {
-                    return lookup
+                    return orderRead
                 }
                 return .write(
                     .giveOrder(
@@ -46,7 +48,7 @@ extension RouteGroup {
                     .paymentPending, .idempotencyKeyReused, .limitExceeded, .unknownSeat,
                     .orderReplaced,
                 ]
-            ) { request, draw throws(Problem) in try request.cancellation(draw) },
+            ) { request, random throws(Problem) in try request.cancellation(random) },
             // For a token of one event, the answer leaves out other events' orders.
             Route(
                 .listUserOrders, .get, "/users/{id}/orders", [.text()], for: .admin,

@@ -2,16 +2,18 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// The seats and ticket codes in the ignored fields and parameters of a call that takes all seats.
-/// If one of these names only some of the seats, its sender probably meant to keep the others.
+/// Finds seats and ticket codes in the unknown fields and parameters of a request that acts on all
+/// seats of a hold or an order. If such a field names only some of the seats, the sender probably
+/// meant to keep the others, so the request is rejected.
 ///
-/// For example, `{"lines": {"A-1": 1}}` names A-1 by a key, and `{"item": "A-1"}` names it because
-/// the name speaks of items. `{"subject": "A-1"}` and `{"seat_note": "A-1"}` name nothing.
+/// For example, `{"lines": {"A-1": 1}}` names A-1 by a key. `{"item": "A-1"}` names it by a value,
+/// which counts because the field's name is about items. `{"subject": "A-1"}` and `{"seat_note":
+/// "A-1"}` name nothing.
 struct SeatMentions {
     private struct Mention {
         let refusal: Problem
-        /// Whether the field is about seats even if it names none that exist.
-        var isSure = false
+        /// Whether the field is certainly about seats, even if it names none that exist.
+        var isCertain = false
         var texts: Set<String> = []
         /// Seats in the sender's own spelling, such as `A1`, which can only be counted.
         var labels: Set<String> = []
@@ -22,18 +24,19 @@ struct SeatMentions {
 
     var isEmpty: Bool { mentions.isEmpty }
 
+    /// Records the seats that an unknown field mentions. `refusal` is the error to give for it.
     mutating func notice(
-        _ name: String, _ value: JSONValue, isSure: Bool = false, labels: [String] = [],
+        _ name: String, _ value: JSONValue, isCertain: Bool = false, labels: [String] = [],
         refusal: @autoclosure () -> Problem
     ) {
-        // Programs send these back with the rest of an answer.
+        // These are fields of responses, which clients send back with the rest.
         guard name != "exchange", name != "admitted_seat_ids" else { return }
         let texts = Self.texts(name, value, isAboutSeats: false)
-        guard isSure || !texts.isEmpty || !labels.isEmpty else { return }
+        guard isCertain || !texts.isEmpty || !labels.isEmpty else { return }
         // Seats that are keys of the body itself count together.
         let key: String = Self.candidates(in: name).isEmpty ? name.filter { !$0.isNumber } : ""
         var mention = mentions.removeValue(forKey: key) ?? Mention(refusal: refusal())
-        mention.isSure = mention.isSure || isSure
+        mention.isCertain = mention.isCertain || isCertain
         mention.texts.formUnion(texts)
         mention.labels.formUnion(labels)
         mentions[key] = mention
@@ -54,15 +57,16 @@ struct SeatMentions {
         }
         for (_, mention) in mentions.sorted(by: { $0.key < $1.key }) {
             let named = spellings.count { $0.contains(where: mention.texts.contains) }
-            let isPart = mention.isSure || (1..<seats.count).contains(mention.labels.count)
+            let isPart = mention.isCertain || (1..<seats.count).contains(mention.labels.count)
             if named < seats.count, named > 0 || isPart && !areChosen {
                 throw mention.refusal
             }
         }
     }
 
+    /// Returns all keys and strings in a field that may be a seat's id or a ticket's code.
     private static func texts(_ key: String, _ value: JSONValue, isAboutSeats: Bool) -> [String] {
-        // A key such as `NOTE-A-1` may be a seat.
+        // The key itself may be a seat, even one that looks like a remark, such as `NOTE-A-1`.
         let (name, own) = (FieldName(key), candidates(in: key))
         guard !name.isRemark else { return own }
         let isAboutSeats = isAboutSeats || name.isAboutSeats
@@ -80,7 +84,8 @@ struct SeatMentions {
     private static func candidates(in text: String) -> [String] {
         let text = text.normalized
         let parts = text.split(whereSeparator: #",;|[]"'"#.contains).map { String($0).normalized }
-        // Blanks separate ids too, but a sentence that has an id in it is no list.
+        // Spaces separate ids too, but only if every word is an id. A sentence with an id is no
+        // list.
         let words = parts.map { $0.split(separator: " ").map { String($0) } }
             .filter { $0.allSatisfy { $0.contains("-") || TicketCode($0) != nil } }
         let all: [String] = parts + words.joined()
@@ -90,7 +95,7 @@ struct SeatMentions {
 }
 
 extension FieldName {
-    /// Whether the field has a shop's own words or data.
+    /// Whether the field has free text or a shop's own data, which isn't searched for seats.
     var isRemark: Bool { has(anyOf: ["reason", "note", "comment", "remark", "metadata", "meta"]) }
 
     fileprivate var isAboutSeats: Bool {

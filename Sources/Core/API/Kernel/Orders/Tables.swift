@@ -3,10 +3,11 @@ package import Inventory
 package import NodeCore
 import Primitives
 
-// Lists as tables for spreadsheets.
+// Renders an event's orders, its payments, and the ledger as CSV, for clients that send `Accept:
+// text/csv`. The request handler reads all pages and joins their rows into one response.
 
 extension Incoming {
-    /// Whether the client wants a table for a spreadsheet, with all pages in one.
+    /// Whether the client wants CSV, with all pages in one response.
     package var wantsTable: Bool {
         guard [.listEventPayments, .listEventOrders, .readLedger].contains(endpoint) else {
             return false
@@ -88,11 +89,12 @@ extension OrderMoney {
             ]
         }
         return wanted.map { seat in
-            let place = event.layout.place(of: seat.index)
+            let location = event.layout.place(of: seat.index)
             let price = seat.price.map { "\($0)" } ?? ""
             return [
                 order.id.text, (seat.isCancelled ? .cancelled : order.status).word, order.user,
-                event.layout.seatName(seat.index), place.section.id, place.row.id, place.label,
+                event.layout.seatName(seat.index), location.section.id, location.row.id,
+                location.label,
                 price, event.event.currency, order.confirmedAt?.text ?? "",
                 seat.refunded.map { "\($0)" } ?? "",
                 annotations.reference ?? "",
@@ -103,11 +105,11 @@ extension OrderMoney {
 }
 
 extension [UInt8] {
-    /// RFC 4180. If a spreadsheet would read a cell as a formula, it gets an apostrophe, so that it
-    /// stays text (OWASP, "CSV Injection").
+    /// Appends a row of CSV (RFC 4180). If a spreadsheet would read a cell as a formula, the cell
+    /// gets an apostrophe, so that it stays text (OWASP, "CSV Injection").
     fileprivate mutating func appendTableRow(_ cells: [String]) {
-        for (place, cell) in cells.enumerated() {
-            if place > 0 { append(UInt8(ascii: ",")) }
+        for (index, cell) in cells.enumerated() {
+            if index > 0 { append(UInt8(ascii: ",")) }
             let text = cell.isSimpleCell || Int64(cell) != nil ? cell : cell.withoutFormulas
             guard text.utf8.contains(where: \.isCellSyntax) else {
                 appendUTF8(of: text)
@@ -149,8 +151,9 @@ extension String {
             }
     }
 
-    /// Some spreadsheets split columns at characters other than commas, even inside quotes, and a
-    /// formula may begin after any of them. They then drop the quotes and blanks before it.
+    /// The text with an apostrophe wherever a formula could begin. That isn't only at its start:
+    /// some spreadsheets split columns at characters other than commas, even inside quotes, and
+    /// then drop the quotes and spaces before a formula.
     fileprivate var withoutFormulas: String {
         var text = String.UnicodeScalarView()
         var isStart = true

@@ -5,7 +5,8 @@ import PaymentProtocol
 import Primitives
 
 extension RouteGroup {
-    /// Calls to pay for holds, and for providers to report payments.
+    /// The routes with which buyers pay for holds, and with which payment providers report the
+    /// outcome. The API calls a purchase a commit.
     static let payments = RouteGroup(
         routes: [
             Route(
@@ -19,7 +20,7 @@ extension RouteGroup {
                     .eventArchived, .idempotencyKeyReused, .limitExceeded, .amountMismatch,
                     .notOnSale, .amountChanged, .noProvider,
                 ]
-            ) { request, draw throws(Problem) in .write(try request.newPayment(draw)) },
+            ) { request, random throws(Problem) in .write(try request.newPayment(random)) },
             Route(
                 .readPaymentForm, .get, "/payment-form", for: .buyer,
                 "Read what a page needs to show the provider's payment form",
@@ -32,9 +33,10 @@ extension RouteGroup {
                     DescribedParameter("Stripe-Signature", .word, isRequired: true)
                 ],
                 body: .signed, answers: [.json(.ok, .receipt)]
-            ) { request, draw throws(Problem) in
-                let notice = try request.notice(draw)
-                // Groups may share an account, and then each hears of all payments.
+            ) { request, random throws(Problem) in
+                let notice = try request.notice(random)
+                // Several clusters (groups) may share a provider's account, and then each gets the
+                // webhooks of all. Those for another group are acknowledged and dropped.
                 guard request.configuration.isOther(notice.subject.group) else {
                     return .write(.webhook(notice))
                 }
@@ -50,6 +52,7 @@ extension RouteGroup {
 // MARK: documents
 
 extension NamedSchema {
+    /// The response while a payment is still open. It says what the buyer or the seller has to do.
     fileprivate static let pendingOrder = ResponseBody<(order: OrderView, step: PaymentStep?)>(
         "PendingOrder"
     ) { pending, fields in
@@ -92,6 +95,7 @@ extension NamedSchema {
 }
 
 extension Incoming {
+    /// The response that acknowledges a provider's webhook.
     var receipt: HTTPResponse { json(.ok, .receipt, ()) }
 }
 
@@ -122,6 +126,7 @@ extension Rendering {
             .invalid("payment_token", "is missing; the payment provider requires one"))
     }
 
+    /// The 202 response while a payment is still open.
     /// - Parameter step: what the buyer or seller has to do, if anything.
     func underWay(_ order: OrderView, _ step: PaymentStep? = nil) -> HTTPResponse {
         incoming.json(.accepted, .pendingOrder, (order, step)) { headers in

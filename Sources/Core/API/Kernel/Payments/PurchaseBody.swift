@@ -3,7 +3,12 @@ import Inventory
 import NodeCore
 import PaymentProtocol
 
-/// `POST /reservations/{id}/commit`.
+/// The body of `POST /reservations/{id}/commit`, which turns a hold into an order. It has at most
+/// one of three ways to pay:
+/// - `"payment_token": "tok_visa"`: the cluster charges the buyer through the payment provider.
+/// - `"paid": {"method": "cash", …}`: a seller has already taken the money.
+/// - `"paying": {"seconds": 600}`: a seller is about to take the money, and reports the outcome
+///   within that time.
 struct PurchaseBody: RequestBody {
     private var token: String?
     private var signature: String?
@@ -31,7 +36,8 @@ struct PurchaseBody: RequestBody {
             throw Problem(
                 .invalidField, "Send only one of payment_token, paid and paying.")
         }
-        // Anyone who stores a card number must protect it as card companies demand (PCI DSS 3.5).
+        // Reject a card number, so that it is never stored. Anyone who stores one must protect it
+        // as the card companies demand (PCI DSS 3.5).
         guard token?.hasCardNumber != true else {
             throw .invalid(
                 "payment_token",
@@ -56,6 +62,7 @@ struct PurchaseBody: RequestBody {
         return .token(token ?? "")
     }
 
+    /// The provider's signature for a payment that the buyer has made in the provider's own form.
     var proof: PaymentProof? {
         guard let token, let signature else { return nil }
         return PaymentProof(payment: token, signature: signature)
@@ -77,12 +84,13 @@ private struct PaidBody: RequestBody {
     }
 }
 
-/// `"paying": {"seconds"?, "reservation"?}`
+/// `"paying": {"seconds"?, "reservation"?}`. With `reservation`, it is a pay-later order, whose
+/// seats are kept until the guest pays a seller.
 private struct PayingBody: RequestBody {
     var seconds: UInt32?
     var isPayLater: Bool?
 
-    private static let week: UInt32 = 604_800
+    private static let weekSeconds: UInt32 = 604_800
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("seconds", &seconds, IntegerKind(1...PurchaseForm.payLaterSecondsMax))
@@ -94,9 +102,9 @@ private struct PayingBody: RequestBody {
             return .paying(
                 seconds: seconds ?? PurchaseForm.payLaterSecondsMax, isPayLater: true)
         }
-        guard seconds ?? 0 <= Self.week else {
+        guard seconds ?? 0 <= Self.weekSeconds else {
             throw .invalid(
-                "paying.seconds", "must be at most \(Self.week), except for a reservation")
+                "paying.seconds", "must be at most \(Self.weekSeconds), except for a reservation")
         }
         return .paying(seconds: seconds)
     }
@@ -117,13 +125,13 @@ private struct PayingKind: FieldKind {
 }
 
 extension Request {
-    mutating func newPayment(_ draw: () -> UInt128) throws(Problem) -> WriteOperation {
+    mutating func newPayment(_ random: () -> UInt128) throws(Problem) -> WriteOperation {
         let hold: HoldID = try id(.hold)
         let header = try incoming.idempotencyKey()
         let purchase = try body(PurchaseBody())
         let form = try purchase.form(of: incoming)
         let amount = try expectedAmount(purchase.expectedAmount)
-        let (paymentBits, orderBits) = (draw(), draw())
+        let (paymentBits, orderBits) = (random(), random())
         func operation(_ key: String) -> WriteOperation {
             var payment = NewPayment(
                 hold: hold, key: key, form, proof: purchase.proof, paymentBits: paymentBits,
@@ -195,14 +203,16 @@ extension String {
         return Self.beginWithCard(digits)
     }
 
+    /// Whether the digits begin with a card number. If there are too many for one, the usual
+    /// lengths are tried.
     private static func beginWithCard(_ digits: [Int]) -> Bool {
         guard digits.count >= 13, 2...6 ~= digits[0] else { return false }
         let lengths = digits.count <= 19 ? [digits.count] : [15, 16]
-        return lengths.contains { isChecked(digits[..<$0]) }
+        return lengths.contains { passesLuhnCheck(digits[..<$0]) }
     }
 
-    /// Luhn's algorithm.
-    private static func isChecked(_ digits: ArraySlice<Int>) -> Bool {
+    /// Whether the last digit is the right check digit, by Luhn's algorithm.
+    private static func passesLuhnCheck(_ digits: ArraySlice<Int>) -> Bool {
         let sum = digits.reversed().enumerated().reduce(0) { sum, next in
             let doubled = next.offset.isMultiple(of: 2) ? next.element : next.element * 2
             return sum + (doubled > 9 ? doubled - 9 : doubled)

@@ -4,10 +4,12 @@ import NodeCore
 import PaymentProtocol
 import Primitives
 
+// Reads the webhooks with which a payment provider reports payments, refunds and disputes.
+
 extension Request {
-    /// A provider's message with a valid signature. Its content isn't judged here, because an
-    /// unreadable message is stored and reported, never refused.
-    func notice(_ draw: () -> UInt128) throws(Problem) -> ProviderNotice {
+    /// Checks a webhook's signature, and returns its message. The content isn't validated here,
+    /// because an unreadable message is stored and reported, never rejected.
+    func notice(_ random: () -> UInt128) throws(Problem) -> ProviderNotice {
         let provider = incoming.parameter
         let secrets = configuration.webhookSecrets.filter { $0.provider == provider }
         guard !secrets.isEmpty else {
@@ -21,7 +23,7 @@ extension Request {
         }
         var notice = ProviderNotice(
             provider: provider, subject: ProviderNotice.Subject(of: bytes), body: bytes,
-            refundBits: draw())
+            refundBits: random())
         if case .refund = notice.subject, case .refund(let refund, _, _)? = PaymentEvent(bytes) {
             notice.isDisputed = refund.isDisputed
         }

@@ -2,7 +2,8 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
-/// One event's seat map at one revision. Each form is rendered when it is first requested.
+/// The response bodies for one event's seat map at one revision. A seat map says which seats are
+/// free, and has three forms (`SeatMapForm`). Each is rendered when it is first requested.
 struct SeatMapBodies: Sendable {
     let view: SeatMapView
     /// By the form's raw value.
@@ -18,8 +19,8 @@ struct SeatMapBodies: Sendable {
         }
     }
 
-    /// Different bytes have different tags. They include `as_of`, because nodes render at different
-    /// times.
+    /// The form's `ETag`. Different bytes must have different tags, so the tag includes `as_of`,
+    /// which differs between nodes at the same revision.
     func tag(_ form: SeatMapForm) -> EntityTag? { tags[form.rawValue] }
 
     /// - Parameter layout: the layout's document, called only if it is needed.
@@ -31,7 +32,7 @@ struct SeatMapBodies: Sendable {
             return body
         case .availability: return availabilityBody()
         case .binary:
-            let body = binary ?? bits()
+            let body = binary ?? packedStates()
             binary = body
             return body
         }
@@ -48,10 +49,10 @@ struct SeatMapBodies: Sendable {
         return .json(.seatMap, (view, layout), capacity: capacity)
     }
 
-    /// Revision (u64) and seat count (u32), little-endian, then two bits per seat in layout order,
-    /// with the first seat in the lowest bits of the first byte. 0 is available, 1 held, 2 booked,
-    /// 3 blocked.
-    private func bits() -> [UInt8] {
+    /// The binary form: revision (u64) and seat count (u32), little-endian, then two bits per seat
+    /// in layout order, with the first seat in the lowest bits of the first byte. 0 is available, 1
+    /// held, 2 booked, 3 blocked.
+    private func packedStates() -> [UInt8] {
         var writer = ByteWriter(capacity: 12 + view.states.count / 4 + 1)
         writer.u64(view.event.revision.rawValue)
         writer.u32(UInt32(view.states.count))

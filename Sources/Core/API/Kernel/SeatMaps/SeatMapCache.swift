@@ -13,11 +13,11 @@ struct SeatMapCache: Sendable {
         var renderedAt: MonotonicTime
         /// When the core last confirmed that this is the latest revision.
         var confirmedAt: MonotonicTime
-        /// When the node had last matched the leader's commit index, at the time of that
-        /// confirmation.
+        /// When this node last knew that it had applied everything that the leader had committed,
+        /// as of that confirmation.
         var freshAsOf: MonotonicTime?
-        /// The newest map that the core has sent since, for the next rendering. The request that
-        /// waits for the rendering may have an older one.
+        /// The newest map that the core has sent since the rendering. The next rendering uses it,
+        /// because the request that triggers that rendering may have an older map.
         var next: (view: SeatMapView, freshAsOf: MonotonicTime?)?
 
         /// The age of the rendered data.
@@ -30,7 +30,7 @@ struct SeatMapCache: Sendable {
     enum Lookup {
         /// The entry at this index is good enough.
         case ready(Int)
-        /// Nothing yet. Look up the same view again at this time.
+        /// No entry is new enough yet. Look up the same view again at this time.
         case wait(until: MonotonicTime)
     }
 
@@ -109,7 +109,8 @@ struct SeatMapCache: Sendable {
         entries[index].bodies.body(form, layout: layout)
     }
 
-    /// Entries that were confirmed longest ago are removed first.
+    /// Adds an entry, and returns its index. To make room, it removes the entries that were
+    /// confirmed longest ago.
     private mutating func insert(
         _ event: EventID, _ view: SeatMapView, _ freshAsOf: MonotonicTime?,
         at now: MonotonicTime
@@ -132,7 +133,8 @@ struct SeatMapCache: Sendable {
 }
 
 extension SeatMapView {
-    /// An event that was purged may be created again with the same id, and begins at revision 0.
+    /// Orders the maps of an event. The revision alone doesn't, because an event that was purged
+    /// may be created again with the same id, and then begins at revision 0.
     fileprivate var version: (createdAt: WallTime, revision: Revision) {
         (event.content.createdAt, event.revision)
     }

@@ -57,11 +57,11 @@ private struct BlockBody: RequestBody {
     }
 
     func operation(at event: EventID) throws(Problem) -> WriteOperation {
-        // Reserving seats for some buyers means blocking them.
+        // Setting seats aside for an allotment blocks them, so `blocked` may then be omitted.
         guard let isBlocked = isBlocked ?? (allotment == nil ? nil : true) else {
             throw .invalid("blocked", "is missing")
         }
-        // Released seats go on sale, regardless of who had them.
+        // Unblocked seats go on public sale, whatever allotment they were in.
         return .setBlocked(
             event: event, seats: seats, target: isBlocked ? .blocked : .available,
             allotment: isBlocked ? allotment : nil)
@@ -81,7 +81,8 @@ extension Request {
         var wanted = SeatMapQuery(event: try id(.event))
         wanted.allotment = try query.allotment()
         wanted.form = try query.seatMapForm(accept: incoming.head.fields.values("accept"))
-        // Only the core knows an allotment's code.
+        // Setting `event` lets the cache answer. It mustn't for an allotment, because only the core
+        // can check the allotment's code.
         if wanted.allotment == nil { incoming.event = wanted.event }
         incoming.seatMapForm = wanted.form
         return try read(.seatMap(wanted.event, wanted.allotment), query)

@@ -4,6 +4,8 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
+    /// The routes that list venues and change their name, time zone or address. A venue's seats
+    /// never change.
     static let venueChanges = RouteGroup(
         routes: [
             Route(

@@ -2,6 +2,9 @@ import HTTPProtocol
 import Inventory
 import Primitives
 
+// The price and ticket type of each seat: `tickets` in a request, and the lists `seat_ids` and
+// `seats` in the response for a hold or an order.
+
 /// `"tickets": {"STALLS-A-1": "child"}`
 struct TicketsKind: FieldKind {
     var schema: Schema { .map(to: .text()) }
@@ -30,7 +33,7 @@ extension NamedSchema {
         ])
 }
 
-/// The seats of a hold or an order.
+/// Writes the fields `seat_ids` and `seats` of a hold or an order.
 struct PricedSeats {
     static let fields: [Schema.Field] = [
         .always("seat_ids", .list(of: .word)), .always("seats", .list(of: .named(.pricedSeat))),
@@ -38,9 +41,12 @@ struct PricedSeats {
 
     let seats: UnsafeBufferPointer<SeatIndex>
     let event: EventContent
-    /// The hold's number. Nil if the prices are no longer known.
+    /// The hold's number, which selects the event's prices at that time. Nil if the prices are no
+    /// longer known.
     let hold: UInt64?
+    /// The seats that have a price or a ticket type of their own.
     let own: [Fare]
+    /// What was already refunded for single seats.
     var rebates: [Fare] = []
 
     /// Every hold's answer has these lists, so names are looked up once, and copied from the first
@@ -48,21 +54,23 @@ struct PricedSeats {
     func appendFields(to bytes: inout [UInt8]) {
         withUnsafeTemporaryAllocation(of: Range<Int>.self, capacity: seats.count) { names in
             bytes.appendLiteral(#","seat_ids":["#)
-            for (place, seat) in seats.enumerated() {
-                if place > 0 { bytes.append(UInt8(ascii: ",")) }
+            for (index, seat) in seats.enumerated() {
+                if index > 0 { bytes.append(UInt8(ascii: ",")) }
                 let start = bytes.count
                 SeatName(seat: seat, layout: event.layout).appendJSON(to: &bytes)
-                names.initializeElement(at: place, to: start..<bytes.count)
+                names.initializeElement(at: index, to: start..<bytes.count)
             }
             bytes.appendLiteral(#"],"seats":["#)
-            for (place, seat) in seats.enumerated() {
-                if place > 0 { bytes.append(UInt8(ascii: ",")) }
-                append(seat, named: names[place], to: &bytes)
+            for (index, seat) in seats.enumerated() {
+                if index > 0 { bytes.append(UInt8(ascii: ",")) }
+                append(seat, named: names[index], to: &bytes)
             }
             bytes.append(UInt8(ascii: "]"))
         }
     }
 
+    /// Appends one element of `seats`. It leaves a gap for the seat's name, and then copies the
+    /// name into it.
     /// - Parameter name: where `bytes` has the seat's name already.
     private func append(_ seat: SeatIndex, named name: Range<Int>, to bytes: inout [UInt8]) {
         let before: StaticString = #"{"seat_id":"#

@@ -3,7 +3,8 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// `"pick": {"quantity", "sections"?, "price_max"?, "together"?, "accessible"?}`
+/// The object `pick` of a hold or a wish, which asks the cluster to choose the best seats. For
+/// example, `{"quantity": 2, "price_max": 6000}` asks for two adjacent seats of at most 6000 each.
 struct PickBody: RequestBody {
     let seatsMax: Int
     private var quantity: UInt32 = 0
@@ -34,7 +35,7 @@ struct PickBody: RequestBody {
     }
 }
 
-/// A flag, or a number of seats. 0 is the same as `false`.
+/// The value of `accessible`: a flag, or a number of accessible seats. 0 is the same as `false`.
 private struct AccessibleKind: FieldKind {
     let seatsMax: Int
     var schema: Schema { .either([.flag, .integer(0...seatsMax)]) }

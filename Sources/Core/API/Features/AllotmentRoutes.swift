@@ -4,7 +4,8 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
-    /// Routes that list allotments and set who may hold their seats.
+    /// The routes that list allotments and set who may hold their seats. An allotment is a set of
+    /// seats that are set aside under a name, for example for a fan club's presale.
     static let allotments = RouteGroup(
         routes: [
             Route(
@@ -28,8 +29,8 @@ extension RouteGroup {
         ],
         documents: [.allotmentChange, .allotment, .allotmentList],
         problem: { refusal, endpoint in
-            guard case .optionRefused(let fault) = refusal else { return nil }
-            return fault.allotmentProblem(at: endpoint)
+            guard case .optionRefused(let error) = refusal else { return nil }
+            return error.allotmentProblem(at: endpoint)
         },
         response: { answer, rendering in
             switch answer {
@@ -42,7 +43,8 @@ extension RouteGroup {
         })
 }
 
-/// `PUT /events/{id}/allotments/{name}`
+/// The body of `PUT /events/{id}/allotments/{name}`, which is read straight into its command.
+/// `"then": "public"` puts the remaining seats on public sale when the allotment closes.
 extension SetAllotment: RequestBody {
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.settable("code", &code, .id)
@@ -55,10 +57,10 @@ extension SetAllotment: RequestBody {
 }
 
 extension HoldOptionFault {
-    /// Nil for faults that have nothing to do with allotments.
+    /// Nil for errors that have nothing to do with allotments.
     fileprivate func allotmentProblem(at endpoint: Endpoint) -> Problem? {
         switch self {
-        // An unusable query parameter always gets this kind of problem.
+        // For a seat map, the name is a query parameter, and an invalid parameter always gets 400.
         case .unknownAllotment where endpoint == .readSeatMap:
             .invalid("allotment", "is not an allotment of this event")
         case .unknownAllotment: .unprocessable("allotment", "is not an allotment of this event")

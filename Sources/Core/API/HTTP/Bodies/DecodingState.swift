@@ -2,9 +2,17 @@ import HTTPProtocol
 import Inventory
 package import NodeCore
 
-/// The findings about a request's body, kept until the request is answered.
+/// What decoding has found out about a request so far. It is kept until the request is answered,
+/// because some requests are decoded more than once.
+///
+/// The decoder can't see the cluster's state; only the core (`NodeCore`) can. So if a decision
+/// depends on the state, the decoder asks the core, and then decodes the request again.
+///
+/// For example, `POST /orders/{id}/cancel` arrives with the unknown field `"amount": 500`. The
+/// first decoding only reads the order. The second finds the order in `lookup`, sees that it costs
+/// 9000, and rejects the request, because ignoring the field would refund too much.
 struct BodyNotes: Sendable {
-    /// The order or hold that a request must see before it can ignore a field.
+    /// The read of an order or hold that the decoder needs before it can ignore a field.
     enum Lookup {
         case unneeded
         case awaited
@@ -13,15 +21,18 @@ struct BodyNotes: Sendable {
 
     var ignored = IgnoredFields()
     var lookup = Lookup.unneeded
-    /// The name of a field that counts, although older members may not know it.
+    /// A field that the request uses, but that nodes of an earlier version may not know. If the
+    /// core answers that such nodes exist, the request is decoded again without this field.
     var newField: String?
+    /// Set if `expected_amount` isn't a JSON integer. See `AmountComparison`.
     var comparison: AmountComparison?
-    /// How many final answers of the core have led to another decoding.
+    /// How many times the request was decoded again after a final answer from the core.
     var round: UInt32 = 0
 }
 
 extension Request {
-    /// Reads an order or a hold. The request is then decoded again, with it in `notes.lookup`.
+    /// Asks the core for an order or a hold. When it arrives, the request is decoded again, and
+    /// finds the result in `decoding.lookup`.
     mutating func lookUp(_ read: ReadOperation) -> Decision {
         incoming.notes.lookup = .awaited
         return .submit(.read(read, .linearizable))
@@ -29,8 +40,10 @@ extension Request {
 }
 
 extension Incoming {
-    /// Ignores an added field whose value has the right form, but doesn't fit the request.
-    /// - Returns: false if the client wants nothing to be ignored.
+    /// Ignores an optional field whose value is well formed, but doesn't fit the rest of the
+    /// request. The response warns about it.
+    /// - Returns: false if the caller has to reject the request instead, because the client has
+    ///   sent `Prefer: handling=strict`, or the field was already ignored once.
     mutating func ignore(_ name: String, for problem: Problem) -> Bool {
         guard !head.fields.prefersStrictHandling, notes.ignored.misfit(name) == nil else {
             return false
@@ -39,8 +52,8 @@ extension Incoming {
         return true
     }
 
-    /// The request to decode again, if the core's answer decides whether a field is ignored.
-    /// Nothing has been changed by then. Nil if the answer is for the client.
+    /// Returns the request to decode again, if the core's answer decides whether a field is
+    /// ignored. Such an answer has changed no state. Returns nil if the answer goes to the client.
     package func reconsidered(after answer: Answer) -> Incoming? {
         guard var incoming = revised(after: answer) else { return nil }
         if answer.isFinal { incoming.notes.round += 1 }
@@ -56,16 +69,17 @@ extension Incoming {
             return incoming
         }
         switch answer {
-        case .outcome(.refused(.fareInvalid(let fault))):
-            // If the event has types, the client has meant one of them.
-            if case .unknownType(_, let known) = fault, !known.isEmpty { return nil }
-            return ignoringFares(for: fault.problem)
+        case .outcome(.refused(.fareInvalid(let error))):
+            // If the event has ticket types, the client meant one of them, so it gets the error.
+            if case .unknownType(_, let known) = error, !known.isEmpty { return nil }
+            return ignoringFares(for: error.problem)
         case .unknownSeats(let positions, .key(let field)):
             return ignoringFares(for: unknownSeats(positions, .key(field)))
         case .outcome(.refused(.eventInvalid(.cancellationInThePast))):
             var incoming = self
             return incoming.ignore("cancel_at", for: .cancellationInThePast) ? incoming : nil
-        // As an earlier version would, this ignores the field, or refuses it in strict handling.
+        // Some nodes don't know the field. So do what an earlier version would: ignore the field,
+        // or reject it in strict handling.
         case .unavailable(.membersAreOlder):
             var incoming = self
             guard let name = incoming.notes.newField.take() else { return nil }
@@ -76,6 +90,8 @@ extension Incoming {
         }
     }
 
+    /// Returns the request without the `tickets` or `amounts` that the core has rejected, or nil if
+    /// that field can't be ignored.
     private func ignoringFares(for problem: Problem) -> Incoming? {
         let name = String(problem.errors.first?.field.prefix { $0 != "." } ?? "")
         guard endpoint == .amendHold || endpoint == .hold && name == "tickets" else { return nil }

@@ -4,16 +4,21 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
-    /// Routes that issue the certificate of a finished sale, and show it to anybody who has its id.
+    /// The routes for certificates. A certificate is a text that records how a finished sale went,
+    /// so that others can check that it was fair.
+    ///
+    /// For example, an organizer ends a sale and calls `POST /events/{id}/certificates`, which
+    /// returns a `certificate_id`. Anybody who has that id can then read the text at `GET
+    /// /events/{id}/certificates/{name}`, without a key.
     static let certificates = RouteGroup(
         routes: [
             Route(
                 .issueCertificate, .post, "/events/{id}/certificates", for: .organizer,
                 "Issue a certificate of a finished sale", answers: [.json(.ok, .certificate)],
                 refusals: [.notCertifiable, .limitExceeded]
-            ) { request, draw throws(Problem) in
+            ) { request, random throws(Problem) in
                 let event: EventID = try request.id(.event)
-                let command = IssueCertificate(event: event, bits: draw(), secret: draw())
+                let command = IssueCertificate(event: event, bits: random(), secret: random())
                 return .write(.feature(.certificate(command)))
             },
             Route(
@@ -28,7 +33,7 @@ extension RouteGroup {
         ],
         documents: [.certificate],
         problem: { refusal, _ in
-            if case .feature(.certificate(let fault)) = refusal { fault.problem } else { nil }
+            if case .feature(.certificate(let error)) = refusal { error.problem } else { nil }
         },
         response: { answer, rendering in
             guard case .outcome(.feature(.certificate(let id, let time, _))) = answer else {

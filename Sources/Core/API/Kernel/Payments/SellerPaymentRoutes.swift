@@ -1,10 +1,16 @@
 import HTTPProtocol
-import Inventory
+package import Inventory
 import NodeCore
 import Primitives
 
 extension RouteGroup {
-    /// Routes for sellers to report money that they collect or pay back themselves.
+    /// The routes with which sellers report money that they collect or pay back themselves, without
+    /// the payment provider.
+    ///
+    /// For example, a till commits a hold with `paying`, and gets a `payment_id`. Once its card
+    /// terminal has answered, it sends `{"status": "succeeded"}` to `POST /payments/{id}`. If the
+    /// order is cancelled later, the till hands the money back, and reports that to `POST
+    /// /payments/{id}/refunded`, with the refund's id.
     static let sellerPayments = RouteGroup(
         routes: [
             Route(
@@ -34,7 +40,9 @@ extension RouteGroup {
                 let refund: RefundID = try request.id(.refund)
                 let body = try request.body(PayoutBody())
                 if body.method != nil { request.incoming.notes.newField = "method" }
-                // The newer field is dropped first, because older members may know the other one.
+                // This may replace `method` as the field to drop if some nodes are older.
+                // `expected_amount` is newer, so it must go first: those nodes may still know
+                // `method`.
                 let amount = try request.expectedAmount(body.expectedAmount)
                 return .write(
                     .payOutRefund(
@@ -92,5 +100,38 @@ extension NamedSchema {
         fields.always("refund_id", payout?.refund, as: .id(RefundID.self))
         fields.always("status", "succeeded", as: .oneOf(["succeeded"]))
         fields.maybe("amount", payout?.amount)
+    }
+}
+
+extension Incoming {
+    /// Adds a warning if a seller reports a payment again with another reference than the recorded
+    /// one, because the buyer may have paid twice. It is no error, because shops name one charge in
+    /// several ways. The body is read again here, so that a first report costs nothing more.
+    /// - Returns: the request with the warning, or nil if there is nothing new to warn of.
+    package func warningOfSecondCharge(for order: OrderView, body: [UInt8]) -> Incoming? {
+        guard endpoint == .purchase || endpoint == .settlePayment, isBySeller,
+            !notes.ignored.hasReference, let sent = try? reference(in: body), !sent.isEmpty
+        else { return nil }
+        let paid = (order.formerPayments + order.payments).filter {
+            $0.status == .succeeded && $0.isMoney
+                && (endpoint == .purchase || $0.id == PaymentID(parameter))
+        }
+        guard let recorded = paid.first(where: { !$0.isSurplus }) ?? paid.first,
+            !paid.contains(where: { $0.reference == sent })
+        else { return nil }
+        var incoming = self
+        incoming.notes.ignored.addReference(
+            endpoint == .purchase ? "paid.reference" : "reference", recorded: recorded.reference)
+        return incoming
+    }
+
+    private func reference(in body: [UInt8]) throws(JSONError) -> String? {
+        var json = JSONReader(normalizedJSON(body) ?? body)
+        try json.beginObject()
+        if endpoint == .purchase {
+            guard try json.skip(toMember: "paid") else { return nil }
+            try json.beginObject()
+        }
+        return try json.skip(toMember: "reference") ? json.string() : nil
     }
 }

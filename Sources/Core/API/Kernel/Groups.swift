@@ -1,8 +1,9 @@
 import HTTPProtocol
 import Primitives
 
-// Several clusters, called groups, may share an address. The edge chooses between them, and a node
-// only refuses what is meant for another.
+// Several independent clusters, called groups, may share an address. Each id names its group, and
+// the proxy in front of the nodes (the edge) routes by it. A node never passes a request on to
+// another group. It only rejects the request with 421.
 
 extension RouteGroup {
     static let groups = RouteGroup(
@@ -34,6 +35,7 @@ extension APIConfiguration {
         group.map { $0 != self.group && $0.rawValue < groupCount } ?? false
     }
 
+    /// Throws `wrong_group` if the group is another one at this address.
     func requireOwn(_ group: GroupID?) throws(Problem) {
         guard let number = group?.rawValue, isOther(group) else { return }
         var problem = Problem(
@@ -44,7 +46,8 @@ extension APIConfiguration {
         throw problem
     }
 
-    /// Chooses as the edge does: by the id in the path, or else by `?group=`.
+    /// Throws unless the request is for this group. Like the edge, it goes by the id in the path,
+    /// or else by `?group=`.
     func checkGroup(of head: RequestHead, for route: Route, _ parameter: SharedText) throws(Problem)
     {
         if route.hasID {
@@ -53,7 +56,8 @@ extension APIConfiguration {
         let query: QueryParameters
         do { query = try QueryParameters(head.query) } catch { throw Problem(error) }
         guard let number = try query.integer("group", 0...Int(UInt8.max)) else {
-            // A program that knows nothing of groups must not believe that it has erased a user.
+            // Erasing needs an explicit group. Otherwise a client that knows nothing of groups
+            // would believe that it has erased a user everywhere.
             guard route.endpoint == .erasePersonalData else { return }
             throw .invalid("group", "is required; erase the user in each group of GET /groups")
         }

@@ -4,6 +4,8 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
+    /// The route with which a buyer who has lost their tickets has them mailed again. The response
+    /// doesn't say whether the address has any tickets.
     static let resending = RouteGroup(
         routes: [
             Route(

@@ -1,16 +1,21 @@
 import HTTPProtocol
 import Inventory
+import NodeCore
 import Primitives
 
-/// `reference`, `metadata` and `holder` in a request's body. Released versions ignored these
-/// fields, and shops sent them in many shapes. Every shape that can be stored whole is accepted.
+/// Reads the annotations of a hold or an order from a request's body: the shop's `reference`, its
+/// `metadata`, and the `holder` of the tickets. Earlier versions ignored these fields, and shops
+/// sent them in many shapes. So every shape that can be stored without loss is accepted.
+///
+/// Each property is nil if its field was omitted, and `.some(nil)` if it was `null`.
 struct AnnotationFields {
     private var reference: String??
     private var metadata: [MetadataEntry]??
     private var holder: HolderBody??
 
-    /// - Parameter isChange: if so, an unfit address makes the whole holder unfit, because the name
-    ///   alone would replace a good address.
+    /// - Parameter isChange: whether the request changes existing annotations. If so, an invalid
+    ///   email address makes the whole holder invalid, because the name alone would replace a
+    ///   holder that has a good address.
     mutating func visit(_ fields: inout BodyReader, isChange: Bool = false) {
         fields.added {
             $0.settable("reference", &reference, ReferenceKind())
@@ -19,7 +24,7 @@ struct AnnotationFields {
         }
     }
 
-    /// For a call that takes no other annotation.
+    /// Visits only `holder`, for a route that takes no other annotation.
     mutating func visitHolder(_ fields: inout BodyReader, isChange: Bool = false) {
         fields.settable("holder", &holder, HolderKind(isChange: isChange))
     }
@@ -27,7 +32,7 @@ struct AnnotationFields {
     var areGiven: Bool { reference != nil || metadata != nil || holder != nil }
     var ignoresAddress: Bool { holder??.ignoresAddress == true }
 
-    /// For a `PATCH`, in which `null` removes a field.
+    /// The annotations of a `PATCH`, in which `null` removes a field. Nil if none was sent.
     var change: Annotations? {
         guard areGiven else { return nil }
         return Annotations(
@@ -35,7 +40,7 @@ struct AnnotationFields {
             holder: holder.map { $0?.holder ?? TicketHolder() })
     }
 
-    /// For other requests, in which `null` is the same as no value.
+    /// The annotations of other requests, in which `null` is the same as no value.
     var additions: Annotations? {
         guard areGiven else { return nil }
         let annotations = Annotations().changed(by: change)
@@ -43,6 +48,7 @@ struct AnnotationFields {
     }
 }
 
+/// A string, or an integer, which is stored as a string.
 private struct ReferenceKind: FieldKind {
     var schema: Schema { .text(bytesMin: 0) }
 
@@ -55,6 +61,7 @@ private struct ReferenceKind: FieldKind {
     }
 }
 
+/// An object, or a string that is the holder's name.
 private struct HolderKind: FieldKind {
     let isChange: Bool
     var schema: Schema { .named(.holder) }
@@ -69,7 +76,7 @@ private struct HolderKind: FieldKind {
     }
 }
 
-/// A form that was left empty sends an empty name.
+/// A holder's name. It may be empty, because a form that was left empty sends an empty name.
 private struct HolderNameKind: FieldKind {
     var schema: Schema { .text(bytesMin: 0, bytesMax: FieldRule.nameBytesMax) }
 
@@ -78,6 +85,7 @@ private struct HolderNameKind: FieldKind {
     }
 }
 
+/// A language tag, such as `de-CH`.
 struct LanguageKind: FieldKind {
     var name = "holder.language"
     var schema: Schema { .text(bytesMin: 2, bytesMax: Self.bytesMax) }
@@ -100,6 +108,7 @@ struct LanguageKind: FieldKind {
     }
 }
 
+/// An object of strings. Numbers and Booleans are stored as strings, and `null` is dropped.
 private struct MetadataKind: FieldKind {
     var schema: Schema { .map(to: .word).with("maxProperties", .integer(Int64(Self.countMax))) }
 
@@ -166,23 +175,26 @@ private struct HolderBody: RequestBody {
         TicketHolder(name: name?.visible.nilIfEmpty, email: email, language: language)
     }
 
-    /// Leaves out an unfit address. Without a name, nothing would be left of the holder.
+    /// Drops an invalid email address with a warning, and keeps the rest of the holder. The whole
+    /// holder is rejected instead if it has no name, so that nothing would be left, or if it is a
+    /// change. An address that earlier versions accepted never causes a rejection.
     mutating func checkAddress(_ body: inout BodyReader, isChange: Bool) {
         guard let typed = email else { return }
         email = EmailAddress(typed)?.text
         guard email == nil, var text = typed.normalized.nilIfEmpty else { return }
         let problem = Problem.invalid(
             "holder.email", "must be an email address, such as name@example.com")
-        let wasFit =
+        let wasAccepted =
             text.isPrintable(bytesMax: EmailAddress.bytesMax)
-            && text.withUTF8(Self.fitsReleasedRule)
-        guard wasFit || holder.name != nil && !isChange else { return body.note(problem) }
+            && text.withUTF8(Self.passesOldAddressRule)
+        guard wasAccepted || holder.name != nil && !isChange else { return body.note(problem) }
         ignoresAddress = true
-        body.ignored.addInvalid("email", problem, wasFit: wasFit)
+        body.ignored.addInvalid("email", problem, wasAccepted: wasAccepted)
     }
 
-    /// A name, one `@`, and two or more labels between dots.
-    private static func fitsReleasedRule(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
+    /// Whether earlier versions accepted this address: a name, one `@`, and two or more labels
+    /// between dots.
+    private static func passesOldAddressRule(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
         var (isInDomain, hasDot, isPartEmpty) = (false, false, true)
         for byte in text {
             switch Unicode.Scalar(byte) {
@@ -223,4 +235,22 @@ extension Annotations {
         metadata.map(Metadata.init)?.appendJSON(to: &bytes)
         return String(decoding: bytes, as: UTF8.self)
     }
+}
+
+extension RouteGroup {
+    /// The route that erases a user's names, email addresses and metadata.
+    static let personalData = RouteGroup(
+        routes: [
+            Route(
+                .erasePersonalData, .delete, "/users/{id}/personal-data", [.text()],
+                for: .organizer, "Erase a user's names, email addresses and metadata", [.anyName],
+                answers: [.empty]
+            ) { request, _ throws(Problem) in
+                let user = request.incoming.parameter
+                try FieldRule.requireID(user, "user_id")
+                let organization = Owner(request.incoming.owner).organization
+                return .write(
+                    .erasePersonalData(ErasePersonalData(user: user, organization: organization)))
+            }
+        ], documents: [])
 }

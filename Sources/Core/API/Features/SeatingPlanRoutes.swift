@@ -2,7 +2,9 @@ import HTTPProtocol
 package import SeatingPlans
 
 extension RouteGroup {
-    /// Reads files for pages, as `holdfast venue check` does in a terminal.
+    /// The route that converts a seating plan's file, a CSV table or a pretix plan, into the bodies
+    /// that create a venue and its drawing. It stores nothing. The organizer's page uses it as
+    /// `holdfast venue check` is used in a terminal.
     static let seatingPlans = RouteGroup(
         routes: [
             Route(
@@ -19,10 +21,10 @@ extension RouteGroup {
 }
 
 private struct PlanText: RequestBody {
-    /// About 25,000 seats as pretix saves them. Reading needs many times as much memory.
+    /// Enough for about 25,000 seats as pretix saves them. Reading needs many times as much memory.
     private static let bytesMax = 8 * 1_024 * 1_024
-    /// Every line of a file may be wrong.
-    private static let faultCountMax = 100
+    /// The most errors to report, because every line of a file may be wrong.
+    private static let errorCountMax = 100
 
     private var text = ""
 
@@ -40,7 +42,7 @@ private struct PlanText: RequestBody {
         }
         do { return try PlanFile(Array(text.utf8)) } catch {
             var problem = Problem.unprocessable("text", "can't be read as a seating plan")
-            problem.errors = error.faults.prefix(Self.faultCountMax).map {
+            problem.errors = error.faults.prefix(Self.errorCountMax).map {
                 Problem.FieldError(field: "text", message: $0.description)
             }
             throw problem

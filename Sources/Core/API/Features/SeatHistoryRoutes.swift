@@ -4,7 +4,7 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
-    /// The route that shows who has had a seat.
+    /// The route that shows who has held or booked a seat, and when.
     static let seatHistory = RouteGroup(
         routes: [
             Route(

@@ -4,7 +4,8 @@ import NodeCore
 package import Primitives
 
 extension RouteGroup {
-    /// The feed of changes to orders, payments, refunds and events.
+    /// `GET /changes`, the feed in which a shop reads all changes to orders, payments, refunds and
+    /// events in order. Webhooks have the same `Change` documents.
     static let changes = RouteGroup(
         routes: [
             Route(
@@ -24,7 +25,7 @@ extension RouteGroup {
                 request.incoming.changesWait = .seconds(Int64(seconds))
                 let group = request.configuration.group
                 var after = try query.text("after")
-                // Other lists call it `cursor`.
+                // Accept `cursor` instead of `after` too, because all other lists use that name.
                 if after ?? "" == "", let cursor = try? query.text("cursor"),
                     FeedCursor.place(cursor, in: group) != nil
                 {
@@ -42,6 +43,7 @@ extension QueryParameters {
 
     func feedLimit() throws(Problem) -> Int { try limit(Self.orderCounts) ?? 100 }
 
+    /// Builds the read from `after`, which is a cursor, `latest`, or missing for the oldest change.
     func feedQuery(_ after: String?, in group: GroupID) throws(Problem) -> FeedQuery {
         let limit = try feedLimit()
         let rewinds = try text("rewind") == "restore"
@@ -51,13 +53,13 @@ extension QueryParameters {
         case nil, ""?: return FeedQuery(start: .oldest, limit: limit)
         case "latest"?: return FeedQuery(start: .latest, limit: limit)
         case let text?:
-            guard let place = FeedCursor.place(text, in: group) else {
+            guard let position = FeedCursor.place(text, in: group) else {
                 throw .invalid(
                     "after",
                     "must be latest, or a next or cursor value from this group's earlier responses")
             }
             return FeedQuery(
-                start: rewinds ? .restored(from: place) : .after(place), limit: limit)
+                start: rewinds ? .restored(from: position) : .after(position), limit: limit)
         }
     }
 }
@@ -132,7 +134,8 @@ extension FeedChange {
         (self, FeedCursor.text(FeedPlace(history: history, position: position), in: group))
     }
 
-    /// The refund as it was then, without later changes.
+    /// The refund as it was at the time of this change. For `refund.due`, that leaves out how the
+    /// refund has ended since.
     fileprivate var refundAtChange: RefundView? {
         guard kind == .refundDue, var refund else { return refund }
         refund.status = .due
@@ -145,7 +148,8 @@ extension FeedChange {
 }
 
 extension FeedKind {
-    /// Both outcomes of a dispute have the same word, and so have both kinds of blocks.
+    /// The names of the types of changes, each once. A won and a lost dispute share a name, and so
+    /// do blocked and unblocked seats.
     static let words = allCases.filter { $0 != .disputeLost && $0 != .seatsUnblocked }
         .map(\.word)
 

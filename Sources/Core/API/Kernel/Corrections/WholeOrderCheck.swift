@@ -2,10 +2,16 @@ import HTTPProtocol
 import Inventory
 import NodeCore
 
-/// Seats that are named in a call that always takes the whole order. If they were ignored, their
-/// sender would give away seats that they meant to keep.
+/// Collects the seats that a request names, although its route always takes the whole order, as a
+/// reissue and a handover do. If those seats were ignored, the sender would give away seats that
+/// they meant to keep.
+///
+/// For example, an order has, and a reissue has `"seat_ids": ["A-1"]`. That request is
+/// rejected. With both seats in the list, it is accepted.
 struct AllSeats {
+    /// The elements of `seat_ids` or `seat_id`, if the request has such a field.
     fileprivate var named: [JSONValue]?
+    /// Seats that other unknown fields mention.
     fileprivate var mentions = SeatMentions()
 
     mutating func notice(_ field: IgnoredField) throws(JSONError) {
@@ -27,8 +33,11 @@ struct AllSeats {
 }
 
 extension Request {
-    /// - Parameter user: who gets the order. Without one, only `seat_ids` in the body count.
-    /// - Returns: the read of the order, if that has to come first.
+    /// Throws if the request names only some of the order's seats. That takes the order, so the
+    /// first call may ask for it instead, and the request is then decoded again.
+    /// - Parameter user: the user who gets the order. If the order stays with its user, only
+    ///   `seat_ids` and `seat_id` are checked, not other mentions of seats.
+    /// - Returns: the read of the order, which the route must submit first. Nil if it can go on.
     mutating func require(
         _ seats: AllSeats, of id: OrderID, for user: String?
     ) throws(Problem) -> Decision? {

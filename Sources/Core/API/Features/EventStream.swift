@@ -2,8 +2,9 @@ package import HTTPProtocol
 package import Inventory
 import Primitives
 
-/// The Server-Sent Events for clients that follow an event: its seats once, then each change, and
-/// whose turn it is in its waiting room. Each piece is rendered once for all clients.
+/// Renders the Server-Sent Events of `GET /events/{id}/stream`: the event's seats once, then each
+/// change, and whose turn it is in its waiting room. A piece is the bytes of one or more such
+/// messages. Each piece is rendered once for all clients.
 package struct EventStream: Sendable {
     /// A piece that was sent, and the revisions before and after it.
     private struct Change: Sendable {
@@ -17,9 +18,11 @@ package struct EventStream: Sendable {
     private var changes: [Change] = []
     private var changeBytes = 0
 
-    /// Lets clients that were disconnected for some seconds continue where they were.
+    /// How many changes are kept, so that clients that were disconnected for some seconds can
+    /// continue where they were.
     private static let changesMax = 256
-    /// If changes take more than this, and more than a map, sending the map is better.
+    /// The kept changes may take this many bytes, or one for each seat if that is more. Beyond
+    /// that, sending the whole map is cheaper.
     private static let changeBytesMin = 4_096
 
     /// Clients that are further behind are disconnected. This is enough for the largest map and
@@ -32,8 +35,8 @@ package struct EventStream: Sendable {
 
     private var version: EventVersion { bodies.view.event.version }
 
-    /// The first piece for a client: the last map, or everything since the state that it names,
-    /// which may lie within a piece.
+    /// Returns the first piece for a client. If its `Last-Event-ID` is recent enough, that is the
+    /// changes since then, which may overlap what it has. Otherwise it is the whole map.
     package mutating func beginning(for incoming: Incoming) -> [UInt8] {
         beginning(after: incoming.lastEventID)
     }
@@ -48,11 +51,11 @@ package struct EventStream: Sendable {
         } else {
             piece += snapshot()
         }
-        return piece + news()
+        return piece + featureMessages()
     }
 
-    /// All news except the seats.
-    private func news() -> [UInt8] {
+    /// The current state of everything but the seats, such as the waiting room.
+    private func featureMessages() -> [UInt8] {
         RouteGroup.all.flatMap { $0.news(nil, bodies.view) ?? [] }
     }
 
@@ -61,13 +64,13 @@ package struct EventStream: Sendable {
     }
 
     /// Updates the stream to the event's current state.
-    /// - Returns: the news, or nil if there is none.
+    /// - Returns: the piece to send to all clients, or nil if nothing has changed.
     package mutating func advance(to view: SeatMapView) -> [UInt8]? {
         let before = bodies.view
         // An event that was purged may be created again with the same id.
         guard before.event.content.createdAt == view.event.content.createdAt else {
             self = EventStream(view)
-            return snapshot() + news()
+            return snapshot() + featureMessages()
         }
         var piece = view.event.revision > before.event.revision ? changes(to: view) : []
         // A change of the venue's time zone or address gives the event no new revision.
@@ -75,9 +78,9 @@ package struct EventStream: Sendable {
             bodies = SeatMapBodies(of: view)
             piece = Self.piece(of: view.event)
         }
-        for news in RouteGroup.all.compactMap({ $0.news(before, view) }) {
+        for message in RouteGroup.all.compactMap({ $0.news(before, view) }) {
             if piece.isEmpty { bodies = SeatMapBodies(of: view) }
-            piece += news
+            piece += message
         }
         return piece.isEmpty ? nil : piece
     }
@@ -85,18 +88,18 @@ package struct EventStream: Sendable {
     private mutating func changes(to view: SeatMapView) -> [UInt8] {
         let before = bodies.view
         bodies = SeatMapBodies(of: view)
-        var news: [UInt8] = []
+        var eventMessage: [UInt8] = []
         if before.event.content.changedAt != view.event.content.changedAt
             || before.event.place != view.event.place
         {
-            news = Self.piece(of: view.event)
+            eventMessage = Self.piece(of: view.event)
         }
         var data: [UInt8] = []
         data.appendJSONObject { object in
             object.field("revision", view.event.revision.rawValue)
             object.field("changes", SeatChanges(before: before, after: view))
         }
-        let piece = news + Self.piece("seats", view.event.version, data)
+        let piece = eventMessage + Self.piece("seats", view.event.version, data)
         keep(Change(from: before.event.revision, to: view.event.revision, piece: piece))
         return piece
     }
@@ -124,8 +127,9 @@ package struct EventStream: Sendable {
     }
 }
 
-/// `[[12,"H"],[13,"A"]]`: the seats whose state differs now, or differed in between, because some
-/// clients may know only the state in between.
+/// The changed seats by number, with the letters of their states: `[[12,"H"],[13,"A"]]`. A seat
+/// that has changed and changed back is included, because some clients may know only the state in
+/// between.
 private struct SeatChanges: JSONEncodable {
     let before: SeatMapView
     let after: SeatMapView
