@@ -41,8 +41,8 @@ import Testing
     func expectAllMissed<Row>(_ rows: WritableKeyPath<ShardImage, [Row]>) {
         let count = world.tables.image(of: shard)[keyPath: rows].count
         #expect(count > 0, "\(rows)")
-        for place in 0..<count {
-            #expect(isRefused { $0[keyPath: rows].remove(at: place) }, "\(rows) \(place)")
+        for index in 0..<count {
+            #expect(isRefused { $0[keyPath: rows].remove(at: index) }, "\(rows) \(index)")
         }
     }
 
@@ -70,9 +70,9 @@ import Testing
             { $0.orders[0].amount = .max }, { $0.orders[0].holdNumber = 0 },
             { $0.payments[0].orderNumber = .max }, { $0.payments[0].number = 0 },
             { $0.payments[0].amount = .min },
-            { image in for place in image.payments.indices { image.payments[place].amount = .max }
+            { image in for index in image.payments.indices { image.payments[index].amount = .max }
             },
-            { image in for place in image.refunds.indices { image.refunds[place].amount = .min } },
+            { image in for index in image.refunds.indices { image.refunds[index].amount = .min } },
             { $0.refunds[0].paymentNumber = 0 }, { $0.refunds[0].number = .max },
             { $0.feed[0].index = LogIndex(.max) }, { $0.feed[0].subjectNumber = .max },
             { $0.terms.holds[0].pool = 200 }, { $0.terms.holds[0].exchangedOrder = .max },
@@ -81,6 +81,6 @@ import Testing
             { $0.retired.event = .max }, { $0.retired.order = 1 << 62 },
             { $0.retired.payment = .max }, { $0.retired.hold = .max },
         ]
-        for (place, change) in changes.enumerated() { #expect(isRefused(change), "\(place)") }
+        for (index, change) in changes.enumerated() { #expect(isRefused(change), "\(index)") }
     }
 }

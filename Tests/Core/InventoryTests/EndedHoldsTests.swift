@@ -32,7 +32,7 @@ import Testing
     @Test func endedHoldsLeaveInOrderAndUnchanged() {
         var random = PRNG(seed: 1)
         var holds = EndedHolds()
-        var expected: [(place: HoldSlot, hold: HoldRow)] = []
+        var expected: [(slot: HoldSlot, hold: HoldRow)] = []
         var count: UInt64 = 0
         for round in 0..<30 {
             for _ in 0..<random.next(in: 0...900) {
@@ -40,22 +40,22 @@ import Testing
                 let row = row(count, &random)
                 expected.append((holds.append(row), row))
             }
-            for (place, row) in expected where row.number % 7 == 0 {
-                #expect(holds[place] == row)
-                #expect(holds.idBits(at: place) == row.id.bits)
+            for (slot, row) in expected where row.number % 7 == 0 {
+                #expect(holds[slot] == row)
+                #expect(holds.idBits(at: slot) == row.id.bits)
             }
             let leaving = round % 10 == 9 ? expected.count : min(expected.count, 420)
             for _ in 0..<leaving {
-                let (place, row) = expected.removeFirst()
+                let (slot, row) = expected.removeFirst()
                 #expect(holds.oldestEnd == row.endedAt)
                 let first = holds.popFirst()
-                #expect(first?.place == place)
+                #expect(first?.slot == slot)
                 #expect(first?.hold == row)
             }
             #expect(holds.oldestEnd == expected.first?.hold.endedAt)
         }
         #expect(count > 8_000)
-        #expect(Set(expected.map(\.place)).count == expected.count)
+        #expect(Set(expected.map(\.slot)).count == expected.count)
     }
 
     /// A million ended holds take 84 MB here, and 20 MB more in the tables.

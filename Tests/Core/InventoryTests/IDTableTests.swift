@@ -3,14 +3,14 @@ import Testing
 
 @testable import Inventory
 
-private struct Place: TableIndex { let position: Int }
+private struct TestIndex: TableIndex { let position: Int }
 
-extension Place: ExpressibleByIntegerLiteral {
+extension TestIndex: ExpressibleByIntegerLiteral {
     init(integerLiteral value: Int) { position = value }
 }
 
 extension Array {
-    fileprivate subscript(place: Place) -> Element { self[place.position] }
+    fileprivate subscript(index: TestIndex) -> Element { self[index.position] }
 }
 
 @Test func rowNumbersCountFromOneAndImpossibleOnesFindNoRecord() {
@@ -24,35 +24,35 @@ extension Array {
 
 @Test func aTableOfIdsAgreesWithADictionary() {
     var random = PRNG(seed: 6)
-    var table = IDTable<Place>()
+    var table = IDTable<TestIndex>()
     /// The key of the record at each position, or nil if it was removed.
     var records: [UInt128?] = []
-    var model: [UInt128: Place] = [:]
-    func place(of key: UInt128) -> Place? { table.place(of: key) { records[$0] ?? .max } }
+    var model: [UInt128: TestIndex] = [:]
+    func lookUp(of key: UInt128) -> TestIndex? { table.place(of: key) { records[$0] ?? .max } }
     for _ in 0..<20_000 {
         // A few badly distributed keys, so that they collide, and holes are made and filled.
         let key = UInt128(random.next(below: 700)) << 57
-        if let place = model[key], random.next(below: 3) > 0 {
-            table.remove(key, at: place)
-            records[place.position] = nil
+        if let index = model[key], random.next(below: 3) > 0 {
+            table.remove(key, at: index)
+            records[index.position] = nil
             model[key] = nil
         } else if model[key] == nil {
-            table.insert(key, at: Place(position: records.count))
-            model[key] = Place(position: records.count)
+            table.insert(key, at: TestIndex(position: records.count))
+            model[key] = TestIndex(position: records.count)
             records.append(key)
         }
-        #expect(place(of: key) == model[key])
+        #expect(lookUp(of: key) == model[key])
     }
-    for key in 0..<700 { #expect(place(of: UInt128(key) << 57) == model[UInt128(key) << 57]) }
+    for key in 0..<700 { #expect(lookUp(of: UInt128(key) << 57) == model[UInt128(key) << 57]) }
     table.remove(1, at: 0)
-    #expect(place(of: 1) == nil)
+    #expect(lookUp(of: 1) == nil)
 }
 
 @Test func idsWithTheSameHashAreDistinguished() {
     let keys: [UInt128] = [5, 5 << 64, 4 << 64 | 1]
-    var table = IDTable<Place>()
-    for place: Place in 0..<3 { table.insert(keys[place], at: place) }
-    for place: Place in 0..<3 { #expect(table.place(of: keys[place]) { keys[$0] } == place) }
+    var table = IDTable<TestIndex>()
+    for index: TestIndex in 0..<3 { table.insert(keys[index], at: index) }
+    for index: TestIndex in 0..<3 { #expect(table.place(of: keys[index]) { keys[$0] } == index) }
     #expect(table.place(of: 6 << 64 | 3) { keys[$0] } == nil)
     table.remove(keys[1], at: 1)
     #expect(table.place(of: keys[1]) { keys[$0] } == nil)
@@ -75,7 +75,7 @@ extension Array {
 }
 
 @Test func aChunkedArrayKeepsItsElementsAcrossChunks() {
-    var array = ChunkedArray<Place, Int>()
+    var array = ChunkedArray<TestIndex, Int>()
     for value in 0..<3_000 { array.append(value) }
     array[1_500] = 7
     #expect(array.count == 3_000)
@@ -89,15 +89,15 @@ private struct Numbered: Removable {
 }
 
 @Test func sparseTableFindsRecordsThatComeAndGoInAnyOrder() {
-    var (table, model, random) = (SparseTable<Place, Int>(), Set<Place>(), PRNG(seed: 1))
+    var (table, model, random) = (SparseTable<TestIndex, Int>(), Set<TestIndex>(), PRNG(seed: 1))
     for _ in 0..<5_000 {
-        let place = Place(position: random.next(in: 0...300))
-        if model.insert(place).inserted {
-            table.insert(-place.position, at: place)
+        let index = TestIndex(position: random.next(in: 0...300))
+        if model.insert(index).inserted {
+            table.insert(-index.position, at: index)
         } else {
-            #expect(table[place] == -place.position)
-            table.remove(at: place)
-            model.remove(place)
+            #expect(table[index] == -index.position)
+            table.remove(at: index)
+            model.remove(index)
         }
     }
     #expect(table.places == model.sorted() && table.presentCount == model.count)
@@ -105,24 +105,24 @@ private struct Numbered: Removable {
 }
 
 @Test func recordTableListsItsOccupiedPositions() {
-    var table = RecordTable<Place, Numbered>()
+    var table = RecordTable<TestIndex, Numbered>()
     for number in 1...3_000 { table.append(Numbered(number: number)) }
-    for place: Place in 0..<2_100 where place != 1_500 { table.remove(at: place) }
+    for index: TestIndex in 0..<2_100 where index != 1_500 { table.remove(at: index) }
     table.skip(to: 9_000)
     table.append(table[1_500])
     #expect(table.places.map(\.position) == [1_500] + Array(2_100..<3_000) + [9_000])
     #expect(table.count == 9_001)
-    for place: Place in [-1, 0, 1_499, 2_099, 3_000, 8_999, 9_001] {
-        #expect(!table.contains(place))
+    for index: TestIndex in [-1, 0, 1_499, 2_099, 3_000, 8_999, 9_001] {
+        #expect(!table.contains(index))
     }
-    for place: Place in [1_500, 2_100, 9_000] { #expect(table.contains(place)) }
+    for index: TestIndex in [1_500, 2_100, 9_000] { #expect(table.contains(index)) }
 }
 
 #if DEBUG
     /// This holds in a small table too, so a test needn't purge a thousand records to notice.
     @Test func readingAVacantRecordTraps() async {
         await #expect(processExitsWith: .failure) {
-            var table = RecordTable<Place, Numbered>()
+            var table = RecordTable<TestIndex, Numbered>()
             table.append(.vacant)
             _ = table[0].number
         }

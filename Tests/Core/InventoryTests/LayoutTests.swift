@@ -12,7 +12,7 @@ private func section(_ id: String, _ rows: [(String, RowSeats)]) -> LayoutSectio
         id: id, name: "Name", color: nil, rows: rows.map { LayoutRow(id: $0.0, seats: $0.1) })
 }
 
-private func fault(_ sections: [LayoutSection]) -> LayoutFault? {
+private func layoutError(_ sections: [LayoutSection]) -> LayoutFault? {
     do throws(LayoutFault) {
         try Layout.validate(sections)
         return nil
@@ -91,63 +91,65 @@ func unknownSeatNameFindsNoSeat(name: String) {
     #expect(throws: LayoutCodecError.tooManySeats) { try LayoutCodec.decode(bytes) }
 }
 
-@Test func layoutFaultNamesItsField() {
+@Test func layoutErrorNamesItsField() {
     let good = section("S", [("A", .range(first: 1, last: 2))])
-    #expect(fault([good]) == nil)
-    #expect(fault([]) == LayoutFault(field: "sections", kind: .empty))
+    #expect(layoutError([good]) == nil)
+    #expect(layoutError([]) == LayoutFault(field: "sections", kind: .empty))
     #expect(
-        fault([good, section("T", [])])
+        layoutError([good, section("T", [])])
             == LayoutFault(field: "sections[1].rows", kind: .empty))
     #expect(
-        fault([section("S", [("A", .labels([]))])])
+        layoutError([section("S", [("A", .labels([]))])])
             == LayoutFault(field: "sections[0].rows[0].seats", kind: .empty))
     #expect(
-        fault([section("S", [("A", .range(first: 2, last: 1))])])
+        layoutError([section("S", [("A", .range(first: 2, last: 1))])])
             == LayoutFault(field: "sections[0].rows[0].seats", kind: .range))
     #expect(
-        fault([section("", [("", .range(first: 1, last: 1))])])
+        layoutError([section("", [("", .range(first: 1, last: 1))])])
             == LayoutFault(field: "sections[0].rows[0].id", kind: .text))
     #expect(
-        fault([section("S", [("A", .labels(["1", "\u{7}"]))])])
+        layoutError([section("S", [("A", .labels(["1", "\u{7}"]))])])
             == LayoutFault(field: "sections[0].rows[0].seats[1]", kind: .text))
     #expect(
-        fault([section(String(repeating: "x", count: 129), [("A", .labels(["1"]))])])
+        layoutError([section(String(repeating: "x", count: 129), [("A", .labels(["1"]))])])
             == LayoutFault(field: "sections[0].id", kind: .text))
     #expect(
-        fault([good, good])
+        layoutError([good, good])
             == LayoutFault(field: "sections[1].id", kind: .repeatedSection))
 }
 
 /// Ids in requests have the same limit, so nobody could request such a seat.
 @Test func seatNamesAreNoLongerThanOtherIDs() {
     let part = String(repeating: "x", count: 62)
-    #expect(fault([section(part, [(part, .labels(["10"]))])]) == nil)
+    #expect(layoutError([section(part, [(part, .labels(["10"]))])]) == nil)
     #expect(
-        fault([section(part, [(part, .labels(["10", "100"]))])])
+        layoutError([section(part, [(part, .labels(["10", "100"]))])])
             == LayoutFault(field: "sections[0].rows[0].seats[1]", kind: .longSeat))
 }
 
 @Test func seatNamesHaveToDifferAfterJoining() {
     #expect(
-        fault([section("S", [("A", .labels(["1", "2", "1"]))])])
+        layoutError([section("S", [("A", .labels(["1", "2", "1"]))])])
             == LayoutFault(
                 field: "sections[0].rows[0].seats[2]", kind: .repeatedSeat(name: "S-A-1")))
     #expect(
-        fault([section("S", [("A", .range(first: 1, last: 3)), ("A", .labels(["3"]))])])
+        layoutError([section("S", [("A", .range(first: 1, last: 3)), ("A", .labels(["3"]))])])
             == LayoutFault(
                 field: "sections[0].rows[1].seats[0]", kind: .repeatedSeat(name: "S-A-3")))
     #expect(
-        fault([
+        layoutError([
             section("S", [("A", .labels(["B-1"])), ("A-B", .labels(["1"]))])
         ])
             == LayoutFault(
                 field: "sections[0].rows[1].seats[0]", kind: .repeatedSeat(name: "S-A-B-1")))
     #expect(
-        fault([section("S", [("A", .range(first: 4, last: 9)), ("A", .range(first: 1, last: 4))])])
+        layoutError([
+            section("S", [("A", .range(first: 4, last: 9)), ("A", .range(first: 1, last: 4))])
+        ])
             == LayoutFault(
                 field: "sections[0].rows[1].seats[3]", kind: .repeatedSeat(name: "S-A-4")))
     #expect(
-        fault([section("S", [("A", .labels(["B-2"])), ("A-B", .range(first: 1, last: 3))])])
+        layoutError([section("S", [("A", .labels(["B-2"])), ("A-B", .range(first: 1, last: 3))])])
             == LayoutFault(
                 field: "sections[0].rows[1].seats[1]", kind: .repeatedSeat(name: "S-A-B-2")))
 }
@@ -156,7 +158,7 @@ func unknownSeatNameFindsNoSeat(name: String) {
 @Test func hashCollisionDoesNotHideARepeatedSeatName() {
     let labels = ["abcdefghijklmn", "qglazx=c\"5yZ</", "abcdefghijklmn"]
     #expect(
-        fault([section("R", [("R", .labels(labels))])])
+        layoutError([section("R", [("R", .labels(labels))])])
             == LayoutFault(
                 field: "sections[0].rows[0].seats[2]",
                 kind: .repeatedSeat(name: "R-R-abcdefghijklmn")))
@@ -164,7 +166,7 @@ func unknownSeatNameFindsNoSeat(name: String) {
 
 @Test func repeatedSeatNameIsFoundInAnyPosition() {
     var random = PRNG(seed: 7)
-    var faultCount = 0
+    var errorCount = 0
     for _ in 0..<2_000 {
         let rows = (0..<3).map { _ -> (String, RowSeats) in
             let id = ["A", "A-1", "1", "1-1"][Int(random.next(below: 4))]
@@ -177,32 +179,32 @@ func unknownSeatNameFindsNoSeat(name: String) {
         let sections = [section("", rows)]
         let layout = Layout(sections: sections, hash: 0)
         let names = (0..<layout.seatCount).map { layout.seatName(SeatIndex(UInt32($0))) }
-        let fault = fault(sections)
-        #expect((fault == nil) == (Set(names).count == names.count))
-        if case .repeatedSeat(let name)? = fault?.kind {
-            faultCount += 1
+        let error = layoutError(sections)
+        #expect((error == nil) == (Set(names).count == names.count))
+        if case .repeatedSeat(let name)? = error?.kind {
+            errorCount += 1
             #expect(names.count { $0 == name } > 1)
         }
     }
-    #expect(faultCount > 100)
+    #expect(errorCount > 100)
 }
 
 @Test func aLayoutIsBounded() {
     let max = Layout.seatCountMax
-    #expect(fault([section("S", [("A", .range(first: 1, last: UInt32(max)))])]) == nil)
+    #expect(layoutError([section("S", [("A", .range(first: 1, last: UInt32(max)))])]) == nil)
     #expect(
-        fault([section("S", [("A", .range(first: 0, last: UInt32(max)))])])
+        layoutError([section("S", [("A", .range(first: 0, last: UInt32(max)))])])
             == LayoutFault(field: "sections[0].rows[0].seats", kind: .tooMany(max: max)))
     let labels = (0...Layout.labelCountMax).map(String.init)
-    #expect(fault([section("S", [("A", .labels(Array(labels.dropLast())))])]) == nil)
+    #expect(layoutError([section("S", [("A", .labels(Array(labels.dropLast())))])]) == nil)
     #expect(
-        fault([section("S", [("A", .labels(labels))])])
+        layoutError([section("S", [("A", .labels(labels))])])
             == LayoutFault(
                 field: "sections[0].rows[0].seats",
                 kind: .tooManyLabels(max: Layout.labelCountMax)))
     let sections = (0...Layout.sectionCountMax).map { section("\($0)", []) }
     #expect(
-        fault(sections)
+        layoutError(sections)
             == LayoutFault(field: "sections", kind: .tooMany(max: Layout.sectionCountMax)))
 }
 

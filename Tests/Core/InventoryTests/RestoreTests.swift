@@ -193,12 +193,12 @@ extension ShardImage {
     }
 
     fileprivate mutating func change(endedHold change: (inout HoldRow) -> Void) {
-        let place = holds.firstIndex { $0.endedAt != nil && $0.orderNumber == nil }
-        guard let place else {
+        let index = holds.firstIndex { $0.endedAt != nil && $0.orderNumber == nil }
+        guard let index else {
             Issue.record("no hold has ended")
             return
         }
-        change(&holds[place])
+        change(&holds[index])
     }
 }
 
@@ -228,8 +228,8 @@ extension ShardImage {
     #expect(isUnpublished { $0.webhooks.removeAll() })
     #expect(isUnpublished { $0.venues[0].publishedIndex = $0.venues[0].publishedIndex.next })
     func changePart(_ image: inout ShardImage) {
-        let place = image.venueParts.firstIndex { $0.venue == part.venue }
-        if let place { image.venueParts[place].bytes = [1, 3] }
+        let index = image.venueParts.firstIndex { $0.venue == part.venue }
+        if let index { image.venueParts[index].bytes = [1, 3] }
     }
     #expect(isUnpublished(changePart))
     func losePart(_ image: inout ShardImage) {
@@ -279,6 +279,6 @@ extension ShardImage {
             "its rows contradict each other: hold 7 of event 9"
         ),
     ] as [(InventoryRestoreError, String)])
-func aFileThatCannotBeLoadedSaysWhy(_ error: InventoryRestoreError, _ words: String) {
-    #expect(error.description == words)
+func aFileThatCannotBeLoadedSaysWhy(_ error: InventoryRestoreError, _ message: String) {
+    #expect(error.description == message)
 }

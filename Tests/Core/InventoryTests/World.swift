@@ -3,7 +3,7 @@ import Primitives
 import SaleChecks
 import Testing
 
-/// An inventory under test, fed one command per entry. Every command is judged first, and judging
+/// An inventory under test, fed one command per entry. Every command gets a dry run first, which
 /// must agree with applying. Every change is audited and written to `tables`.
 struct World {
     static let start = WallTime(1_000_000)
@@ -15,7 +15,7 @@ struct World {
     private var audit: SaleAudit
     var now = World.start
     var index = LogIndex.zero
-    /// The feature level at which commands are judged and applied.
+    /// The feature level at which commands are decided and applied.
     var level = FeatureLevel.current
     /// The key that signs the commands whose key is recorded.
     var signer: String?
@@ -101,7 +101,7 @@ struct World {
         if let signer, case .shard(let shard, let inner) = command, inner.isSigned {
             command = .signed(by: signer, shard, inner)
         }
-        let judged = inventory.judge(command, at: now, by: level)
+        let predicted = inventory.judge(command, at: now, by: level)
         index = index.next
         inventory.beginEntry(index, stamp: now, level: level)
         let outcome = inventory.apply(command)
@@ -109,14 +109,15 @@ struct World {
         let deltas = inventory.shards.compactMap { inventory.takeDelta(of: $0, idle: .skip) }
         for delta in deltas { tables.apply(delta) }
         #expect(audit.take([command], deltas, inventory, by: level) == [])
-        checkAgreement(judged, outcome, command)
+        checkAgreement(predicted, outcome, command)
         return outcome
     }
 
-    private func checkAgreement(_ judged: Outcome?, _ outcome: Outcome, _ command: Command) {
-        if let judged {
+    private func checkAgreement(_ predicted: Outcome?, _ outcome: Outcome, _ command: Command) {
+        if let predicted {
             #expect(
-                String(describing: judged) == String(describing: outcome), "judged of \(command)")
+                String(describing: predicted) == String(describing: outcome), "judged of \(command)"
+            )
         } else if case .system(.publishVenue) = command {
             // This command is checked only by applying it.
         } else if case .shard(let shard, .hold) = command,
@@ -382,7 +383,7 @@ extension Refusal {
         case .paymentDeclined: "declined"
         case .layoutIncomplete: "layout"
         case .unknownSeat: "unknown seat"
-        case .pricesInvalid(let fault): "prices \(fault)"
+        case .pricesInvalid(let error): "prices \(error)"
         case .amountMismatch(let amount, let currency): "costs \(amount) \(currency)"
         case .noProvider: "no provider"
         case .refundPaid: "paid out already"
@@ -390,10 +391,10 @@ extension Refusal {
         case .amountChanged(let amount, let currency): "now costs \(amount) \(currency)"
         case .feature(let refusal): refusal.tag
         case .saleClosed(let status): "closed \(status)"
-        case .eventInvalid(let fault): "event \(fault)"
+        case .eventInvalid(let error): "event \(error)"
         case .tooFewSeats(let available): "too few, \(available) free"
-        case .optionRefused(let fault): "wish \(fault)"
-        case .fareInvalid(let fault): "fare \(fault)"
+        case .optionRefused(let error): "wish \(error)"
+        case .fareInvalid(let error): "fare \(error)"
         case .orderReplaced: "order replaced"
         case .refundDiffers(let amount): "refund was \(amount)"
         case .refundTooHigh(let max): "refund above \(max)"
@@ -423,7 +424,7 @@ extension FeatureRefusal {
     fileprivate var tag: String {
         switch self {
         case .waitingRoom(let refusal): refusal.tag
-        case .draw(let fault): "draw \(fault)"
+        case .draw(let error): "draw \(error)"
         case .wishes(let refusal): "wishes \(refusal)"
         case .keys, .drawing, .certificate, .soldByAnother, .tooManyShops: "\(self)"
         }

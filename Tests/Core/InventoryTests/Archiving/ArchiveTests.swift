@@ -154,10 +154,10 @@ extension World {
     /// All orders that a page goes through must be in memory together.
     @Test func pageOfAnArchivedEventEndsEarlyIfItsOrdersAreLarge() throws {
         var (world, event) = World.withEvent()
-        let notes = Annotations(metadata: Array(repeating: .blank, count: 24_000))
+        let annotations = Annotations(metadata: Array(repeating: .blank, count: 24_000))
         for seat in 0..<3 as Range<UInt32> {
             let order = try world.booked(event, [seat], key: "\(seat)").order
-            let change = GiveOrder(order: order, user: nil, annotations: notes)
+            let change = GiveOrder(order: order, user: nil, annotations: annotations)
             world.apply(.shard(event.shard, .giveOrder(change)))
         }
         try world.letPass(event)

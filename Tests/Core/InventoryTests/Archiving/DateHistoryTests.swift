@@ -31,9 +31,9 @@ import Testing
     }
 
     private static func step(in inventory: inout Inventory, on day: Int64) -> Command? {
-        var place = 0
+        var cursor = 0
         let ages = Retirement(archiveAge: days(30), purgeAge: days(400), stepMax: 9)
-        return inventory.nextRetirement(ages, from: &place, at: Self.day(day))
+        return inventory.nextRetirement(ages, from: &cursor, at: Self.day(day))
     }
 
     /// The event's stage after the steps of a leader that has just restarted.

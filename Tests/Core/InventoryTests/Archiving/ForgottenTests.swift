@@ -12,52 +12,53 @@ private struct Answers {
     func all(of inventory: Inventory) throws -> [String] {
         var inventory = inventory
         var answers: [String] = []
-        func note(_ answer: Any?) { answers.append("\(answer ?? "nothing")") }
+        func record(_ answer: Any?) { answers.append("\(answer ?? "nothing")") }
         for event in events {
-            note(inventory.event(event)?.content.event.name)
-            note(inventory.stage(of: event))
-            note(inventory.counts(of: event))
-            note(inventory.seatMap(event)?.states.count)
-            note((try? inventory.seatMap(event, for: AllotmentKey(name: "none")))??.states.count)
-            note(inventory.allotments(of: event)?.count)
-            note(inventory.queue(of: event))
-            note(inventory.price(of: SeatIndex(0), at: event, forHoldOf: "u", key: "k"))
-            note(inventory.history(of: SeatIndex(0), at: event)?.moments.count)
-            note(inventory.money(of: event))
-            note(inventory.orders(ofEvent: event, skipping: 0, status: nil, limit: 9)?.orders.count)
+            record(inventory.event(event)?.content.event.name)
+            record(inventory.stage(of: event))
+            record(inventory.counts(of: event))
+            record(inventory.seatMap(event)?.states.count)
+            record((try? inventory.seatMap(event, for: AllotmentKey(name: "none")))??.states.count)
+            record(inventory.allotments(of: event)?.count)
+            record(inventory.queue(of: event))
+            record(inventory.price(of: SeatIndex(0), at: event, forHoldOf: "u", key: "k"))
+            record(inventory.history(of: SeatIndex(0), at: event)?.moments.count)
+            record(inventory.money(of: event))
+            record(
+                inventory.orders(ofEvent: event, skipping: 0, status: nil, limit: 9)?.orders.count)
             inventory.findHolds(ofEvent: event)
-            note(inventory.holds(ofUser: "u", at: event)?.count)
+            record(inventory.holds(ofUser: "u", at: event)?.count)
         }
         for payment in payments {
-            note(inventory.order(payment.order)?.status)
-            note(inventory.hold(payment.hold)?.status)
-            note(inventory.payment(payment.id)?.status)
-            note(inventory.paymentCount(ofHold: payment.hold))
-            note(inventory.openPayment(ofHold: payment.hold, key: "pay"))
-            note(inventory.refusal(ofMissing: payment.hold))
+            record(inventory.order(payment.order)?.status)
+            record(inventory.hold(payment.hold)?.status)
+            record(inventory.payment(payment.id)?.status)
+            record(inventory.paymentCount(ofHold: payment.hold))
+            record(inventory.openPayment(ofHold: payment.hold, key: "pay"))
+            record(inventory.refusal(ofMissing: payment.hold))
         }
-        for refund in refunds { note(inventory.refund(refund)?.status) }
-        note(inventory.orders(ofUser: "u").map(\.id.text))
-        note(inventory.openPayments().map(\.id.text))
-        note(inventory.dueRefunds().map(\.id.text))
-        note(inventory.events(from: nil, to: nil, words: ["show"], after: nil, limit: 9).count)
+        for refund in refunds { record(inventory.refund(refund)?.status) }
+        record(inventory.orders(ofUser: "u").map(\.id.text))
+        record(inventory.openPayments().map(\.id.text))
+        record(inventory.dueRefunds().map(\.id.text))
+        record(inventory.events(from: nil, to: nil, words: ["show"], after: nil, limit: 9).count)
         let changes = try #require(inventory.changes(after: nil, limit: 10_000))
-        note(changes.changes.map { "\($0.kind) \($0.order?.id.text ?? "")" })
+        record(changes.changes.map { "\($0.kind) \($0.order?.id.text ?? "")" })
         let ledger = inventory.ledger()
-        note(ledger.total)
-        note(ledger.unbalancedEvents)
-        note(inventory.moneyByCurrency().map { "\($0.currency) \($0.money)" })
-        note(inventory.overduePaymentCount)
-        note(inventory.eventCounts)
-        note(inventory.queueCounts)
-        note(inventory.activeHolds)
-        note(inventory.appliedLevel)
+        record(ledger.total)
+        record(ledger.unbalancedEvents)
+        record(inventory.moneyByCurrency().map { "\($0.currency) \($0.money)" })
+        record(inventory.overduePaymentCount)
+        record(inventory.eventCounts)
+        record(inventory.queueCounts)
+        record(inventory.activeHolds)
+        record(inventory.appliedLevel)
         let retirement = Retirement(archiveAge: .zero, purgeAge: .zero, stepMax: 1)
-        var place = 0
-        note(inventory.nextRetirement(retirement, from: &place, at: WallTime(.max / 2)))
-        note(inventory.dueAdmissions(at: WallTime(.max / 2), percent: 100, by: .current).count)
+        var cursor = 0
+        record(inventory.nextRetirement(retirement, from: &cursor, at: WallTime(.max / 2)))
+        record(inventory.dueAdmissions(at: WallTime(.max / 2), percent: 100, by: .current).count)
         for shard in inventory.shards {
-            note(inventory.nextDue(shard, for: ExpireDue(limit: 9), by: .current))
+            record(inventory.nextDue(shard, for: ExpireDue(limit: 9), by: .current))
         }
         return answers
     }

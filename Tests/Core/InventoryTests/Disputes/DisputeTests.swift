@@ -30,16 +30,16 @@ extension World {
         ([.lost, .won, .won, .open], ["disputeLost", "disputeWon"], .won),
     ] as [([Dispute.Status], [String], Dispute.Status)])
 func disputeIsReportedOnceAndOnlyMovesForward(
-    _ words: [Dispute.Status], _ told: [String], _ end: Dispute.Status
+    _ reports: [Dispute.Status], _ expectedFeed: [String], _ end: Dispute.Status
 ) throws {
     var (world, event) = World.withEvent()
     let hold = try world.held(event, [1])
     let payment = try world.begun(hold.id)
     _ = world.observe(payment, .succeeded)
     let money = world.inventory.money(of: event)
-    for word in words { #expect(world.dispute(payment, word) == "done") }
+    for report in reports { #expect(world.dispute(payment, report) == "done") }
     #expect(world.disputes(payment) == [end])
-    #expect(world.feed.dropFirst().map { String($0.prefix { $0 != " " }) } == told)
+    #expect(world.feed.dropFirst().map { String($0.prefix { $0 != " " }) } == expectedFeed)
     // The sale is unchanged.
     #expect(world.status(hold.id) == .booked && world.inventory.money(of: event) == money)
     let restored = try world.restored()
@@ -77,10 +77,10 @@ func disputeIsReportedOnceAndOnlyMovesForward(
 func aDeclinedPaymentKeepsItsReason(cause: DeclineCause) throws {
     var (world, event) = World.withEvent()
     let payment = try world.begun(try world.held(event, [1]).id)
-    var word = ObservePayment(
+    var report = ObservePayment(
         payment: payment.id, status: .declined, amount: 0, currency: "", reference: "",
         refund: payment.id.refund, cause: cause)
-    _ = world.apply(.shard(payment.id.shard, .observePayment(word)))
+    _ = world.apply(.shard(payment.id.shard, .observePayment(report)))
     func told(_ inventory: Inventory) -> DeclineCause? {
         guard
             case .refused(.paymentDeclined(let payment))? =
@@ -91,8 +91,8 @@ func aDeclinedPaymentKeepsItsReason(cause: DeclineCause) throws {
     #expect(told(world.inventory) == cause)
     #expect(world.state(event, 1) == .held)
     #expect(told(try world.restored()) == cause)
-    word.cause = .tryAgain
-    _ = world.apply(.shard(payment.id.shard, .observePayment(word)))
+    report.cause = .tryAgain
+    _ = world.apply(.shard(payment.id.shard, .observePayment(report)))
     #expect(told(world.inventory) == cause)
     // A late payment for seats that are gone doesn't change the answer.
     _ = world.release(payment.hold)

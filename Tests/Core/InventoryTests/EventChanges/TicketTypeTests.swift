@@ -10,9 +10,9 @@ private func type(_ id: String, _ prices: KeyValuePairs<String, Int64> = [:]) ->
     private var (world, event) = World.withEvent()
 
     /// The prices of one seat in each of `S-A`, `S-B` and `T-Z`.
-    private func prices(asType place: Int, in inventory: Inventory? = nil) -> [Int64?] {
+    private func prices(asType index: Int, in inventory: Inventory? = nil) -> [Int64?] {
         let content = (inventory ?? world.inventory).event(event)?.content
-        return [0, 5, 10].map { content?.price(of: SeatIndex($0), asType: place) }
+        return [0, 5, 10].map { content?.price(of: SeatIndex($0), asType: index) }
     }
 
     @Test mutating func ticketTypePricesOverrideEventPrices() throws {

@@ -33,7 +33,7 @@ struct WindingUpTests {
 
     /// A bank reports a payment after the wind-up has passed its seat and all later orders.
     @Test(arguments: [ObservePayment.Status.declined, .succeeded])
-    func paymentSettledDuringWindUpIsWoundUpToo(word: ObservePayment.Status) throws {
+    func paymentSettledDuringWindUpIsWoundUpToo(status: ObservePayment.Status) throws {
         var (world, event) = World.withEvent()
         let payment = try world.begun(world.held(event, [0], user: "slow").id)
         _ = try world.held(event, [3, 4])
@@ -45,11 +45,11 @@ struct WindingUpTests {
         for restarts in [false, true] {
             var world = world
             if restarts { world.inventory = try world.tables.restarted() }
-            _ = world.observe(payment, word)
+            _ = world.observe(payment, status)
             #expect(world.nextDue(event) == .zero)
             _ = world.expire(event)
             #expect(world.inventory.counts(of: event)?.available == 13)
-            #expect(world.inventory.dueRefundCount == (word == .succeeded ? 2 : 1))
+            #expect(world.inventory.dueRefundCount == (status == .succeeded ? 2 : 1))
             #expect(world.nextDue(event) != .zero)
         }
     }
@@ -84,19 +84,19 @@ struct WindingUpTests {
     /// those that earlier steps checked.
     @Test func searchResumesWhereItStopped() {
         var search = ResumedSearch()
-        var looks = 0
+        var checks = 0
         var found: [Int] = []
-        while let place = search.next(
+        while let position = search.next(
             upTo: 1_000,
             where: {
-                looks += 1
+                checks += 1
                 return $0 % 100 == 7 && !found.contains($0)
             })
         {
-            found.append(place)
+            found.append(position)
         }
         #expect(found == Array(stride(from: 7, to: 1_000, by: 100)))
-        #expect(looks == 1_000 + found.count)
+        #expect(checks == 1_000 + found.count)
         search.goBack(to: 20)
         #expect(search.next(upTo: 1_000) { $0 == 10 || $0 == 30 } == 30)
     }

@@ -82,9 +82,9 @@ struct MoveTests {
         world.now = world.now + .seconds(100 * 365 * 86_400)
         let ages = Retirement(archiveAge: .zero, purgeAge: .zero, stepMax: 9)
         for stage in [.archived, nil] as [EventStage?] {
-            var place = 0
+            var cursor = 0
             for _ in 0..<20 {
-                let step = world.inventory.nextRetirement(ages, from: &place, at: world.now)
+                let step = world.inventory.nextRetirement(ages, from: &cursor, at: world.now)
                 if let step { world.apply(step) }
             }
             #expect(world.inventory.stage(of: events[0]) == stage)

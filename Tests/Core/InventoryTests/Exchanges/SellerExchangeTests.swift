@@ -92,8 +92,8 @@ struct SellerExchangeTests {
         test.world.pass(.seconds(600))
         #expect(test.world.state(event, 10) == .available)
         if let loss { try test.lose(loss) }
-        let word = test.world.settle(payment.id, isPaid: true)
-        #expect(word.tag == (loss == nil ? "order confirmed" : "refused released"))
+        let outcome = test.world.settle(payment.id, isPaid: true)
+        #expect(outcome.tag == (loss == nil ? "order confirmed" : "refused released"))
         #expect(test.world.state(event, 10) == (loss == nil ? .booked : .available))
         try test.expectNothingPending()
     }

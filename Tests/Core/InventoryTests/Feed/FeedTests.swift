@@ -25,13 +25,13 @@ struct FeedTests {
             }
         }
         var seen: [OrderID] = []
-        var place: FeedPosition?
+        var cursor: FeedPosition?
         while true {
-            let page = try #require(world.inventory.changes(after: place, limit: 5))
+            let page = try #require(world.inventory.changes(after: cursor, limit: 5))
             seen += page.changes.compactMap(\.order?.id)
             // Safe to skip: the pages are checked below.
             guard let last = page.last else { break }
-            place = last
+            cursor = last
         }
         #expect(seen == sold)
         #expect(world.inventory.feedCount == 12)

@@ -29,11 +29,12 @@ private struct Books {
     mutating func cancel() { _ = world.cancel(payment.order) }
 
     mutating func report(
-        _ word: ObserveRefund.Word, _ reference: String = "r", wait: RefundWait? = nil
+        _ result: ObserveRefund.Word, _ reference: String = "r", wait: RefundWait? = nil
     ) {
         let id = world.inventory.refunds(ofPayment: payment.id)[0].id
         apply(
-            .observeRefund(ObserveRefund(refund: id, reference: reference, word: word, wait: wait)))
+            .observeRefund(
+                ObserveRefund(refund: id, reference: reference, word: result, wait: wait)))
     }
 
     mutating func dispute(_ status: Dispute.Status, _ amount: Int64 = 1_000, id: String = "dp") {
@@ -110,7 +111,7 @@ func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) thro
 @Test func providersLateReportsAfterAPayoutReachTheLedgerButOweNothing() throws {
     var books = try Books()
     books.cancel()
-    for word in [.paidOut, .succeeded, .failed] as [ObserveRefund.Word] { books.report(word) }
+    for result in [.paidOut, .succeeded, .failed] as [ObserveRefund.Word] { books.report(result) }
     #expect(books.story == ["payout -1000", "refund -1000", "refundReturned 1000"])
     #expect(books.owed.isEmpty)
 }

@@ -1,6 +1,8 @@
 import Primitives
 
-/// Attaching a shop's facts to holds and orders.
+/// Stores the *annotations* of holds and their orders: a shop's reference, its metadata, and the
+/// name and email address of the ticket holder. The row also records whose personal data these are,
+/// so that an erasure can find them.
 extension EventShard {
     func annotations(ofHold number: UInt64) -> Annotations {
         holdTerms.annotations(ofHold: number) ?? Annotations()
@@ -18,7 +20,8 @@ extension EventShard {
         annotate(hold: hold.number, of: hold.user, eventNumber: hold.eventNumber, with: change)
     }
 
-    /// - Parameter user: who has the hold or its order now.
+    /// Applies a change to the hold's annotations.
+    /// - Parameter user: the user who has the hold or its order now.
     mutating func annotate(
         hold number: UInt64, of user: String, eventNumber: UInt32, with change: Annotations?
     ) {
@@ -26,6 +29,7 @@ extension EventShard {
         let user = KeyDigest.of(.holder, user)
         updateTerms(ofHold: number) { row in
             row.annotations = row.annotations.changed(by: change)
+            // Metadata that stays may still be about earlier users, so they remain its subjects.
             let keepsMetadata = change.metadata == nil && row.annotations.metadata != nil
             let others = keepsMetadata ? row.subjects?.users.filter { $0 != user } ?? [] : []
             row.subjects =
@@ -44,9 +48,12 @@ extension EventShard {
 }
 
 extension HoldTermsRow {
+    /// Whether the hold was created with these annotations. Also true if their digest wasn't
+    /// stored, or was erased.
     func wasCreated(with asked: Annotations?) -> Bool {
         guard let first = firstAnnotations, first != asked?.fieldsDigest else { return true }
-        // Earlier versions stored addresses that are now corrected or left out.
+        // Earlier versions stored email addresses as they were typed, and requests now have them
+        // normalized or left out. So the comparison is repeated with the stored address.
         guard let stored = annotations.holder?.email,
             EmailAddress(stored)?.text.hasSameUTF8(as: asked?.holder?.email ?? "")
                 ?? (asked?.holder?.email == nil)

@@ -1,5 +1,8 @@
 import Primitives
 
+// *Annotations* are the facts that a shop attaches to a hold and its order: its own reference,
+// free-form metadata, and the person whom the tickets are for.
+
 /// The person whom a hold's or an order's tickets are for.
 package struct TicketHolder: Hashable, Sendable {
     package var name: String?
@@ -53,7 +56,8 @@ package struct Annotations: Hashable, Sendable {
 
     package var isEmpty: Bool { reference == nil && !arePersonal }
 
-    /// Below level 10, members would take the language for a part of the address.
+    /// The annotations without the holder's language, if the feature level is below 10. Members at
+    /// such a level would take the language for a part of the address.
     package func readable(at level: FeatureLevel) -> Annotations {
         var readable = self
         if !level.hasLanguages { readable.holder?.language = nil }
@@ -63,6 +67,7 @@ package struct Annotations: Hashable, Sendable {
     /// Whether an erasure has something to remove.
     var arePersonal: Bool { metadata != nil || holder != nil }
 
+    /// These annotations after a change, in which nil keeps a field and an empty value removes it.
     package func changed(by change: Annotations?) -> Annotations {
         func value<Value: FieldValue & Equatable>(_ old: Value?, _ new: Value?) -> Value? {
             new == Value.blank ? nil : new ?? old

@@ -1,5 +1,11 @@
 import Primitives
 
+// Erases a user's personal data on request. The orders and their money stay. The leader repeats the
+// command, shard by shard, until nothing is left.
+//
+// For example, Ann has bought an order with metadata, and has handed it over to Ben. Her erasure
+// removes the metadata, which may be about her, but keeps Ben's name and address.
+
 /// Removes a user's names, email addresses and metadata from some of a shard's holds and orders.
 package struct ErasePersonalData: Hashable, Sendable {
     /// The user's digest, so that the log doesn't record who asked to be forgotten.
@@ -29,7 +35,8 @@ extension EventShard {
             ? .answer(.done) : .perform(found)
     }
 
-    /// If the user has handed an order over, its name and address are somebody else's, and stay.
+    /// Erases the user's data in these holds. If the user has handed an order over, its name and
+    /// address are somebody else's, and stay.
     mutating func performErasure(_ command: ErasePersonalData, _ numbers: [UInt64]) -> Outcome {
         let marksHolders = level.marksErasedHolders
         for number in numbers {
@@ -37,7 +44,7 @@ extension EventShard {
                 row.eraseFormerHolders(command.user)
                 guard row.subjects?.users.contains(command.user) == true else { return }
                 row.annotations.metadata = nil
-                // A digest would confirm a guess.
+                // These hashes go, too, because they could confirm a guess of the erased data.
                 (row.firstAnnotations, row.inheritedMarks) = (nil, nil)
                 if row.subjects?.users.last == command.user {
                     if marksHolders, row.annotations.holder?.namesSomebody == true {
@@ -65,15 +72,17 @@ extension EventShard {
 }
 
 extension HoldTermsRow {
-    /// - Parameter user: nil for all of them.
+    /// Removes the names and addresses of the order's former holders.
+    /// - Parameter user: the digest of the only user to erase, or nil for all of them.
     mutating func eraseFormerHolders(_ user: UInt128?) {
-        for place in formerHolders.indices where user == nil || formerHolders[place].digest == user
+        for index in formerHolders.indices where user == nil || formerHolders[index].digest == user
         {
-            formerHolders[place].holder = nil
+            formerHolders[index].holder = nil
         }
     }
 
-    /// With the former holders whose names it still has.
+    /// The users whose data the row may have: its `subjects`, and the former holders whose names it
+    /// still has.
     var allSubjects: DataSubjects? {
         var all = subjects
         for former in formerHolders where former.holder != nil {
@@ -103,8 +112,9 @@ extension Inventory {
 
     /// The next step of an erasure. Nil if nothing is left.
     package func nextStep(of erasure: ErasePersonalData) -> Command? {
-        eventShards.indices.prefix(Mutant.erasureEndsEarly.isPlanted ? 1 : .max)
-            .first { eventShards[$0].decideErasure(erasure).answer == nil }
-            .map { .shard(eventShards[$0].id, .erasePersonalData(erasure)) }
+        var searched = eventShards.indices
+        plant(.erasureEndsEarly) { searched = searched.prefix(1) }
+        let next = searched.first { eventShards[$0].decideErasure(erasure).answer == nil }
+        return next.map { .shard(eventShards[$0].id, .erasePersonalData(erasure)) }
     }
 }

@@ -3,6 +3,11 @@ import Primitives
 /// How a past event is forgotten. Archiving removes its seats and holds, and a purge removes the
 /// rest. Both take several steps, because a large event has tens of thousands of orders. A step's
 /// effect depends only on the rows. Venues stay, because events in other shards may use them.
+///
+/// For example, an event has 2,500 orders, and a step's limit is 1,000. The first `archiveEvent`
+/// removes all seats, and the holds of 1,000 orders. After two more steps, only the orders with
+/// their payments and refunds are left. Much later, three `purgeEvent` steps remove those, and the
+/// last of them also removes the event.
 extension EventShard {
     /// Whether the event is old enough for the step. Below level 11, no row has a `dateHistory`.
     func isDue(_ step: RetireEvent, _ index: EventIndex, at now: WallTime) -> Bool {
@@ -30,7 +35,8 @@ extension EventShard {
         return hasWork ? .perform(index) : .answer(.done)
     }
 
-    /// The first step removes all seats at once, because the sum of their hashes is known.
+    /// Removes the holds of the next orders. The first step also removes all seats at once, which
+    /// is quick because the sum of their hashes is known.
     mutating func performArchive(
         _ step: RetireEvent, _ index: EventIndex, at now: WallTime
     ) -> Outcome {
@@ -45,8 +51,8 @@ extension EventShard {
         }
         let first = events[index].archivedOrderCount
         let last = min(events[index].orders.count, first + Int(step.limit))
-        for place in first..<last {
-            archiveHold(ofOrder: events[index].orders[place], event: index)
+        for offset in first..<last {
+            archiveHold(ofOrder: events[index].orders[offset], event: index)
         }
         events[index].archivedOrderCount = last
         if stage(ofEvent: index) == .archived { noteArchived(event: index) }
@@ -74,6 +80,8 @@ extension EventShard {
         holds.remove(slot)
     }
 
+    /// Changes the highest numbers of the rows that were deleted. They are stored, so that a
+    /// restarted node doesn't use a number again.
     mutating func retire(_ change: (inout RetiredNumbers) -> Void) {
         digest &-= RowHash.retired(retired)
         change(&retired)
@@ -91,8 +99,9 @@ extension EventShard {
         return hasWork ? .perform(index) : .answer(.done)
     }
 
-    /// If the feed still mentions the event, its rows stay until the feed has forgotten it, but it
-    /// can no longer be found otherwise.
+    /// Deletes the next orders. If the change feed still mentions the event, the event is only
+    /// *forgotten*: clients no longer find it, but its rows stay until the feed has dropped those
+    /// changes.
     mutating func performPurge(_ step: RetireEvent, _ index: EventIndex) -> Outcome {
         if level.retainsFeedReferences, events[index].feedReferenceCount > 0 {
             forget(event: index)
@@ -158,5 +167,53 @@ extension EventShard {
         forgetCancellation(ofEvent: index)
         forgetPurged(event: index)
         events.remove(at: index)
+    }
+}
+
+/// A *forgotten* event is one that was due to be purged while the change feed still mentioned it.
+/// Only the feed still shows it. Its rows are deleted once the feed has dropped the last of its
+/// changes.
+extension EventShard {
+    mutating func forget(event index: EventIndex) {
+        removeFromLists(event: index)
+        events[index].row.isForgotten = true
+        digest &+= RowHash.forgetting(events[index].row)
+        _ = forgottenEvents.insert(index)
+        markEvent(index)
+    }
+
+    /// Removes the event from the index by id and from the counts. From now on, another event may
+    /// have its id.
+    mutating func removeFromLists(event index: EventIndex) {
+        eventsByID.remove(events[index].row.content.event.bits, at: index)
+        eventCounts.archived -= 1
+    }
+
+    /// A forgotten event that the feed no longer mentions.
+    var unreferencedEvent: EventIndex? {
+        forgottenEvents.numbers.first {
+            events[$0].feedReferenceCount == 0 && events[$0].awaitedCount == 0
+        }
+    }
+
+    /// Adds a change to the count of how often the feed mentions its event, or subtracts it.
+    mutating func countFeedReferences(_ change: KeptChange, _ difference: Int) {
+        if let event = event(of: change) { events[event].feedReferenceCount += difference }
+    }
+
+    /// The index of the event that the change concerns. Nil if its order or event was purged.
+    func event(of change: KeptChange) -> EventIndex? {
+        let index = EventIndex(number: change.event)
+        return events.contains(index) && change.row.orderNumber < events[index].firstPurgedOrder
+            ? index : nil
+    }
+
+    /// Counts the event's changes in the feed again, because lower feature levels purge orders that
+    /// the feed still mentions.
+    mutating func recountFeedReferences(ofEvent index: EventIndex) {
+        guard events[index].feedReferenceCount > 0 else { return }
+        events[index].feedReferenceCount = feed.changes.places.count {
+            event(of: feed.changes[$0]) == index
+        }
     }
 }

@@ -1,5 +1,13 @@
 package import Primitives
 
+// Events are archived some time after their date. But a date in the past doesn't prove that the
+// show took place, so an event also records how its date has changed, and when it was paused.
+//
+// For example, a show on 5 March 2027 is changed to 5 March 2026 by mistake. `changedAt` keeps it
+// from being archived at once, and `movedIntoPastAt` gets it reported to the operators. If the sale
+// is instead paused on 1 March to postpone the show, `isPausedEarly` keeps the show and its tickets
+// while it waits for a new date.
+
 /// Tells a show that has taken place from one whose date is mistyped or no longer holds.
 package struct DateHistory: Hashable, Sendable {
     /// When the start or the end was last changed.
@@ -10,9 +18,11 @@ package struct DateHistory: Hashable, Sendable {
     package var isPausedEarly = false
     package init() {}
 
-    /// A smaller move corrects the hour of a show that is taking place.
+    /// The smallest change of the start that counts as a move into the past. A smaller one only
+    /// corrects the hour of a show that is taking place.
     private static let moveMin = Milliseconds.seconds(3_600)
-    /// A show may be broken off and postponed. A move back by more than this corrects nothing.
+    /// A show that began this recently may have been broken off, and may still be postponed. Moving
+    /// its start back by more than this can't be a correction.
     private static let evening = Milliseconds.seconds(2 * 86_400)
 
     /// The history after a change of the event.
@@ -23,20 +33,20 @@ package struct DateHistory: Hashable, Sendable {
             row.isPaused && (isPausedEarly || now < max(old.startsAt, new.startsAt))
         guard new.startsAt != old.startsAt || new.endsAt != old.endsAt else { return next }
         next.changedAt = now
-        let step = Int128(new.startsAt.rawValue) - Int128(old.startsAt.rawValue)
+        let shift = Int128(new.startsAt.rawValue) - Int128(old.startsAt.rawValue)
         if let movedIntoPastAt {
             // The right date may have passed, too, by the time that somebody enters it.
             let isRecent = new.startsAt > movedIntoPastAt + (.zero - Self.evening)
             let endsLater = old.lastsUntil <= movedIntoPastAt && new.lastsUntil > movedIntoPastAt
-            if step > 0 && isRecent || endsLater { next.movedIntoPastAt = nil }
+            if shift > 0 && isRecent || endsLater { next.movedIntoPastAt = nil }
         } else if new.startsAt <= now {
             let wasComing = old.lastsUntil > now || isPausedEarly
             let wasRecent = old.startsAt > now + (.zero - Self.evening)
-            if wasComing && new.lastsUntil <= now && abs(step) >= Self.moveMin.rawValue
-                || wasRecent && new.startsAt < min(old.startsAt, now) + (.zero - Self.evening)
-            {
-                next.movedIntoPastAt = now
-            }
+            let isSuddenlyOver =
+                wasComing && new.lastsUntil <= now && abs(shift) >= Self.moveMin.rawValue
+            let isMovedFarBack =
+                wasRecent && new.startsAt < min(old.startsAt, now) + (.zero - Self.evening)
+            if isSuddenlyOver || isMovedFarBack { next.movedIntoPastAt = now }
         }
         return next
     }
@@ -58,9 +68,10 @@ extension EventRow {
 }
 
 extension EventShard {
-    /// Below level 11, changes left no history in the row, so they are replayed from the event's
-    /// log. The log may lack its beginning, and never has a restore's pause. A pause at an unknown
-    /// time counts as early, because that destroys nothing.
+    /// The event's date history. Below level 11, the row doesn't store it, so it is rebuilt from
+    /// the changes in the event's log. That log may lack its beginning, and never has the pause
+    /// that a restore makes. A pause at an unknown time counts as early, because that only keeps
+    /// the event longer.
     func dateHistory(ofEvent index: EventIndex) -> DateHistory {
         let present = events[index].row
         if let stored = present.dateHistory { return stored }
@@ -82,7 +93,8 @@ extension EventShard {
         return history
     }
 
-    /// Called when the log's clock is set back, because shows may only have seemed to have begun.
+    /// Treats every paused event as paused before its start. Called when the log's clock is set
+    /// back, because the wrong clock may have made shows seem to have begun.
     mutating func countPausesAsEarly() {
         for index in events.places where !events[index].isArchived && events[index].row.isPaused {
             updateEvent(index) { $0.dateHistory?.isPausedEarly = true }

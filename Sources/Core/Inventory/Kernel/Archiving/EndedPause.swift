@@ -3,6 +3,10 @@ package import Primitives
 /// The end of a pause or a scheduled cancellation that has outlasted its show's date. Both keep a
 /// show from being archived. Without this record, the step that ends them would archive the show at
 /// once, before its organizer could exchange the tickets or correct a slip.
+///
+/// For example, events are archived after 7 days, and a show on 1 March was paused before it began.
+/// On 20 April, its organizer ends the sale. The show is long overdue by then, but it is kept for
+/// 30 more days.
 package struct EndedPause: Hashable, Sendable {
     package var at: WallTime
     /// The time from which the show's age counted. A new date may come with the pause's end.
@@ -16,8 +20,9 @@ package struct EndedPause: Hashable, Sendable {
     func hasKeptShow(archivedAfter age: Milliseconds) -> Bool { agedFrom + age <= at }
 
     func keepsShow(archivedAfter age: Milliseconds, at now: WallTime) -> Bool {
-        hasKeptShow(archivedAfter: age) && now < at + Self.grace
-            && !Mutant.endedPauseIgnored.isPlanted
+        var isKept = hasKeptShow(archivedAfter: age) && now < at + Self.grace
+        plant(.endedPauseIgnored) { isKept = false }
+        return isKept
     }
 }
 
@@ -39,7 +44,8 @@ extension EventRow {
 }
 
 extension EventShard {
-    /// The record that the event has once it is changed to `row`.
+    /// The event's `endedPause` after it is changed to `row`. It is new if the change ends an early
+    /// pause or a scheduled cancellation of an event that has orders, and whose date has passed.
     func endedPause(ofEvent index: EventIndex, becoming row: EventRow, at now: WallTime)
         -> EndedPause?
     {

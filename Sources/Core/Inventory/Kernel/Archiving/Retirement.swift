@@ -1,5 +1,12 @@
 package import Primitives
 
+// How the leader finds the events that are old enough to *retire*, which means to be archived or
+// purged. `ArchiveRules.swift` applies the steps that it proposes.
+//
+// For example, let `archiveAge` be 7 days and `purgeAge` 400 days. A show that ends on 1 March
+// loses its seats and holds on 8 March, and its orders 400 days after its end. Both wait while a
+// payment is open or a refund is due.
+
 /// One step of archiving or purging a past event, repeated until that is done. The command includes
 /// the event's minimum age, so that nodes with different settings decide the same.
 package struct RetireEvent: Hashable, Sendable {
@@ -31,20 +38,21 @@ package struct Retirement: Hashable, Sendable {
 }
 
 extension Inventory {
-    /// A step that is due by `now` for one of the catalog's events from `place` on. `place` moves
-    /// to that event. Looks at a limited number of events, and starts again after the last one.
+    /// The next archive or purge step that is due by `now`. Checks a limited number of the
+    /// catalog's events from `cursor` on. `cursor` moves to the step's event, and starts again at 0
+    /// after the last event.
     package mutating func nextRetirement(
-        _ retirement: Retirement, from place: inout Int, at now: WallTime
+        _ retirement: Retirement, from cursor: inout Int, at now: WallTime
     ) -> Command? {
         let youngest = min(retirement.archiveAge, retirement.purgeAge)
         let events = catalog.events(
-            from: place, startingBy: WallTime(now.rawValue - youngest.rawValue),
+            from: cursor, startingBy: WallTime(now.rawValue - youngest.rawValue),
             count: Self.retirementsScannedMax)
         for event in events {
             if let command = retirementStep(of: event, retirement, at: now) { return command }
-            place += 1
+            cursor += 1
         }
-        if events.count < Self.retirementsScannedMax { place = 0 }
+        if events.count < Self.retirementsScannedMax { cursor = 0 }
         return nil
     }
 
@@ -58,20 +66,22 @@ extension Inventory {
         let step = RetireEvent(
             event: event, ageMinSeconds: UInt32(clamping: age.rawValue / 1_000),
             limit: retirement.stepMax)
-        // `judge` also uses the shard's clock, which follows a time server even if that is wrong.
-        guard let (place, index) = locate(event), eventShards[place].isDue(step, index, at: now),
-            !eventShards[place].isSpared(event: index, retirement, at: now)
+        // Checks the age at `now` first. `dryRun` also goes by the shard's clock, which follows a
+        // time server even if that server is wrong.
+        guard let (shardNumber, index) = locate(event),
+            eventShards[shardNumber].isDue(step, index, at: now),
+            !eventShards[shardNumber].isSpared(event: index, retirement, at: now)
         else { return nil }
         let command = Command.shard(
             event.shard, isArchived ? .purgeEvent(step) : .archiveEvent(step))
         guard judge(command, at: now, by: .second) == nil else { return nil }
-        return isArchived && isAskedForRefund(event: index, in: place) ? nil : command
+        return isArchived && isAskedForRefund(event: index, in: shardNumber) ? nil : command
     }
 }
 
 extension EventShard {
-    /// Whether the leader holds back a step that the rules would accept. It does so at every level,
-    /// because members needn't agree on what isn't proposed.
+    /// Whether the leader holds back a step that the rules would accept. This needs no feature
+    /// level, because nodes only have to agree on the steps that are proposed.
     fileprivate func isSpared(event index: EventIndex, _ ages: Retirement, at now: WallTime) -> Bool
     {
         guard stage(ofEvent: index) != .archiving else { return false }
@@ -87,11 +97,12 @@ extension EventShard {
                 || EndedPause(at: lastChange, agedFrom: agedFrom)
                     .keepsShow(archivedAfter: ages.archiveAge, at: now)
         }
-        // Its refunds need time, however old the show is by now.
+        // A show that has waited for a new date is kept for a while after it was archived, however
+        // old it is by now, because its refunds need time.
         let hasWaited =
             awaitsDate || row.endedPause?.hasKeptShow(archivedAfter: ages.archiveAge) == true
         if hasWaited, now - archivedAt < EndedPause.grace { return true }
-        // A payout that the event has waited for must stay in the ledger until it can be booked.
+        // A recent payout must stay in the ledger until the accountants have had time to book it.
         if let payout = lastRecordedPayout(ofEvent: index),
             now - payout < min(EndedPause.grace, ages.purgeAge)
         {

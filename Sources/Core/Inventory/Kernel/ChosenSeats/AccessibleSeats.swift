@@ -1,5 +1,9 @@
 import Primitives
 
+// Chooses accessible seats, such as wheelchair places, for buyers who ask for them, and keeps the
+// seats beside them free for companions while other seats are left. `rows` are ranges of row
+// indices that the buyer accepts, and `pool` is the set of seats that they may take from.
+
 extension EventState {
     /// Finds adjacent seats with as many accessible ones as the buyer asks for. Without a number,
     /// that is at least one and as many as possible. If there are none and the seats may be apart,
@@ -23,11 +27,11 @@ extension EventState {
         let seats = Array(freeAccessibleSeats(in: rows, for: pool, layout).prefix(wanted))
         guard seats.count == wanted else { return nil }
         guard count > wanted else { return seats }
-        let place = placeOfVacancies(for: pool)
-        return vacancies[place].closest(count - wanted, to: seats[0], in: rows).map { seats + $0 }
+        let index = placeOfVacancies(for: pool)
+        return vacancies[index].closest(count - wanted, to: seats[0], in: rows).map { seats + $0 }
     }
 
-    /// In the layout's order.
+    /// The free accessible seats in these rows, in the layout's order.
     func freeAccessibleSeats(in rows: [Range<Int>], for pool: UInt8, _ layout: Layout)
         -> some Sequence<SeatIndex>
     {
@@ -72,26 +76,27 @@ extension EventState {
 /// A companion's seat is an ordinary seat right beside a free accessible one, with no aisle between
 /// them. A second index of vacancies leaves these seats out.
 extension EventState {
-    mutating func spareCompanions(inVacancies place: Int, _ layout: Layout) {
-        vacancies[place].sparesCompanions = true
+    mutating func spareCompanions(inVacancies index: Int, _ layout: Layout) {
+        vacancies[index].sparesCompanions = true
         for row in layout.accessibleRows {
-            note(layout.seats(ofRow: row), ofRow: row, inVacancies: place, layout)
+            note(layout.seats(ofRow: row), ofRow: row, inVacancies: index, layout)
         }
     }
 
-    /// Not inlined, so that halls without accessible seats don't pay for it.
+    /// Updates a seat and its two neighbours, which may have become companions' seats or stopped
+    /// being so. Not inlined, so that halls without accessible seats don't pay for it.
     @inline(never)
-    mutating func noteCompanions(around seat: SeatIndex, inVacancies place: Int) {
+    mutating func noteCompanions(around seat: SeatIndex, inVacancies index: Int) {
         guard let layout = content?.layout else { return }
         let (row, middle) = (layout.row(of: seat), Int(seat.rawValue))
         let seats = (middle - 1..<middle + 2).clamped(to: layout.seats(ofRow: row))
-        note(seats, ofRow: row, inVacancies: place, layout)
+        note(seats, ofRow: row, inVacancies: index, layout)
     }
 
     private mutating func note(
-        _ seats: Range<Int>, ofRow row: Int, inVacancies place: Int, _ layout: Layout
+        _ seats: Range<Int>, ofRow row: Int, inVacancies vacancyIndex: Int, _ layout: Layout
     ) {
-        let (pool, all) = (vacancies[place].pool, layout.seats(ofRow: row))
+        let (pool, all) = (vacancies[vacancyIndex].pool, layout.seats(ofRow: row))
         for seat in seats {
             func accompanies(_ other: Int) -> Bool {
                 let (left, right) = (min(seat, other), max(seat, other))
@@ -102,7 +107,7 @@ extension EventState {
             let index = SeatIndex(UInt32(seat))
             let isOpen =
                 isFree(index, for: pool) && !accompanies(seat - 1) && !accompanies(seat + 1)
-            vacancies[place].set(index, isFree: isOpen)
+            vacancies[vacancyIndex].set(index, isFree: isOpen)
         }
     }
 }
@@ -111,7 +116,7 @@ extension [Range<Int>] {
     /// Whether one of the ranges contains the row. Uses binary search, because the ranges are
     /// sorted and there may be thousands.
     fileprivate func have(_ row: Int) -> Bool {
-        let place = partitionIndex { $0.upperBound > row }
-        return place < count && self[place].contains(row)
+        let index = partitionIndex { $0.upperBound > row }
+        return index < count && self[index].contains(row)
     }
 }

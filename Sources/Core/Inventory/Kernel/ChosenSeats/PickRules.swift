@@ -1,6 +1,7 @@
 import Primitives
 
-/// Seats are chosen when the hold is decided. So buyers never lose a race for a particular seat
+/// Chooses the seats for a *pick*, which is a request for a number of seats that doesn't name them.
+/// The seats are chosen when the hold is decided. So buyers never lose a race for a particular seat
 /// while enough seats are left, and the same state always gives the same choice.
 extension EventShard {
     /// Chooses a hold's seats if the buyer leaves the choice to the cluster.
@@ -36,8 +37,8 @@ extension EventShard {
             let free = events[index].freeAccessibleSeats(in: rows, for: pool, content.layout)
             return .tooFew(available: free.reduce(0) { count, _ in count + 1 })
         }
-        let place = events[index].placeOfVacancies(for: pool)
-        return .tooFew(available: events[index].vacancies[place].freeCount(in: rows))
+        let vacancyIndex = events[index].placeOfVacancies(for: pool)
+        return .tooFew(available: events[index].vacancies[vacancyIndex].freeCount(in: rows))
     }
 
     /// Whether a refused hold might succeed once expired holds are ended. Their seats may be
@@ -59,7 +60,8 @@ extension EventShard {
         if remaining < Self.lapsedHoldsMax { advanceRevisions() }
     }
 
-    /// The limit for one step. The rest are ended anyway by the expiry that runs every 100 ms.
+    /// The most holds that one command ends. The rest are ended anyway by the expiry that runs
+    /// every 100 ms.
     private static let lapsedHoldsMax = 256
 }
 
@@ -80,18 +82,19 @@ extension EventState {
         guard let layout = content?.layout else { return nil }
         if pick.needsAccessible { return accessibleSeats(pick, in: rows, for: pool, layout) }
         if !layout.accessibleRows.isEmpty, level.sparesCompanionSeats {
-            let place = placeOfVacancies(for: pool, sparingCompanions: true)
-            if let seats = vacancies[place].seats(for: pick, in: rows) { return seats }
+            let index = placeOfVacancies(for: pool, sparingCompanions: true)
+            if let seats = vacancies[index].seats(for: pick, in: rows) { return seats }
         }
-        let place = placeOfVacancies(for: pool)
-        return vacancies[place].seats(for: pick, in: rows)
+        let index = placeOfVacancies(for: pool)
+        return vacancies[index].seats(for: pick, in: rows)
     }
 
+    /// Where the pool's index of free seats is in `vacancies`. Builds that index at its first use.
     mutating func placeOfVacancies(for pool: UInt8, sparingCompanions: Bool = false) -> Int {
-        let place = vacancies.firstIndex {
+        let index = vacancies.firstIndex {
             $0.pool == pool && $0.sparesCompanions == sparingCompanions
         }
-        if let place { return place }
+        if let index { return index }
         guard let layout = content?.layout else {
             invariantFailure("INV-42: seats of event \(row.number) are chosen without its layout")
         }
@@ -103,11 +106,11 @@ extension EventState {
 
     /// Called when a seat's state or pool changes, which may change who can hold it.
     mutating func noteVacancy(of seat: SeatIndex) {
-        for place in vacancies.indices {
-            if vacancies[place].sparesCompanions {
-                noteCompanions(around: seat, inVacancies: place)
+        for index in vacancies.indices {
+            if vacancies[index].sparesCompanions {
+                noteCompanions(around: seat, inVacancies: index)
             } else {
-                vacancies[place].set(seat, isFree: isFree(seat, for: vacancies[place].pool))
+                vacancies[index].set(seat, isFree: isFree(seat, for: vacancies[index].pool))
             }
         }
     }
@@ -149,5 +152,46 @@ extension EventContent {
             }
         }
         return ranges
+    }
+}
+
+/// A buyer's conditions if the cluster chooses the seats.
+package struct SeatPick: Hashable, Sendable {
+    /// 1…`HoldSeats.seatsMax`.
+    package var quantity: UInt32
+    /// Positions in the layout's list of sections. If empty, any section will do.
+    package var sections: [UInt32]
+    /// The limit for each seat, in minor units.
+    package var priceMax: Int64?
+    /// Whether the seats must be next to each other.
+    package var isTogether: Bool
+    /// Whether as many of the seats as possible should be accessible.
+    package var isAccessible: Bool
+    /// Exactly how many of the seats must be accessible, 1…`quantity`. The log stores it after the
+    /// hold's reference, because the pick's own encoding must stay as it was released.
+    package var accessibleCount: UInt32?
+    package init(
+        quantity: UInt32, sections: [UInt32] = [], priceMax: Int64? = nil, isTogether: Bool = true,
+        isAccessible: Bool = false, accessibleCount: UInt32? = nil
+    ) {
+        self.accessibleCount = accessibleCount
+        self.quantity = quantity
+        self.sections = sections
+        self.priceMax = priceMax
+        self.isTogether = isTogether
+        self.isAccessible = isAccessible
+    }
+}
+
+extension SeatPick: FieldValue {
+    package static var blank: Self { SeatPick(quantity: 0) }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("pick", &quantity)
+        try visitor.field("sections", &sections)
+        try visitor.field("price_max", &priceMax)
+        try visitor.field("together", &isTogether)
+        try visitor.field("accessible", &isAccessible)
     }
 }

@@ -3,6 +3,11 @@ import Primitives
 /// An index of an event's seats that can be chosen, for finding adjacent seats without scanning
 /// every seat. It is derived entirely from the seats' states, so no choice depends on when the
 /// index was built.
+///
+/// A *run* is a stretch of adjacent free seats with no aisle in it. Each row records which numbers
+/// of seats fit into its runs, and a tree over the rows finds the first row in which a number fits.
+/// For example, a row with runs of 2 and 5 can seat 1 to 5 together, but 4 would leave a single
+/// seat, so other rows are tried first.
 struct Vacancies: Sendable {
     private struct Row: Sendable {
         var freeCount: UInt32 = 0
@@ -17,7 +22,7 @@ struct Vacancies: Sendable {
     /// Whether seats beside a free accessible seat count as taken.
     var sparesCompanions = false
     private let layout: Layout
-    /// A bit for each seat.
+    /// A bit for each seat, set if the seat can be chosen.
     private var free: [UInt64]
     /// A bit for each seat, set if the seat is only for buyers who ask for accessible seats. Empty
     /// if there are no such seats.
@@ -28,8 +33,8 @@ struct Vacancies: Sendable {
     private var capacities: [SeatCapacity]
     private let leafCount: Int
     private var changedRows: [Int]
-    /// The last result of `nearest`, valid until a seat changes. It is cached because a request is
-    /// judged first and then applied.
+    /// The last result of `nearest`, valid until a seat changes. It is cached because the leader
+    /// decides a request twice: in a dry run, and when it is applied.
     private var nearestBefore: (count: Int, ranges: [Range<Int>], seats: [SeatIndex]?)?
 
     /// - Parameter pools: each seat's pool number. Empty if all seats are for everybody.
@@ -143,6 +148,7 @@ struct Vacancies: Sendable {
         return UInt32(truncatingIfNeeded: capacities[leafCount + row].rawValue).nonzeroBitCount
     }
 
+    /// Recomputes the capacities of the changed rows, and of their ancestors in the tree.
     private mutating func measureCapacities() {
         for row in changedRows {
             rows[row].isChanged = false
@@ -162,6 +168,8 @@ struct Vacancies: Sendable {
         changedRows.removeAll(keepingCapacity: true)
     }
 
+    /// The first row in the range that has this capacity. Climbs the tree to the right until a
+    /// subtree has it, and then descends into that subtree.
     private func firstRow(in range: Range<Int>, with capacity: SeatCapacity) -> Int? {
         guard !range.isEmpty else { return nil }
         var node = leafCount + range.lowerBound
@@ -268,6 +276,7 @@ struct Vacancies: Sendable {
         return found.count < count ? nil : found.prefix(count).map { SeatIndex(UInt32($0)) }
     }
 
+    /// The first seat of the closest group, found by sliding a window of `count` free seats.
     private func firstOfNearest(_ count: Int, in ranges: [Range<Int>]) -> (row: Int, seat: Int)? {
         // The last `count` free seats, the oldest at `next`.
         var window: [(row: Int, seat: Int)] = []

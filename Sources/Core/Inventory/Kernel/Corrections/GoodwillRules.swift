@@ -3,6 +3,10 @@ import Primitives
 /// Money that is given back without cancelling a seat. It comes from the fees of cancelled seats
 /// first. The rest is a rebate on the order's seats, which are then worth that much less when they
 /// are cancelled or exchanged.
+///
+/// For example, an order has kept a fee of 5 EUR, and still has seats for 60 EUR and 40 EUR. A
+/// goodwill refund of 25 EUR returns the fee, and is a rebate of 12 EUR on the first seat and 8 EUR
+/// on the second. Cancelling the first seat later refunds 48 EUR.
 extension EventShard {
     func refusal(toRefund amount: Int64, ofOrder index: OrderIndex) -> Refusal? {
         let row = orders[index].row
@@ -12,15 +16,17 @@ extension EventShard {
         return 0 < amount && amount <= paid ? nil : .refundTooHigh(max: paid)
     }
 
-    /// The order, and the orders before it that have no seats left.
+    /// The orders whose fees a goodwill refund may return: this order, and the orders that it has
+    /// replaced completely.
     private func feeKeepers(ofOrder index: OrderIndex) -> [OrderIndex] {
         guard level.inheritsFees else { return [index] }
         return Array(
             lineage(ofOrder: index).prefix { $0 == index || orders[$0].row.seats.isEmpty })
     }
 
-    /// The payments that hold the fees of the order's cancelled seats. Older levels didn't record
-    /// them, so those fees are only found in orders that were not bought with other seats.
+    /// The fees that the order has kept for cancelled seats, by the payment that holds them. Older
+    /// levels didn't record that payment. Such fees are only found if the order didn't come from an
+    /// exchange, because its own payment must then have them.
     private func keptFees(ofOrder index: OrderIndex) -> [OrderCredit] {
         let row = orders[index].row
         guard let terms = row.terms, row.confirmedAt != nil else { return [] }
@@ -61,7 +67,8 @@ extension EventShard {
         note(.orderChanged, ofOrder: index, at: now)
     }
 
-    /// Each seat gets a share by its price, so that cancelling some seats refunds a fair part.
+    /// Spreads a rebate over the order's seats in proportion to their prices, so that cancelling
+    /// some seats later refunds a fair part.
     private mutating func grant(_ rebate: Int64, toOrder index: OrderIndex) {
         let row = orders[index].row
         let prices = row.seats.map {
@@ -83,13 +90,14 @@ extension EventShard {
         updateOrder(index) { $0.amount -= rebate }
     }
 
-    /// The rows' amounts are without it. Clients see it as a part of the price that was refunded.
+    /// The goodwill that was refunded for these seats. The rows' amounts no longer include it, but
+    /// clients see it as a part of the price that was refunded.
     func rebate(on seats: [SeatIndex], ofHold number: UInt64) -> Int64 {
         holdTerms[forRules: number]?.rebates.price(of: seats) ?? 0
     }
 
-    /// Changes whenever the order changes hands or its seats lose value. Either makes an exchange
-    /// that was offered before impossible.
+    /// A value that changes whenever the order changes hands or its seats lose value. An exchange
+    /// remembers it, because either change makes that exchange impossible.
     func ownership(of order: OrderRow) -> UInt128 {
         let rebates = holdTerms[forRules: order.holdNumber]?.rebates ?? []
         return KeyDigest.of(.holder, order.holder) &+ UInt128(rebates.reduce(0) { $0 + $1.amount })

@@ -1,5 +1,10 @@
 import Primitives
 
+// The command for two corrections that a box office can make, and how a repeated request is
+// recognised. A *reissue* replaces an order's ticket codes, for example after a theft. A *goodwill
+// refund* returns money while the buyer keeps the seats. `ReissueRules.swift` and
+// `GoodwillRules.swift` have their rules.
+
 /// A box office's change to an order that gives no seat back.
 package struct OrderCorrection: Hashable, Sendable {
     package enum Action: Hashable, Sendable {
@@ -40,7 +45,7 @@ struct CorrectionRecord: Hashable, Sendable {
     /// A refund's amount, or a digest of a reissue's user and of whether it had a name.
     var body: UInt128 = 0
 
-    /// The limit for each order.
+    /// The number of corrections after which an order takes no more goodwill refunds.
     static let countMax = 100
 }
 

@@ -1,9 +1,14 @@
 import Primitives
 
-/// A reissue is an exchange of all seats for themselves, at the same fares, that is held and booked
-/// in one command.
+/// A *reissue* gives an order's seats a new order, so that the old link and ticket codes stop
+/// working. It is an exchange of all seats for themselves, at the same prices, that is held and
+/// booked in one command.
+///
+/// For example, order 1 has paid 50 EUR for A-1. After a reissue, order 1 is cancelled and has no
+/// seats. Order 2 has A-1, a payment of 0, and a credit for the 50 EUR in order 1's payment.
 extension EventShard {
-    /// No rule of the sale applies.
+    /// Why the order can't be reissued, or nil. The sale's times and limits don't apply to a
+    /// reissue.
     func refusal(to reissue: Reissue, order index: OrderIndex) -> Refusal? {
         let row = orders[index].row
         let event = row.eventIndex
@@ -45,13 +50,15 @@ extension EventShard {
         return order
     }
 
+    /// Makes the hold that replaces all seats of the order.
     /// - Returns: the new hold's slot.
     private mutating func holdSeats(
         of row: OrderRow, for reissue: Reissue, at now: WallTime
     ) -> HoldSlot {
         let event = row.eventIndex
         let options = HoldOptions(exchange: SeatExchange(order: row.id, seats: row.seats))
-        // A client's key can't have a control character. The keys of moved payments have a tab.
+        // The key begins with a newline, so it can't be a client's key, which has no control
+        // characters, or that of a move's stand-in payment, which begins with a tab.
         let command = HoldSeats(
             event: events[event].row.content.event, hold: reissue.hold,
             user: reissue.user ?? row.holder, key: "\n\(row.number)", seats: row.seats,

@@ -1,6 +1,7 @@
 package import Primitives
 
-// Changes that an organizer makes to an existing event.
+// The command with which an organizer changes an existing event, the fields that such changes add
+// to it, and the reasons for refusing a change. `EventChangeRules.swift` has the rules.
 
 /// Whether an event can be bought. Raw values are those in the database column.
 package enum EventStatus: UInt8, CaseIterable, Sendable {
@@ -59,8 +60,8 @@ package struct AmendEvent: Hashable, Sendable {
     package var endsAt: WallTime??
     /// Replaces all types.
     package var ticketTypes: [TicketType]?
-    /// The types that get the mark `sellers_only`, and those that lose it. Others stay as they are,
-    /// because an older program doesn't know the mark.
+    /// The ids of the ticket types that become `sellers_only`, and of those that become public.
+    /// Other types stay as they are, because a client of an earlier version doesn't know that flag.
     package var sellersTypes, publicTypes: [String]?
     /// Pauses the sale now, and cancels the event at this time. Removing it takes both back.
     package var cancelAt: WallTime??
@@ -91,7 +92,8 @@ package struct AmendEvent: Hashable, Sendable {
 package enum EventFault: Hashable, Sendable {
     /// Another change came first.
     case changedSince
-    /// The organizer saw the event in another history, or in an unknown one.
+    /// The organizer's revision is from before a restore, or from an unknown history, so it can't
+    /// be compared.
     case otherHistory
     /// The event has ended or was cancelled, which is final.
     case final(EventStatus)
@@ -105,7 +107,7 @@ package enum EventFault: Hashable, Sendable {
     case endBeforeStart
     /// The new start isn't before the end, which the change leaves as it is.
     case startAfterEnd
-    /// An error in the prices of the ticket type at this place.
+    /// An error in the prices of the ticket type at this index.
     case pricesOfType(UInt8, PriceFault)
     /// The default ticket type would be for sellers only.
     case defaultTypeForSellers

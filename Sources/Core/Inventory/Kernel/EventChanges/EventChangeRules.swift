@@ -1,6 +1,8 @@
 import Primitives
 
-/// Rules for changing an event, including the effects of cancelling it.
+/// Rules for an organizer's changes to an event, such as a new date, new prices, a pause or a
+/// cancellation. The change is first applied to a copy of the event's row. If the copy is no
+/// different, the request is a repetition. If the copy is valid, it replaces the row.
 extension EventShard {
     struct EventPlan {
         var index: EventIndex
@@ -20,7 +22,8 @@ extension EventShard {
         }
         command.apply(to: &row, lastHold: holds.lastNumber)
         let isBeyondRecall = before.isBeyondRecall(at: now)
-        // An organizer who comes too late must not be told that the cancellation is taken back.
+        // If the scheduled time has passed, the organizer must not be told that the cancellation is
+        // taken back.
         if isBeyondRecall, command.cancelAt == .some(nil), command.status != .cancelled {
             return .refuse(.eventInvalid(.final(.cancelled)))
         }
@@ -37,15 +40,15 @@ extension EventShard {
         if terms?.status == .ended, changesSale, command.status != .cancelled {
             return .refuse(.eventInvalid(.final(.ended)))
         }
-        if let fault = row.cancellationFault(at: now) ?? command.timeFault(in: row, level)
+        if let error = row.cancellationFault(at: now) ?? command.timeFault(in: row, level)
             ?? command.ticketTypes?.fault(in: view.content.layout) ?? row.content.defaultTypeFault
         {
-            return .refuse(.eventInvalid(fault))
+            return .refuse(.eventInvalid(error))
         }
         if command.prices != nil,
-            let fault = row.content.prices.fault(in: view.content.layout, by: .seventh)
+            let error = row.content.prices.fault(in: view.content.layout, by: .seventh)
         {
-            return .refuse(.pricesInvalid(fault))
+            return .refuse(.pricesInvalid(error))
         }
         return .perform(EventPlan(index: index, row: row))
     }
@@ -55,7 +58,8 @@ extension EventShard {
         prepareChange(ofEvent: index, at: now)
         let before = events[index].row
         var row = plan.row
-        // Preparing may have closed a lobby.
+        // `prepareChange` may have changed this field since the plan was made, when a feature
+        // closed its list of early buyers for a draw.
         row.closedLateAt = before.closedLateAt
         if level.storesDateHistory {
             row.dateHistory = dateHistory(ofEvent: index).noting(row, after: before, at: now)
@@ -123,6 +127,8 @@ extension EventTerms {
 }
 
 extension AmendEvent {
+    /// Copies the command's fields to the row.
+    /// - Parameter lastHold: the number of the shard's latest hold, which keeps its prices.
     func apply(to row: inout EventRow, lastHold: UInt64) {
         var terms = row.terms ?? EventTerms(revision: .zero)
         terms.status = status ?? terms.status

@@ -1,6 +1,8 @@
 package import Primitives
 
-/// The terms that an event has from its first moment, so that nobody can see or buy a draft.
+/// The *terms* that an event is created with: whether its sale is paused, whether it is listed, and
+/// when the sale ends. They are part of the creation, so that there is no moment in which somebody
+/// could see or buy a draft.
 package struct InitialTerms: Hashable, Sendable {
     package var isPaused = false
     package var isListed = true
@@ -23,8 +25,9 @@ extension CreateEvent {
     /// The show's last moment, as far as it is known.
     var lastsUntil: WallTime { endsAt ?? startsAt }
 
-    /// The body's hash with the terms added. An event that has only `bodyHash` may have been made
-    /// from the same request by a release that ignored the terms, so it counts as a match, too.
+    /// The request body's hash, mixed with the terms, for recognising a repeated request. A stored
+    /// hash that equals only `bodyHash` also counts as a match, because an earlier version that
+    /// ignored the terms may have created the event from the same request.
     var storedHash: UInt128 {
         guard hasTerms else { return bodyHash }
         let end = UInt64(bitPattern: terms.offSaleAt?.rawValue ?? -1)
@@ -32,7 +35,8 @@ extension CreateEvent {
             ^ (UInt128(end) << 8 | 4 | (terms.isPaused ? 2 : 0) | (terms.isListed ? 1 : 0))
     }
 
-    /// The same for the same prices in any order.
+    /// A hash of the show's end and its ticket types. The order of a type's prices doesn't affect
+    /// it.
     private var showHash: UInt64 {
         var hash = StableHash()
         hash.combine(endsAt)
@@ -49,7 +53,8 @@ extension CreateEvent {
         return hash.value
     }
 
-    /// The same rules as for a change. The sale's times are only checked if the sale has an end.
+    /// Checks the terms by the same rules as a change. The sale's times are only checked if the
+    /// sale has an end.
     func termsFault(in layout: Layout, _ level: FeatureLevel) -> EventFault? {
         if endsTooEarly { return .endBeforeStart }
         return terms.offSaleAt.flatMap { timeFault(endingAt: $0, level) }
@@ -63,7 +68,7 @@ extension CreateEvent {
 }
 
 extension EventRow {
-    /// Moves the terms from the command to their place in the row, where changes find them.
+    /// Moves the terms from the stored command to the row's `terms`, where later changes find them.
     mutating func takeInitialTerms() {
         guard content.hasTerms else { return }
         var first = EventTerms(revision: .zero)

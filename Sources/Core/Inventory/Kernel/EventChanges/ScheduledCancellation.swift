@@ -2,6 +2,10 @@ package import Primitives
 
 /// A cancellation that can still be taken back. Until its time, the sale is paused or has ended,
 /// and the event isn't archived.
+///
+/// For example, an organizer sets `cancelAt` to 18:00, which pauses the sale at once. If they
+/// remove it at 17:30, the sale resumes. Otherwise the event is cancelled at 18:00, and its orders
+/// are refunded.
 package struct ScheduledCancellation: Hashable, Sendable {
     package var at: WallTime
     /// Whether only this cancellation has paused the sale, so that taking it back resumes the sale.
@@ -30,7 +34,8 @@ extension AmendEvent {
         guard current != .cancelled else { return row.scheduledCancellation = nil }
         switch cancelAt {
         case .some(let time?):
-            // A client that sends the whole event back repeats the cancellation's own pause.
+            // A client that sends the whole event back also sends the pause that this cancellation
+            // has caused. That must not count as the organizer's own pause.
             let resumesSale =
                 current == .onSale || current == .paused && former?.resumesSale == true
             row.scheduledCancellation = ScheduledCancellation(at: time, resumesSale: resumesSale)
@@ -59,7 +64,7 @@ extension EventRow {
 }
 
 extension EventShard {
-    /// Called when the event is loaded or changed.
+    /// Keeps `eventsToCancel` up to date. Called when the event is loaded or changed.
     mutating func noteSchedule(ofEvent index: EventIndex) {
         _ =
             events[index].row.scheduledCancellation == nil

@@ -1,12 +1,14 @@
 import Primitives
 
+// An event's ticket types, and the earlier versions of them that older holds are still priced by.
+
 /// A kind of ticket, such as one for children. Its prices win over the event's.
 package struct TicketType: Hashable, Sendable {
     package var id: String
     package var name: String
     /// If none of these applies to a seat, the event's price does.
     package var prices: [SectionPrice]
-    /// The limit for each event.
+    /// The most ticket types that an event may have.
     package static let countMax = 20
     package init(id: String, name: String, prices: [SectionPrice] = []) {
         self.id = id
@@ -29,9 +31,9 @@ extension TicketType: FieldValue {
 extension [TicketType] {
     /// The first price that applies to no seat, or is invalid otherwise.
     func fault(in layout: Layout) -> EventFault? {
-        for (place, type) in enumerated() {
-            if let fault = type.prices.fault(in: layout, by: .ninth, mayBePartial: true) {
-                return .pricesOfType(UInt8(clamping: place), fault)
+        for (index, type) in enumerated() {
+            if let error = type.prices.fault(in: layout, by: .ninth, mayBePartial: true) {
+                return .pricesOfType(UInt8(clamping: index), error)
             }
         }
         return nil
@@ -43,7 +45,8 @@ package struct FormerTypes: Hashable, Sendable {
     var lastHold: UInt64 = 0
     var types: [TicketType] = []
 
-    /// Only holds that can still change need them, so an event keeps only the latest.
+    /// How many former versions an event keeps. The latest are enough, because only holds that can
+    /// still change need them.
     static let countMax = 16
 }
 
@@ -58,6 +61,8 @@ extension FormerTypes: FieldValue {
 }
 
 extension EventRow {
+    /// Remembers the present types before `new` replaces them, if a hold may have been priced by
+    /// them.
     /// - Parameter lastHold: the number of the shard's latest hold.
     mutating func keepTicketTypes(before new: [TicketType], lastHold: UInt64) {
         let types = content.ticketTypes

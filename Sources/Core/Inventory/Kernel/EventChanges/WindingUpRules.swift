@@ -1,5 +1,8 @@
 import Primitives
 
+// *Winding up* a cancelled event means releasing its holds, and cancelling and refunding its
+// orders. A large event has too many for one command, so each `ExpireDue` step does a part.
+
 /// A cancelled event that may still have holds or orders to wind up. This state is derived entirely
 /// from the rows.
 struct Cancellation: Sendable {
@@ -11,16 +14,16 @@ struct Cancellation: Sendable {
     var orders: ResumedSearch
 }
 
-/// Winding up a cancelled event releases its holds and cancels its orders.
 extension EventShard {
-    /// Called when the event is cancelled.
+    /// Starts the searches for the event's holds and orders, or starts them again from the
+    /// beginning.
     mutating func noteCancellation(ofEvent index: EventIndex) {
-        let place = place(ofCancellation: index, from: 0)
-        cancellations[place].seats.goBack(to: 0)
-        cancellations[place].orders.goBack(to: 0)
+        let position = place(ofCancellation: index, from: 0)
+        cancellations[position].seats.goBack(to: 0)
+        cancellations[position].orders.goBack(to: 0)
     }
 
-    /// Called once all rows are loaded.
+    /// Finds the cancelled events and the scheduled cancellations, once all rows are loaded.
     mutating func noteCancellations() {
         for index in events.places {
             noteSchedule(ofEvent: index)
@@ -34,24 +37,24 @@ extension EventShard {
     mutating func noteReturn(ofHold slot: HoldSlot) {
         let event = holds[slot].row.eventIndex
         guard events[event].isCancelled else { return }
-        let place = place(ofCancellation: event, from: .max)
+        let position = place(ofCancellation: event, from: .max)
         if let seat = holds[slot].row.seats.min() {
-            cancellations[place].seats.goBack(to: Int(seat.rawValue))
+            cancellations[position].seats.goBack(to: Int(seat.rawValue))
         }
         if let order = holds[slot].row.orderIndex {
-            cancellations[place].orders.goBack(
+            cancellations[position].orders.goBack(
                 to: events[event].orders.partitionIndex { $0 >= order })
         }
     }
 
     private mutating func place(ofCancellation event: EventIndex, from start: Int) -> Int {
-        let place = cancellations.partitionIndex { $0.event >= event }
-        if place == cancellations.count || cancellations[place].event != event {
+        let position = cancellations.partitionIndex { $0.event >= event }
+        if position == cancellations.count || cancellations[position].event != event {
             let search = ResumedSearch(from: start)
             cancellations.insert(
-                Cancellation(event: event, seats: search, orders: search), at: place)
+                Cancellation(event: event, seats: search, orders: search), at: position)
         }
-        return place
+        return position
     }
 
     /// Called when the event is purged.
@@ -69,10 +72,12 @@ extension EventShard {
 
     /// The hold with the lowest held seat, in the first cancelled event that has one.
     private mutating func nextHeldSlot() -> HoldSlot? {
-        for place in cancellations.indices {
-            let event = cancellations[place].event
+        for position in cancellations.indices {
+            let event = cancellations[position].event
             let states = events[event].states
-            let seat = cancellations[place].seats.next(upTo: states.count) { states[$0] == .held }
+            let seat = cancellations[position].seats.next(upTo: states.count) {
+                states[$0] == .held
+            }
             if let seat { return events[event].claim(of: SeatIndex(UInt32(seat))) }
         }
         return nil
@@ -82,15 +87,15 @@ extension EventShard {
     private mutating func nextOrderToCancel() -> OrderIndex? {
         if Mutant.cancelledEventKept.isPlanted { return nil }
         var next: OrderIndex?
-        for place in cancellations.indices {
-            let all = events[cancellations[place].event].orders
-            var search = cancellations[place].orders
+        for position in cancellations.indices {
+            let all = events[cancellations[position].event].orders
+            var search = cancellations[position].orders
             let found = search.next(upTo: all.count) {
-                // A cancelled event's confirmed orders are never shelved.
+                // A cancelled event's confirmed orders are never cold.
                 orders.contains(all[$0]) && orders[all[$0]].row.status == .confirmed
                     && !orders[all[$0]].row.hasPledge
             }
-            cancellations[place].orders = search
+            cancellations[position].orders = search
             if let found { next = min(next ?? all[found], all[found]) }
         }
         return next
@@ -116,9 +121,9 @@ extension EventShard {
         return refunds
     }
 
-    /// The id is derived from the payment's id, so a cluster that is restored from a backup asks
-    /// the provider for the same refund again. Parts of the order may already have been refunded,
-    /// so the id must be an unused one.
+    /// The id for the order's refund. It is derived from the payment's id, so a cluster that is
+    /// restored from a backup asks the provider for the same refund again. Parts of the order may
+    /// already have been refunded, so the id must be an unused one.
     private func freeRefundID(ofOrder index: OrderIndex) -> RefundID {
         let paid = orders[index].payments.last { payments[$0].row.status == .succeeded }
         return freeRefundID(

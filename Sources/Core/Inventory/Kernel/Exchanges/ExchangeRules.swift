@@ -1,9 +1,16 @@
-import Primitives
+package import Primitives
 
-/// Paying for seats with other seats. When the new seats are booked, the old ones become free, and
-/// their price pays for the new ones.
+/// Exchanges within one event, in which seats of an order pay for other seats. The buyer makes a
+/// new hold that names the old seats. When that hold is booked, it gets a new order, the old seats
+/// become free, and their price pays for the new ones. `MoveRules.swift` has exchanges between
+/// events, during which the old seats are *pledged*, or locked.
+///
+/// For example, order 1 has for 50 EUR each. Its buyer holds B-1, for 80 EUR, in
+/// exchange for A-2, so 30 EUR are left to pay. After that payment, order 1 has only A-1, and order
+/// 2 has B-1. If B-1 cost 40 EUR, nothing would be paid, and 10 EUR would be refunded.
 extension EventShard {
-    /// A hold may replace seats of an order that its user has.
+    /// Checks that the new hold may replace the seats that its command names, and adds the exchange
+    /// to the plan. The seats must be those of a confirmed order of the same event.
     func checkExchange(of command: HoldSeats, _ plan: inout HoldPlan) throws(Refusal) {
         guard let exchange = command.options?.exchange, var terms = plan.terms else { return }
         guard let order = orderIndex(exchange.order),
@@ -36,20 +43,23 @@ extension EventShard {
         plan.terms = terms
     }
 
-    /// A new order keeps the shop's reference. If its user is the same, it also keeps the rest.
+    /// The annotations that an exchange copies from the old order. The shop's reference is always
+    /// copied. The holder and the metadata are only copied if the user stays the same.
     func annotations(inheritedFrom order: OrderRow, by user: String) -> Annotations {
         var all = annotations(ofHold: order.holdNumber)
         guard order.holder.hasSameUTF8(as: user) else {
             return Annotations(reference: all.reference)
         }
-        // A former user's erasure wouldn't find the copy.
+        // Metadata from before a handover isn't copied, because the former user's erasure wouldn't
+        // find the copy.
         if holdTerms[order.holdNumber]?.subjects?.users.count ?? 0 > 1 { all.metadata = nil }
         return all
     }
 
-    /// Whether the order still has the seats that the hold should replace, and still has the same
-    /// holder. Seats of another event stay pledged until the hold ends.
-    /// - Parameter isPledged: whether they were pledged again after that.
+    /// Whether the hold's exchange is still possible. It is true for a hold that is no exchange.
+    /// The old order must still have the seats, and the same holder. Seats of another event are
+    /// safe until the hold ends, because they stay pledged until then.
+    /// - Parameter isPledged: whether such seats were pledged again after the hold had ended.
     func canExchange(for hold: HoldRow, isPledged: Bool = false) -> Bool {
         guard let terms = holdTerms[forRules: hold.number] else { return true }
         guard terms.exchangedOrder > 0 else {
@@ -58,15 +68,17 @@ extension EventShard {
                 || (hold.status.isLive || isPledged) && !events[hold.eventIndex].isCancelled
         }
         let order = OrderIndex(number: terms.exchangedOrder)
-        return orders.contains(order) && orders[order].row.status == .confirmed
+        var hasSeats =
+            orders.contains(order) && orders[order].row.status == .confirmed
             && terms.exchangedSeats.allSatisfy(orders[order].row.seats.contains)
             && !orders[order].row.hasPledged(anyOf: terms.exchangedSeats)
             && hold.formerHolder.map { $0 == ownership(of: orders[order].row) } ?? true
-            || Mutant.exchangedTwice.isPlanted
+        plant(.exchangedTwice) { hasSeats = true }
+        return hasSeats
     }
 
-    /// The slots of the event's unbooked exchanges. One may claim no seat, so the event's seats
-    /// don't lead to all of them.
+    /// The slots of the event's exchanges that aren't booked yet. A search through the event's
+    /// seats would miss some, because a hold that only names seats of its old order claims none.
     func openExchanges(ofEvent index: EventIndex) -> [HoldSlot] {
         exchangesByOrder.values.joined().filter { number, slot in
             holds.holds(number, in: slot) && holds[slot].row.status.isOpen
@@ -90,8 +102,8 @@ extension EventShard {
         return OrderIndex(number: terms.exchangedOrder)
     }
 
-    /// Frees the seats of holds that were meant to replace seats which the order or its holder no
-    /// longer has, because nobody can buy them.
+    /// Ends the holds that can no longer replace seats of this order, because the order has lost
+    /// those seats or changed hands. Nobody could pay for such a hold, so its seats become free.
     mutating func endImpossibleExchanges(ofOrder index: OrderIndex, at now: WallTime) {
         guard !exchangesByOrder.isEmpty,
             let slots = exchangesByOrder[orders[index].row.number]
@@ -130,11 +142,11 @@ extension EventShard {
         }
         let event = orders[order].row.eventIndex
         let former = OrderIndex(number: terms.exchangedOrder)
-        let share = price(ofExchanged: terms, event: event)
+        let oldWorth = price(ofExchanged: terms, event: event)
         let slot = holdSlot(ofOrder: order)
         let price = price(of: holds[slot].row.seats, ofHold: hold, event: event)
         let returned = ReturnedSeats(
-            seats: terms.exchangedSeats, worth: share, others: holds[slot].row.seats)
+            seats: terms.exchangedSeats, worth: oldWorth, others: holds[slot].row.seats)
         let credits = takeFunds(ofOrder: former, for: returned, keeping: price, at: now)
         // Money from payments of third orders is already recorded as lent there.
         let lent = credits.filter { isOwn($0, ofOrder: former) }.total
@@ -146,13 +158,14 @@ extension EventShard {
             noteKept(seat, from: former, to: order)
         }
         takeSeats(
-            terms.exchangedSeats, worth: share, fromOrder: former, for: .exchanged(order), at: now)
+            terms.exchangedSeats, worth: oldWorth, fromOrder: former, for: .exchanged(order),
+            at: now)
         noteExchange(of: terms.exchangedSeats, ofOrder: former, for: order, at: now)
     }
 
     /// Removes seats from an order. An order that loses its last seat is cancelled.
     mutating func takeSeats(
-        _ seats: [SeatIndex], worth share: Int64, fromOrder index: OrderIndex,
+        _ seats: [SeatIndex], worth oldWorth: Int64, fromOrder index: OrderIndex,
         for mark: ExchangeMark, at now: WallTime
     ) {
         let event = orders[index].row.eventIndex
@@ -161,13 +174,13 @@ extension EventShard {
             free(seats, ofHold: slot, event: event)
             updateHold(slot) { hold in
                 hold.seats.removeAll { seats.contains($0) }
-                hold.amount -= share
+                hold.amount -= oldWorth
             }
             if holds[slot].row.seats.isEmpty { endHold(slot, as: .released, at: now) }
         }
         updateOrder(index) { row in
             row.seats.removeAll { seats.contains($0) }
-            row.amount -= share
+            row.amount -= oldWorth
             if row.seats.isEmpty {
                 row.status = .cancelled
                 row.cancelledAt = now
@@ -185,5 +198,29 @@ extension HoldTermsTable {
     /// until the hold is booked, so the hold doesn't claim them before.
     func keptSeats(of hold: HoldRow) -> [SeatIndex] {
         hold.status == .booked ? [] : self[forRules: hold.number]?.exchangedSeats ?? []
+    }
+}
+
+/// Seats of an order that are given back when the hold's seats are paid for.
+package struct SeatExchange: Hashable, Sendable {
+    package var order: OrderID
+    package var seats: [SeatIndex]
+    /// In a command, whether the seats may belong to someone other than the hold's user. In a view,
+    /// whether they do.
+    package var changesHands: Bool
+    package init(order: OrderID, seats: [SeatIndex], changesHands: Bool = false) {
+        self.order = order
+        self.seats = seats
+        self.changesHands = changesHands
+    }
+}
+
+extension SeatExchange: FieldValue {
+    package static var blank: Self { SeatExchange(order: .blank, seats: []) }
+    package mutating func visit<Visitor: FieldVisitor>(
+        _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Fault) {
+        try visitor.field("exchanged_order_id", &order)
+        try visitor.seats("exchanged_seat_ids", &seats)
     }
 }

@@ -1,5 +1,13 @@
 import Primitives
 
+// A *handover* gives an order to another user. The order's buyer stays the same, and its *holder*
+// is the user who has it now. The same command changes the order's *annotations*: the shop's
+// reference, its metadata, and the name and address on the tickets.
+//
+// For example, Ann gives her order to Ben. It leaves Ann's list of orders and appears in Ben's,
+// without her name and address. If a refund was due to Ann, she remains its *creditor*, the person
+// who gets the money.
+
 /// Gives a confirmed order to another user, changes an order's annotations, or both.
 package struct GiveOrder: Hashable, Sendable {
     package var order: OrderID
@@ -44,7 +52,9 @@ extension EventShard {
         let row = orders[index].row
         keepCreditor(ofOrder: index, before: command, at: now)
         if erasesCreditors(command, of: row) {
-            let only = Mutant.creditorNotErased.isPlanted ? KeyDigest.of(.holder, row.holder) : nil
+            // Nil erases all former holders.
+            var only: UInt128?
+            plant(.creditorNotErased) { only = KeyDigest.of(.holder, row.holder) }
             updateTerms(ofHold: row.holdNumber) { $0.eraseFormerHolders(only) }
         }
         if let user = command.user, !row.holder.hasSameUTF8(as: user) {
@@ -75,8 +85,10 @@ extension EventShard {
         return .order(view(ofOrder: index), .first)
     }
 
-    /// Removing the holder also removes the former holders' names. A till's buyers may share one
-    /// user, so nothing else can erase just one of them. A repeated handover erases nobody.
+    /// Whether the command erases the names of the order's former holders. It does if it removes
+    /// the holder's name and address without naming a user. A till's buyers may share one user id,
+    /// so this is the only way to erase just one of them. A repeated handover names a user, so it
+    /// erases nobody.
     private func erasesCreditors(_ command: GiveOrder, of row: OrderRow) -> Bool {
         guard command.user == nil, command.annotations?.holder?.namesSomebody == false else {
             return false
@@ -87,12 +99,12 @@ extension EventShard {
     private mutating func handOver(_ index: OrderIndex, to holder: String, at now: WallTime) {
         ordersByUser.remove(index, for: KeyHash.of(.user, orders[index].row.holder))
         let moment = PastMoment(.handedOver(orders[index].row.holder), at: now)
-        let past = level.retainsOrderHistory ? [moment] : []
+        let history = level.retainsOrderHistory ? [moment] : []
         updateOrder(index) { row in
             let isBuyer = row.user.hasSameUTF8(as: holder)
             row.changeTerms { terms in
                 terms.holder = isBuyer ? nil : holder
-                terms.past += past
+                terms.past += history
             }
         }
         indexByHolder(order: index)

@@ -1,10 +1,20 @@
 import Primitives
 
-// An exchange's hold begins with a copy of the old order's annotations. Staff may correct those
-// before the hold is paid for. Each part that the hold still has as it was copied then follows.
+// Carries late corrections of an order's annotations over to the order that replaces it.
+//
+// An exchange's hold begins with a copy of the old order's annotations: the shop's reference, the
+// metadata, and the holder's name and email address. Staff may correct the old order before the
+// hold is paid for. Each corrected field is then copied again, unless the hold has changed that
+// field itself.
+//
+// For example, a hold copies the name "Jon" and the reference "R1". Then staff correct the old
+// order's name to "John", and the shop sets the hold's reference to "R2". The new order has "John"
+// and "R2".
 
 extension Annotations {
-    /// Sixteen bits of the digest of each part, which are too few to confirm a guessed name.
+    /// Sixteen bits of the digest of each field, from the highest bits down: the reference, the
+    /// metadata, the name and the email address. They show which field has changed, but are too few
+    /// to confirm a guessed name.
     var marks: UInt64 {
         [
             reference.fieldsDigest, metadata.fieldsDigest, (holder?.name).fieldsDigest,
@@ -12,18 +22,24 @@ extension Annotations {
         ].reduce(0) { $0 << 16 | $1 & 0xFFFF }
     }
 
-    /// The change that brings the source's corrections. Nil if there are none.
-    /// - Parameter copied: the source's `marks` when these annotations were copied.
+    /// The change that copies the source's corrections to these annotations. Nil if there are none.
+    /// - Parameter copied: the source's `fingerprints` when these annotations were copied.
     fileprivate func corrections(in source: Annotations, since copied: UInt64) -> Annotations? {
-        let (own, present) = (marks ^ copied, source.marks ^ copied)
-        let follows = [48, 32, 16, 0].map { own >> $0 & 0xFFFF == 0 && present >> $0 & 0xFFFF != 0 }
-        guard follows.contains(true), !Mutant.correctionLost.isPlanted else { return nil }
+        // A field's bits are zero if it is still as it was copied.
+        let (ownChanges, sourceChanges) = (marks ^ copied, source.marks ^ copied)
+        // For each field, in the order of `fingerprints`: whether only the source has changed it.
+        let follows = [48, 32, 16, 0].map {
+            ownChanges >> $0 & 0xFFFF == 0 && sourceChanges >> $0 & 0xFFFF != 0
+        }
+        guard follows.contains(true) else { return nil }
+        if Mutant.correctionLost.isPlanted { return nil }
         var (change, person) = (Annotations(), holder ?? .blank)
         if follows[0] { change.reference = source.reference ?? .blank }
         if follows[1] { change.metadata = source.metadata ?? .blank }
         if follows[2] { person.name = source.holder?.name }
         // A hold that names somebody else must not get the old order's address.
-        let isSamePerson = own >> 16 & 0xFFFF == 0 || (own ^ present) >> 16 & 0xFFFF == 0
+        let isSamePerson =
+            ownChanges >> 16 & 0xFFFF == 0 || (ownChanges ^ sourceChanges) >> 16 & 0xFFFF == 0
         if follows[3], isSamePerson { person.email = source.holder?.email }
         if follows[2] || follows[3] { change.holder = person }
         return change
@@ -31,8 +47,9 @@ extension Annotations {
 }
 
 extension EventShard {
-    /// Called when a payment begins and when it books its hold. In between, the provider must get
-    /// the same annotations in every attempt.
+    /// Copies the old order's corrections to the hold. This happens only when a payment begins and
+    /// when it books the hold, because in between the provider must get the same annotations in
+    /// every attempt.
     /// - Parameter inherited: the old order's annotations, if that order is of another event.
     mutating func followCorrections(_ inherited: Annotations?, into slot: HoldSlot) {
         guard !holdTerms.isEmpty, let terms = holdTerms[forRules: holds[slot].row.number],
@@ -79,9 +96,9 @@ extension Inventory {
             else { return nil }
             return terms.moveSource.map { (hold.user, $0.order.id) }
         }
-        guard let move, let (place, index) = locate(move.order) else { return nil }
-        let former = eventShards[place].orders[index].row
-        var all = eventShards[place].annotations(inheritedFrom: former, by: move.user)
+        guard let move, let (shardNumber, index) = locate(move.order) else { return nil }
+        let former = eventShards[shardNumber].orders[index].row
+        var all = eventShards[shardNumber].annotations(inheritedFrom: former, by: move.user)
         for case .shard(former.id.shard, let change) in changes().map(\.unsigned) {
             // An order with pledged seats can't be handed over.
             if case .giveOrder(let change) = change, change.order == former.id,
@@ -90,7 +107,8 @@ extension Inventory {
                 all = all.changed(by: change.annotations)
             } else if case .erasePersonalData(let erasure) = change,
                 erasure.user == KeyDigest.of(.holder, move.user),
-                Owner.isVisible(eventShards[place].owner(ofOrder: index), to: erasure.organization)
+                Owner.isVisible(
+                    eventShards[shardNumber].owner(ofOrder: index), to: erasure.organization)
             {
                 all = Annotations(reference: all.reference)
             }
@@ -101,7 +119,8 @@ extension Inventory {
 }
 
 extension Command {
-    /// Whether `inheritance(of:after:)` has to know of it.
+    /// Whether the command can change an order's annotations, so that `inheritance(of:after:)` has
+    /// to take it into account.
     @inline(__always) package var changesInheritance: Bool {
         if case .shard(_, .hold) = self { return false }
         if case .shard(_, .giveOrder) = unsigned { return true }

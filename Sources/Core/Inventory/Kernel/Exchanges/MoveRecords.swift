@@ -1,7 +1,11 @@
 package import Primitives
 
-// A move is an exchange for seats of another event. The two events may be in different shards, so
-// it takes several commands. Sources/Core/README.md describes the steps.
+// The records of a *move*, which is an exchange for seats of another event. The two events may be
+// in different shards, so a move takes several commands. `MoveRules.swift` has an example.
+//
+// While the new hold is being paid for, the old seats are *pledged* to it: nothing else may cancel,
+// exchange or hand them over. The money for the old seats stays with the payment that took it. So a
+// refund for the new seats is *passed on* to that payment.
 
 /// The id of something that may be in another shard. The log stores other ids without their shard.
 package struct RemoteID<Kind: ResourceKind>: Hashable, Sendable, FieldValue {
@@ -30,9 +34,9 @@ package struct MoveSource: Hashable, Sendable {
     package var names: [String]
     /// The price that was paid for the seats, in minor units.
     package var worth: Int64
-    /// Their order's `ownership`.
+    /// The old order's `ownershipDigest` when the hold was made.
     package var holder: UInt128
-    /// The key that has sold them. Nil if there is none, or several.
+    /// The API key that has sold the seats. Nil if there is none, or several.
     package var seller: String?
     package init(order: OrderID, seats: [SeatIndex], names: [String], worth: Int64, holder: String)
     {
@@ -99,7 +103,8 @@ extension Move: FieldValue {
     }
 }
 
-/// A payment that has succeeded after its hold ended, and so after the hold's pledge.
+/// A payment that has succeeded after its hold had ended, when the hold's pledge may already have
+/// been released. The old seats must be pledged again before it can book the hold.
 package struct LatePayment: Hashable, Sendable {
     var hold: RemoteID<HoldKind>
     var payment: RemoteID<PaymentKind>
@@ -122,7 +127,8 @@ extension LatePayment: FieldValue {
     }
 }
 
-/// A refund of another event, by its hold and its number there, and the refunds here that make it.
+/// A refund that another event has passed on to this one. `hold` and `number` identify it there,
+/// and `refunds` has the numbers of the refunds here that pay it.
 struct PassedRefund: Hashable, Sendable {
     var hold: RemoteID<HoldKind>
     var number: UInt64
@@ -152,8 +158,9 @@ extension OrderCredit: FieldValue {
 /// from applied state, and may propose it any number of times.
 package struct MoveStep: Hashable, Sendable {
     package enum Action: Hashable, Sendable {
-        /// Keeps the seats for the hold, so that it can be paid for. `holder` is the `ownership`
-        /// that the order must still have, and `taker` is the digest of the hold's user.
+        /// Locks the seats for the hold, so that it can be paid for. `holder` is the
+        /// `ownershipDigest` that the order must still have, and `taker` is the digest of the
+        /// hold's user.
         case pledge(seats: [SeatIndex], holder: UInt128, taker: UInt128)
         /// The hold has ended unpaid.
         case release
@@ -166,12 +173,14 @@ package struct MoveStep: Hashable, Sendable {
     package var order: OrderID
     package var hold: HoldID
     package var action: Action
-    /// Only for a pledge. It then lasts until this payment is booked or due back.
+    /// Set if the seats are pledged for a late payment. The pledge then lasts until that payment
+    /// has booked its hold, or its refund is due.
     package var latePayment: LatePayment?
-    /// Only for a refund.
+    /// For a refund: whether it is a goodwill refund, for which no seat is given back.
     package var isGoodwill = false
-    /// True or nil. Turns a refund's step round: `order` is the new order, whose own refund with
-    /// that number is due again, because the old order's refund hasn't reached the buyer after all.
+    /// True if a refund that was passed on has *bounced*: it hasn't reached the buyer after all.
+    /// Otherwise nil. Such a step goes in the opposite direction. `order` is then the new order,
+    /// whose own refund with that number becomes due again.
     package var hasBounced: Bool?
     package init(order: OrderID, hold: HoldID, _ action: Action) {
         self.order = order

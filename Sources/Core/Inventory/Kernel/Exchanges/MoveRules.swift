@@ -1,43 +1,57 @@
 import Primitives
 
+// The rules of a *move*, which is an exchange for seats of another event. A command touches only
+// one shard, so a move takes several commands. The leader finds them with `MoveSteps.swift`.
+//
+// For example, a buyer has paid 50 EUR for A-1 on Friday, and wants B-1 on Saturday, for 80 EUR.
+// 1. Saturday's shard makes a hold of B-1 that names A-1 and its worth.
+// 2. Friday's shard *pledges* A-1 to that hold, so nothing else can cancel or exchange it.
+// 3. The buyer pays 30 EUR, and Saturday's shard books B-1. The new order also gets a stand-in
+//    payment of 50 EUR, because the real money stays with Friday's payment.
+// 4. Friday's shard finishes the move, which frees A-1.
+//
+// If B-1 is cancelled later, the refund of the stand-in payment is *passed on* to Friday's payment.
+// If that refund *bounces*, or fails after it was confirmed, Saturday's refund is due again.
+
 /// The side of a move that gives seats back.
 extension EventShard {
     /// The plan has the order's index, and the position among its moves. A new move comes last.
     func decideMoveStep(_ step: MoveStep) -> Decision<(order: OrderIndex, move: Int)> {
-        // A forgotten event still has to pass a bounce on.
+        // A bounce must also reach the orders of a forgotten event, which `orderIndex` hides.
         guard
             let index = step.hasBounced == true
                 ? self.place(of: step.order) : orderIndex(step.order)
         else { return .refuse(.notFound(.order)) }
         let row = orders[index].row
-        let place = row.moves.firstIndex { $0.hold.id == step.hold }
-        switch (step.action, place) {
+        let moveIndex = row.moves.firstIndex { $0.hold.id == step.hold }
+        switch (step.action, moveIndex) {
         case (.refund(let number, _), _) where step.hasBounced == true:
             let refund = RefundIndex(number: number)
-            let isNews =
+            let wasConfirmed =
                 refunds.contains(refund) && refunds[refund].row.status == .confirmed
                 && needsPassingOn(refunds[refund].row)
                 && orderIndex(ofPayment: refunds[refund].row.paymentIndex) == index
-            return isNews ? .perform((index, 0)) : .answer(.done)
+            return wasConfirmed ? .perform((index, 0)) : .answer(.done)
         case (.pledge(let seats, let holder, _), nil):
             guard canMove(seats, ofOrder: index), holder == ownership(of: row) else {
                 return .refuse(.holdReleased)
             }
             if row.hasPledged(anyOf: seats) { return .refuse(.optionRefused(.seatsPledged)) }
             return .perform((index, row.moves.count))
-        case (.release, let place?), (.finish, let place?):
-            return row.moves[place].isPledge ? .perform((index, place)) : .answer(.done)
-        case (.refund(let number, let amount), let place?):
-            let move = row.moves[place]
+        case (.release, let moveIndex?), (.finish, let moveIndex?):
+            return row.moves[moveIndex].isPledge ? .perform((index, moveIndex)) : .answer(.done)
+        case (.refund(let number, let amount), let moveIndex?):
+            let move = row.moves[moveIndex]
             if move.refundsPassed.contains(number) { return .answer(.done) }
             let isCovered = 0 < amount && amount <= move.funds.total
-            return isCovered ? .perform((index, place)) : .refuse(.notFound(.payment))
+            return isCovered ? .perform((index, moveIndex)) : .refuse(.notFound(.payment))
         case (.refund, nil): return .refuse(.notFound(.payment))
         case (.pledge, _?), (.release, nil), (.finish, nil): return .answer(.done)
         }
     }
 
-    /// A cancelled event refunds its orders, and an archived one has taken place.
+    /// Whether the order may give these seats up for a move. It may not if its event is cancelled,
+    /// because the order is then refunded, or archived, because the show has taken place.
     func canMove(_ seats: [SeatIndex], ofOrder index: OrderIndex) -> Bool {
         let row = orders[index].row
         return row.status == .confirmed && !isArchived(order: index)
@@ -74,38 +88,38 @@ extension EventShard {
     }
 
     private mutating func finish(
-        _ place: Int, ofOrder index: OrderIndex, as successor: OrderID, credit: Int64,
+        _ moveIndex: Int, ofOrder index: OrderIndex, as successor: OrderID, credit: Int64,
         at now: WallTime
     ) {
         let row = orders[index].row
-        let seats = row.moves[place].seats
-        let share = price(of: seats, ofHold: row.holdNumber, event: row.eventIndex)
+        let seats = row.moves[moveIndex].seats
+        let oldWorth = price(of: seats, ofHold: row.holdNumber, event: row.eventIndex)
         let funds = takeFunds(
-            ofOrder: index, for: ReturnedSeats(seats: seats, worth: share),
+            ofOrder: index, for: ReturnedSeats(seats: seats, worth: oldWorth),
             keeping: max(0, credit), at: now)
         // Finished moves come first, so their positions never change.
         let finished = row.moves.count { !$0.isPledge }
         updateMoves(ofOrder: index) { moves in
-            var move = moves.remove(at: place)
+            var move = moves.remove(at: moveIndex)
             (move.successor, move.movedAt, move.funds) = (RemoteID(successor), now, funds)
             moves.insert(move, at: finished)
         }
-        takeSeats(seats, worth: share, fromOrder: index, for: .moved(finished), at: now)
+        takeSeats(seats, worth: oldWorth, fromOrder: index, for: .moved(finished), at: now)
         noteMove(orders[index].row.moves[finished], ofOrder: index, at: now)
         endImpossibleExchanges(ofOrder: index, at: now)
     }
 
     private mutating func passRefund(
-        _ number: UInt64, _ amount: Int64, isGoodwill: Bool, to place: Int,
+        _ number: UInt64, _ amount: Int64, isGoodwill: Bool, to moveIndex: Int,
         ofOrder index: OrderIndex, at now: WallTime
     ) {
-        var move = orders[index].row.moves[place]
+        var move = orders[index].row.moves[moveIndex]
         let returned = ReturnedSeats(
             seats: move.seats, worth: 0, goodwill: isGoodwill ? UInt128(number) : nil)
         let funds = move.funds.take(amount)
         move.refundsPassed.append(number)
-        updateMoves(ofOrder: index) { $0[place] = move }
-        // The order that lost seats counts this refund already.
+        updateMoves(ofOrder: index) { $0[moveIndex] = move }
+        // The new order already counts this refund, so this order must not count it, too.
         updateOrder(index) { $0.changeTerms { $0.refundedElsewhere -= amount } }
         let before = refunds.endIndex
         for fund in funds { giveBack(fund, ofOrder: index, for: returned, at: now) }
@@ -124,12 +138,14 @@ extension EventShard {
             }
         }
         notePledges(ofOrder: index)
-        // Winding up skips orders with pledged seats.
+        // A cancelled event skips orders with pledged seats when it cancels its orders, so that
+        // search must begin again.
         let event = orders[index].row.eventIndex
         if events[event].isCancelled { noteCancellation(ofEvent: event) }
     }
 
-    /// An event isn't archived or purged while seats of its orders are pledged.
+    /// Keeps `pledgedOrders` up to date. It also counts the order as awaited, so that its event
+    /// isn't archived or purged while seats are pledged.
     mutating func notePledges(ofOrder index: OrderIndex) {
         let row = orders[index].row
         events[row.eventIndex].awaitedCount +=
@@ -153,7 +169,7 @@ extension EventShard {
         updateHold(slot) { $0.amount = price }
         let credit = min(price, source.worth)
         guard credit > 0 else { return }
-        // A client's key can't have a control character.
+        // The key begins with a tab, so no client's idempotency key can be the same.
         var payment = PaymentRow(
             number: payments.endIndex.number,
             id: PaymentID(beside: row.id, bits: KeyDigest.of(.move, row.id.text)),

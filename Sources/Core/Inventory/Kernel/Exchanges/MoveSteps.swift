@@ -1,8 +1,16 @@
 import Primitives
 
-/// Finds the next step of a move by comparing its two shards. Each step rests on a fact that can't
-/// change any more, such as that a hold has ended, so it doesn't matter when the step is applied.
-/// All shards must be at the same entry.
+/// Finds the next command of a *move*, which is an exchange for seats of another event.
+/// `MoveRules.swift` applies these commands, and has an example of a whole move. The leader
+/// remembers nothing about a move, but compares the two shards, which must be at the same entry.
+/// Each step rests on a fact that can't change any more, so it doesn't matter when the step is
+/// applied.
+///
+/// For example, an order's seat is *pledged* to a hold of another event, which means that it is
+/// locked while that hold is paid for. If the hold is booked, the next step is `finish`. If it has
+/// ended unpaid, the next step is `release`. While it can still be paid for, there is no step.
+///
+/// A *cold* order is an order of an archived event that may only be in its shard's file.
 extension Inventory {
     /// The seats that a new hold of `event` would replace, and the annotations that it inherits.
     /// - Parameter hold: the user and the idempotency key. A repeated request is only checked for
@@ -10,39 +18,36 @@ extension Inventory {
     package func moveSource(
         _ exchange: SeatExchange, to event: EventID, for hold: (user: String, key: String)
     ) throws(Refusal) -> (source: MoveSource, inherited: Annotations) {
-        guard let (place, index) = locate(exchange.order),
+        guard let (shardNumber, index) = locate(exchange.order),
             let target = self.event(event)
         else { throw .optionRefused(.orderNotExchangeable) }
-        let row = eventShards[place].orders[index].row
-        let former = eventShards[place].view(ofOrder: index).event.content
+        let row = eventShards[shardNumber].orders[index].row
+        let former = eventShards[shardNumber].view(ofOrder: index).event.content
         let isSameUser = row.holder.hasSameUTF8(as: hold.user)
         if !hasHold(of: hold.user, key: hold.key, at: event) {
             // Money never moves between organizations.
             let organizations = [former, target.content].map { Owner($0.event.owner).organization }
-            guard eventShards[place].canMove(row.seats, ofOrder: index),
+            guard eventShards[shardNumber].canMove(row.seats, ofOrder: index),
                 organizations[0] == organizations[1]
             else {
-                throw eventShards[place].refusal(ifReplaced: index)
+                throw eventShards[shardNumber].refusal(ifReplaced: index)
                     ?? .optionRefused(.orderNotExchangeable)
             }
-            guard
-                former.event.currency == target.content.event.currency
-                    || Mutant.currenciesMixed.isPlanted
-            else {
-                throw .optionRefused(.otherCurrency)
-            }
+            var isSameCurrency = former.event.currency == target.content.event.currency
+            plant(.currenciesMixed) { isSameCurrency = true }
+            guard isSameCurrency else { throw .optionRefused(.otherCurrency) }
             guard row.has(exchange.seats) else { throw .optionRefused(.seatsNotInOrder) }
             guard isSameUser || exchange.changesHands else { throw .optionRefused(.seatsOfAnother) }
         }
         var source = MoveSource(
             order: row.id, seats: exchange.seats,
             names: exchange.seats.map { former.layout.seatName($0) },
-            worth: eventShards[place].price(
+            worth: eventShards[shardNumber].price(
                 of: exchange.seats, ofHold: row.holdNumber, event: row.eventIndex),
             holder: row.holder)
-        source.holder = eventShards[place].ownership(of: row)
-        source.seller = eventShards[place].onlySeller(ofOrder: index)
-        return (source, eventShards[place].annotations(inheritedFrom: row, by: hold.user))
+        source.holder = eventShards[shardNumber].ownership(of: row)
+        source.seller = eventShards[shardNumber].onlySeller(ofOrder: index)
+        return (source, eventShards[shardNumber].annotations(inheritedFrom: row, by: hold.user))
     }
 
     /// The ticket type of each of these seats. Empty if none of them has one.
@@ -56,13 +61,13 @@ extension Inventory {
     }
 
     private func hasHold(of user: String, key: String, at id: EventID) -> Bool {
-        guard let (place, event) = locate(id) else { return false }
+        guard let (shardNumber, event) = locate(id) else { return false }
         let hash = KeyHash.of(.hold, eventNumber: event.number, user, key)
-        return eventShards[place].holds.place(ofKey: hash) != nil
+        return eventShards[shardNumber].holds.place(ofKey: hash) != nil
     }
 
-    /// The step that must come before the hold is paid for. Nil if the hold isn't a move, or
-    /// is no longer held.
+    /// The step that pledges the old seats, which must come before the hold is paid for. Nil if the
+    /// hold isn't a move, or is no longer held.
     package func pledge(for id: HoldID) -> MoveStep? {
         read(id.shard) { shard in
             guard !shard.holdTerms.isEmpty, let slot = shard.holdPlace(id) else { return nil }
@@ -71,13 +76,13 @@ extension Inventory {
         }
     }
 
-    /// The step that must come before a payment can book a hold that has ended. Nil if the hold
-    /// isn't a move, or if the payment couldn't have the seats anyway.
+    /// The step that pledges the old seats again, so that a late payment can book a hold that has
+    /// ended. Nil if the hold isn't a move, or if the payment couldn't have the seats anyway.
     package mutating func pledge(forLate id: PaymentID, reference: String, by level: FeatureLevel)
         -> MoveStep?
     {
-        guard level.pledgesForLatePayments, let place = place(id.shard) else { return nil }
-        return eventShards[place].ask(by: level) { shard in
+        guard level.pledgesForLatePayments, let shardNumber = place(id.shard) else { return nil }
+        return eventShards[shardNumber].ask(by: level) { shard in
             guard let index = shard.paymentIndex(id),
                 let slot = shard.orders[shard.orderIndex(ofPayment: index)].holdSlot,
                 !shard.holds[slot].row.status.isLive,
@@ -95,12 +100,13 @@ extension Inventory {
 
     /// The step that ends one of the order's pledges. Nil while their holds can still be paid for.
     package func settlement(ofPledgeOf id: OrderID) -> Command? {
-        guard let place = place(id.shard), !eventShards[place].pledgedOrders.numbers.isEmpty,
-            let index = eventShards[place].orderIndex(id)
+        guard let shardNumber = place(id.shard),
+            !eventShards[shardNumber].pledgedOrders.numbers.isEmpty,
+            let index = eventShards[shardNumber].orderIndex(id)
         else { return nil }
-        for move in eventShards[place].orders[index].row.moves where move.isPledge {
+        for move in eventShards[shardNumber].orders[index].row.moves where move.isPledge {
             let hold = move.hold.id
-            let late = eventShards[place].orders[index].row.terms?.latePayments
+            let late = eventShards[shardNumber].orders[index].row.terms?.latePayments
             if let late = late?.first(where: { $0.hold.id == hold }),
                 let report = read(hold.shard, { $0.report(of: late) })
             {
@@ -115,11 +121,11 @@ extension Inventory {
     }
 
     /// The next step for a refund whose money a payment of another event holds.
-    private func step(forRefund index: RefundIndex, in place: Int) -> Command? {
-        let refund = eventShards[place].refunds[index].row
-        let payer = eventShards[place].orderIndex(ofPayment: refund.paymentIndex)
-        let order = eventShards[place].orders[payer].row
-        guard let source = eventShards[place].moveSource(ofHold: order.holdNumber)?.order.id,
+    private func step(forRefund index: RefundIndex, in shardNumber: Int) -> Command? {
+        let refund = eventShards[shardNumber].refunds[index].row
+        let payer = eventShards[shardNumber].orderIndex(ofPayment: refund.paymentIndex)
+        let order = eventShards[shardNumber].orders[payer].row
+        guard let source = eventShards[shardNumber].moveSource(ofHold: order.holdNumber)?.order.id,
             let other = self.place(source.shard)
         else { return nil }
         if let settlement = settlement(ofPledgeOf: source) { return settlement }
@@ -138,93 +144,104 @@ extension Inventory {
         }
         // If the other event was forgotten before it was asked, a person has to return the money.
         // A refund that has bounced was passed on, and that event's rows only go once it is paid.
-        let wasPassedOn = others != nil || refund.wait == .payout
-        var word = ObserveRefund(refund: refund.id, reference: "")
-        if case .refused = outcome, !wasPassedOn || Mutant.forgottenRefundFails.isPlanted {
-            word.word = .failed
-        }
-        return .shard(refund.id.shard, .observeRefund(word))
+        var wasPassedOn = others != nil || refund.wait == .payout
+        plant(.forgottenRefundFails) { wasPassedOn = false }
+        var report = ObserveRefund(refund: refund.id, reference: "")
+        if case .refused = outcome, !wasPassedOn { report.word = .failed }
+        return .shard(refund.id.shard, .observeRefund(report))
     }
 
-    /// The step that tells another event that its refund is still owed. That event then counts it,
-    /// and keeps its creditor's order. Nil if it knows.
-    private func step(forBounced index: RefundIndex, in place: Int) -> Command? {
-        guard appliedLevel.keepsCreditors, !Mutant.bounceNotPassedBack.isPlanted,
-            let (move, refund) = eventShards[place].request(behind: index),
+    /// The step that tells the new order's event that a refund for it has bounced, and is owed
+    /// again. That event then counts the refund as due, and keeps the order of the person who is
+    /// owed the money. Nil if it already knows.
+    private func step(forBounced index: RefundIndex, in shardNumber: Int) -> Command? {
+        if Mutant.bounceNotPassedBack.isPlanted { return nil }
+        guard appliedLevel.keepsCreditors,
+            let (move, refund) = eventShards[shardNumber].request(behind: index),
             let order = move.successor?.id, let other = self.place(order.shard)
         else { return nil }
         var step = MoveStep(
             order: order, hold: move.hold.id, .refund(number: refund.number, amount: 0))
         step.hasBounced = true
-        let isKnown = queries(for: order).isEmpty
-        return isKnown && eventShards[other].decideMoveStep(step).answer != nil ? nil : step.command
+        let isInMemory = queries(for: order).isEmpty
+        return isInMemory && eventShards[other].decideMoveStep(step).answer != nil
+            ? nil : step.command
     }
 
-    /// Whether another event has yet to learn how this one's refund for it has ended. After a
-    /// purge, it would take a refund that has succeeded for a failed one, and owe the money again.
-    func isAskedForRefund(event: EventIndex, in place: Int) -> Bool {
+    /// Whether another event has passed a refund on to this event, and has yet to learn the result.
+    /// This event must not be purged until then. The other event would take a refund that has
+    /// succeeded for a failed one, and owe the money again.
+    func isAskedForRefund(event: EventIndex, in shardNumber: Int) -> Bool {
         shards.dropLast().contains { id in
             read(id) { shard in
                 shard.refundsToPassOn.numbers.contains { index in
                     let payer = shard.orderIndex(ofPayment: shard.refunds[index].row.paymentIndex)
                     let source = shard.moveSource(ofHold: shard.orders[payer].row.holdNumber)?.order
-                    guard let source, source.id.shard == eventShards[place].id else { return false }
-                    // A shelved order has no due refund, so the wait for it is short.
-                    guard let order = eventShards[place].place(of: source.id) else { return true }
-                    return eventShards[place].orders[order].row.eventIndex == event
+                    guard let source, source.id.shard == eventShards[shardNumber].id else {
+                        return false
+                    }
+                    // The old order may be cold, so its event is unknown, and the purge waits. A
+                    // cold order has no due refund, so that wait is short.
+                    guard let order = eventShards[shardNumber].place(of: source.id) else {
+                        return true
+                    }
+                    return eventShards[shardNumber].orders[order].row.eventIndex == event
                 }
             } == true
         }
     }
 
-    /// The step to propose in place of one that had to wait for a shelved order. The next search
-    /// would be too late, because the order may have left memory again by then.
+    /// The step to propose once the cold order that `command` needed has been loaded. The next
+    /// regular search would be too late, because the order may have left memory again by then.
     package func moveStep(afterLoadingFor command: Command) -> Command? {
         guard case .shard(_, .moveStep(let waiting)) = command,
             waiting.hasBounced == nil, case .refund(let number, _) = waiting.action,
-            let place = place(waiting.hold.shard),
-            eventShards[place].refundsToPassOn.numbers.contains(RefundIndex(number: number))
+            let shardNumber = place(waiting.hold.shard),
+            eventShards[shardNumber].refundsToPassOn.numbers.contains(RefundIndex(number: number))
         else { return nil }
-        return step(forRefund: RefundIndex(number: number), in: place)
+        return step(forRefund: RefundIndex(number: number), in: shardNumber)
     }
 
-    /// The next step that a client should see the result of, after it has booked or cancelled the
-    /// order.
+    /// The next step that must be applied before a client gets its answer, after it has booked or
+    /// cancelled the order. Nil if there is none.
     package func moveStep(after order: OrderView) -> Command? {
         if let source = order.terms?.move, let step = settlement(ofPledgeOf: source.order) {
             return step
         }
-        guard let place = place(order.id.shard),
-            !eventShards[place].refundsToPassOn.numbers.isEmpty,
-            let index = eventShards[place].orderIndex(order.id),
-            let first = eventShards[place].lineage(ofOrder: index).last
+        guard let shardNumber = place(order.id.shard),
+            !eventShards[shardNumber].refundsToPassOn.numbers.isEmpty,
+            let index = eventShards[shardNumber].orderIndex(order.id),
+            let first = eventShards[shardNumber].lineage(ofOrder: index).last
         else { return nil }
-        return eventShards[place].orders[first].payments
-            .flatMap { eventShards[place].payments[$0].refunds }
+        return eventShards[shardNumber].orders[first].payments
+            .flatMap { eventShards[shardNumber].payments[$0].refunds }
             .filter {
-                let refund = eventShards[place].refunds[$0].row
-                return refund.status == .due && eventShards[place].needsPassingOn(refund)
+                let refund = eventShards[shardNumber].refunds[$0].row
+                return refund.status == .due && eventShards[shardNumber].needsPassingOn(refund)
             }
-            .lazy.compactMap { step(forRefund: $0, in: place) }.first
+            .lazy.compactMap { step(forRefund: $0, in: shardNumber) }.first
     }
 
-    /// Steps for the next pledges and refunds, looking at `count` of each at most.
+    /// Steps for the next pledges, refunds to pass on, and bounced refunds. Checks at most `count`
+    /// of each.
     package func moveSteps(_ search: inout MoveSearch, lookingAt count: Int) -> [Command] {
         var steps: [Command] = []
         for _ in 0..<count {
             let next = search.pledges.next(of: shardCount) {
                 eventShards[$0].pledgedOrders.next(after: $1)
             }
-            guard let (place, index) = next else { break }
-            let order = eventShards[place].orders[index].row.id
+            guard let (shardNumber, index) = next else { break }
+            let order = eventShards[shardNumber].orders[index].row.id
             if let step = settlement(ofPledgeOf: order) { steps.append(step) }
         }
         for _ in 0..<count {
             let next = search.refunds.next(of: shardCount) {
                 eventShards[$0].refundsToPassOn.next(after: $1)
             }
-            guard let (place, index) = next else { break }
-            if let step = step(forRefund: index, in: place) ?? step(forBounced: index, in: place) {
+            guard let (shardNumber, index) = next else { break }
+            if let step = step(forRefund: index, in: shardNumber)
+                ?? step(forBounced: index, in: shardNumber)
+            {
                 steps.append(step)
             }
         }
@@ -232,8 +249,8 @@ extension Inventory {
             let next = search.due.next(of: shardCount) {
                 eventShards[$0].dueRefunds.next(after: $1)
             }
-            guard let (place, index) = next else { break }
-            if let step = step(forBounced: index, in: place) { steps.append(step) }
+            guard let (shardNumber, index) = next else { break }
+            if let step = step(forBounced: index, in: shardNumber) { steps.append(step) }
         }
         if search.due.isOver { search.due = ShardWalk() }
         if search.pledges.isOver { search.pledges = ShardWalk() }

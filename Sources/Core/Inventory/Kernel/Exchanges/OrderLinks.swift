@@ -1,7 +1,13 @@
 import Primitives
 
-/// A command's outcome comes from one shard, but an order also depends on the orders that exchanges
-/// connect it with. These may be in other shards, so they are looked up when the order is shown.
+/// Completes an order's view with facts from the orders that exchanges connect it with: its open
+/// refunds, disputes over its money, and whether its buyer may see those orders. A command's
+/// outcome comes from one shard, and these orders may be in others, so they are looked up when the
+/// order is shown.
+///
+/// For example, Ann exchanges order 1 for order 2, so order 1 shows her the id of order 2. Once she
+/// has given order 2 to Ben, it no longer does, because anyone who knows an order's id can read its
+/// tickets.
 extension Inventory {
     package func withLinks(_ order: OrderView) -> OrderView {
         let hasLinks =
@@ -23,7 +29,9 @@ extension Inventory {
         return order
     }
 
-    /// A reissue cuts the link in both directions.
+    /// Marks the old order of an exchange as somebody else's, so that buyers don't see its id. That
+    /// is done if its holder isn't `own`, and always after a reissue, whose purpose is to separate
+    /// the two orders.
     func hideFormerOrder(in terms: inout HoldTermsView?, from own: @autoclosure () -> HolderMarks?)
     {
         guard let former = terms?.exchange?.order ?? terms?.move?.order else { return }
@@ -45,22 +53,22 @@ extension Inventory {
     private func disputes(ofCreditsOf id: OrderID, isCancelled: Bool) -> [Dispute.Status] {
         var found: [Dispute.Status] = []
         var (order, hold) = (id, HoldID?.none)
-        while let (place, index) = locate(order) {
-            let terms = eventShards[place].orders[index].row.terms
+        while let (shardNumber, index) = locate(order) {
+            let terms = eventShards[shardNumber].orders[index].row.terms
             let funds =
                 hold == nil ? terms?.credits : terms?.moves.first { $0.hold.id == hold }?.funds
             // A cancellation has spent the credits, so any earlier payment may have held them.
-            let places =
+            let paymentIndices =
                 isCancelled
-                ? eventShards[place].lineage(ofOrder: index)
-                    .flatMap { eventShards[place].orders[$0].payments }
+                ? eventShards[shardNumber].lineage(ofOrder: index)
+                    .flatMap { eventShards[shardNumber].orders[$0].payments }
                 : (funds ?? []).map(\.paymentIndex)
-            let payments = places.map { eventShards[place].payments[$0].row }
+            let payments = paymentIndices.map { eventShards[shardNumber].payments[$0].row }
             found += payments.flatMap(\.disputes).map(\.status)
             // Only the first order of a chain within an event can have money from another event.
             guard let moved = payments.first(where: \.isMoved) else { break }
-            let payer = eventShards[place].orders[moved.orderIndex].row
-            guard let source = eventShards[place].moveSource(ofHold: payer.holdNumber) else {
+            let payer = eventShards[shardNumber].orders[moved.orderIndex].row
+            guard let source = eventShards[shardNumber].moveSource(ofHold: payer.holdNumber) else {
                 break
             }
             (order, hold) = (source.order.id, payer.hold)
@@ -69,12 +77,14 @@ extension Inventory {
     }
 }
 
-/// A buyer's link only leads to orders with the same marks. Staff also hand tickets on by changing
-/// only a name or an address, so the same user isn't enough.
+/// Who has an order: the user's id, the name and the email address, in a form that can be compared.
+/// A buyer's link only leads to orders with the same identity. The user alone isn't enough, because
+/// staff also hand tickets on by changing only a name or an address.
 typealias HolderMarks = [[UInt8]]
 
 extension EventShard {
-    /// Nil if an erasure has made it impossible to tell.
+    /// The identity of the person who has the hold or its order. Nil if an erasure has made it
+    /// impossible to tell.
     func holder(ofHold number: UInt64, user: String) -> HolderMarks? {
         let named = annotations(ofHold: number).holder
         if named?.namesSomebody != true, holdTerms[forRules: number]?.isHolderErased == true {

@@ -1,5 +1,9 @@
 import Primitives
 
+// Links an order to its *successors*, which are the orders that have replaced some of its seats in
+// exchanges. For example, if A-1 of order 1 is exchanged for order 2, and later A-2 for order 3,
+// both are successors of order 1, and its view names order 3.
+
 /// The order that has replaced seats of another one.
 package struct Successor: Hashable, Sendable {
     package var order: OrderID
@@ -12,8 +16,9 @@ package struct Successor: Hashable, Sendable {
 }
 
 extension EventShard {
-    /// Called when the order is confirmed or loaded. Orders are loaded in the order of their
-    /// creation, which may not be that of their confirmation.
+    /// Records the order as a successor of the order whose seats it replaces. Called when the order
+    /// is confirmed or loaded. The times of confirmation are compared, because orders are loaded in
+    /// the order of their creation, which may be different.
     mutating func noteSuccessor(_ index: OrderIndex) {
         let row = orders[index].row
         guard let time = row.confirmedAt, let former = formerOrder(ofHold: row.holdNumber),
@@ -38,7 +43,8 @@ extension EventShard {
         return all.sorted()
     }
 
-    /// Nil unless the order's last seats were exchanged or reissued.
+    /// A refusal that names the new order, if this order's last seats were exchanged or reissued.
+    /// Otherwise nil.
     func refusal(ifReplaced index: OrderIndex) -> Refusal? {
         guard orders[index].row.seats.isEmpty else { return nil }
         return successor(ofOrder: index).map { .orderReplaced(by: $0.order) }
@@ -49,12 +55,13 @@ extension EventShard {
         let local = orders[index].successor
         let time = orders.contains(local) ? orders[local].row.confirmedAt : nil
         let moves = orders[index].row.moves
-        guard let place = moves.lastIndex(where: { !$0.isPledge }),
-            time.map({ $0 <= moves[place].movedAt ?? .zero }) ?? true
+        guard let moveIndex = moves.lastIndex(where: { !$0.isPledge }),
+            time.map({ $0 <= moves[moveIndex].movedAt ?? .zero }) ?? true
         else { return successor(.exchanged(orders[index].successor), ofOrder: index) }
-        return successor(.moved(place), ofOrder: index)
+        return successor(.moved(moveIndex), ofOrder: index)
     }
 
+    /// The order that one particular exchange or move has made.
     func successor(_ mark: ExchangeMark, ofOrder index: OrderIndex) -> Successor? {
         switch mark {
         case .exchanged(let order):
@@ -63,12 +70,15 @@ extension EventShard {
             return Successor(
                 order: row.id, changesHands: !row.holder.hasSameUTF8(as: orders[index].row.holder),
                 isReissue: isReissue(order: order))
-        case .moved(let place):
+        case .moved(let moveIndex):
             let moves = orders[index].row.moves
-            guard place < moves.count, let order = moves[place].successor else { return nil }
+            guard moveIndex < moves.count, let order = moves[moveIndex].successor else {
+                return nil
+            }
             return Successor(
                 order: order.id,
-                changesHands: moves[place].taker != KeyDigest.of(.holder, orders[index].row.holder))
+                changesHands: moves[moveIndex].taker
+                    != KeyDigest.of(.holder, orders[index].row.holder))
         }
     }
 }

@@ -1,7 +1,8 @@
 import Primitives
 
-/// A shard's part of the feed: the changes to its orders and events, in log order. Commands in the
-/// log decide how long changes are kept.
+/// A shard's part of the *feed*, which `GET /changes` serves: the changes to its orders and events,
+/// in log order. A change is identified by its log entry and its *step*, which counts the changes
+/// within that entry. Commands in the log decide how long changes are kept.
 struct ChangeFeed: Sendable {
     /// The most changes that a shard keeps, however recent they are. They take about 30 MB.
     static let countMax = 1_000_000
@@ -50,9 +51,9 @@ struct ChangeFeed: Sendable {
     }
 
     /// The position in the whole feed of a change in this shard. Nil after the last change.
-    func position(_ place: Int, in shard: Int) -> FeedPosition? {
-        guard place < changes.places.upperBound else { return nil }
-        let head = changes.head(at: place)
+    func position(_ offset: Int, in shard: Int) -> FeedPosition? {
+        guard offset < changes.places.upperBound else { return nil }
+        let head = changes.head(at: offset)
         return FeedPosition(index: head.index, shard: ShardID(UInt8(shard)), step: head.step)
     }
 }
@@ -88,7 +89,8 @@ extension EventShard {
                 amount: numbers.0, refunded: numbers.1))
     }
 
-    /// The order has lost seats, or has another address.
+    /// Records that the order's tickets have changed, because it has lost seats or has another
+    /// email address.
     mutating func noteNewTickets(ofOrder index: OrderIndex, at now: WallTime) {
         let mark = level.marksChangedTickets ? ExchangeMark.ticketsChanged : 0
         note(.orderChanged, ofOrder: index, subject: mark, at: now)
@@ -100,7 +102,8 @@ extension EventShard {
         journal.changes.feed.append(change)
     }
 
-    /// - Parameter pastEvent: the number of the order's event, if the order isn't in memory.
+    /// Adds a change to the feed in memory, without changing the digest or the journal.
+    /// - Parameter eventOfColdOrder: the number of the order's event, if the order isn't in memory.
     mutating func keep(_ row: FeedRow, pastEvent: UInt32 = 0) {
         let order = OrderIndex(number: row.orderNumber)
         let event =
@@ -122,8 +125,8 @@ extension EventShard {
         }
     }
 
-    /// Entries are forgotten as a whole, so a reader who has the last forgotten entry misses
-    /// nothing.
+    /// Drops the oldest changes that are due. An entry's changes are dropped together, so a reader
+    /// who has read the last dropped entry misses nothing.
     mutating func forgetFeed(_ command: ExpireDue, at now: WallTime) {
         var remaining = Int(command.limit)
         while remaining > 0 {

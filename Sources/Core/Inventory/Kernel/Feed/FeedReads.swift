@@ -1,17 +1,22 @@
 import Primitives
 
+// Reads the *feed* of changes to orders and events, which `GET /changes` serves. Each shard keeps
+// its own changes, so a page merges them by log index, shard, and order within the entry. It also
+// merges in the changes that follow from amended venues, which no shard stores.
+
 extension Inventory {
-    /// At most `limit` changes after `position`, and the position of the last one looked at. Nil if
-    /// some of them are forgotten.
+    /// At most `limit` changes after `position`, and the position of the last one that was
+    /// examined. Nil if the feed has already dropped some of them.
     /// - Parameter organization: if given, other organizations' changes are skipped. `isCut` says
-    ///   that there were too many of those for one call.
+    ///   that the page has ended early because it reached its limit of work.
     package func changes(
         after position: FeedPosition?, limit: Int, in organization: String? = nil
     ) -> (changes: [FeedChange], last: FeedPosition?, isCut: Bool)? {
         var changes: [FeedChange] = []
-        let end = walkFeed(after: position, limit: limit, in: organization) { place, kept, at in
+        let end = walkFeed(after: position, limit: limit, in: organization) {
+            shardNumber, kept, at in
             // The feed no longer shows orders that were purged.
-            guard var change = eventShards[place].view(of: kept.row, at: at) else { return 0 }
+            guard var change = eventShards[shardNumber].view(of: kept.row, at: at) else { return 0 }
             change.event = change.event.map(withPlace)
             change.order = change.order.map(withLinks)
             if change.refund != nil {
@@ -24,8 +29,8 @@ extension Inventory {
         return end.map { (changes, $0.last, $0.isCut) }
     }
 
-    /// Passes `take` each change of a page, with the place of its shard.
-    /// - Parameter take: returns how many parts the change adds to the answer.
+    /// Calls `take` with each change of a page, its shard's number and its position.
+    /// - Parameter take: returns how many seats and prices the change adds to the answer.
     func walkFeed(
         after position: FeedPosition?, limit: Int, in organization: String?,
         _ take: (Int, KeptChange, FeedPosition) -> Int
@@ -36,9 +41,10 @@ extension Inventory {
         // Entries are forgotten as a whole, and a reader may have seen only part of the last one.
         if let position, forgotten > .zero, position < .end(of: forgotten) { return nil }
         // The index of each shard's next change.
-        var next = eventShards.indices.map { place in
-            let (index, step) = position.map { $0.next(in: eventShards[place].id) } ?? (.zero, 0)
-            return eventShards[place].feed.place(of: index, step)
+        var next = eventShards.indices.map { shardNumber in
+            let (index, step) =
+                position.map { $0.next(in: eventShards[shardNumber].id) } ?? (.zero, 0)
+            return eventShards[shardNumber].feed.place(of: index, step)
         }
         var heads = eventShards.indices.map { eventShards[$0].feed.position(next[$0], in: $0) }
         let start = position ?? heads.lazy.compactMap(\.self).min()
@@ -51,28 +57,30 @@ extension Inventory {
         var last: FeedPosition?
         var (count, weight) = (0, 0)
         while count < limit, weight < Self.partsShownMax, let position = nextPosition() {
-            let place = Int(position.shard.rawValue)
+            let shardNumber = Int(position.shard.rawValue)
             let change: KeptChange
             if derived.first?.position == position {
                 change = derived.removeFirst().change
             } else {
-                change = eventShards[place].feed.changes[next[place]]
-                next[place] += 1
-                heads[place] = eventShards[place].feed.position(next[place], in: place)
+                change = eventShards[shardNumber].feed.changes[next[shardNumber]]
+                next[shardNumber] += 1
+                heads[shardNumber] = eventShards[shardNumber].feed.position(
+                    next[shardNumber], in: shardNumber)
             }
             last = position
             if organization != nil,
-                !Owner.isVisible(eventShards[place].owner(of: change), to: organization)
+                !Owner.isVisible(eventShards[shardNumber].owner(of: change), to: organization)
             {
                 weight += Self.skippedChangeWeight
                 continue
             }
             count += 1
-            weight += take(place, change, position)
+            weight += take(shardNumber, change, position)
         }
         let following = nextPosition()
         if let entry = last?.index, following?.index != entry { last = .end(of: entry) }
-        // Readers pass a venue without coming events too, or each poll would search for them again.
+        // At the end, the position moves past the latest change of a venue, even if that affects no
+        // event. Otherwise each poll would search for that venue's events again.
         let amended = FeedPosition.end(of: system.lastAmendedIndex)
         if following == nil, let reached = last ?? position, reached < amended { last = amended }
         return (last, weight >= Self.partsShownMax)

@@ -4,8 +4,9 @@ import Primitives
 /// had been purged when the node started.
 typealias KeptChange = (row: FeedRow, event: UInt32)
 
-/// A queue of changes at about 30 bytes each, because they outlive their orders' stay in memory. A
-/// change keeps its position.
+/// A shard's changes for the feed, oldest first. They are packed into about 30 bytes each, because
+/// they stay in memory even after their orders have left it. A change's offset stays the same when
+/// older changes are removed.
 struct PackedChanges: Sendable {
     private struct Piece {
         var writer = ByteWriter()
@@ -21,7 +22,7 @@ struct PackedChanges: Sendable {
 
     mutating func append(_ change: KeptChange) {
         if newest.starts.count == Self.pieceSize {
-            // Copying leaves the spare capacity behind.
+            // Copies the full piece, to free its spare capacity.
             newest.writer = ByteWriter(appendingTo: newest.writer.bytes.map(\.self))
             full.append(newest)
             newest = Piece()
@@ -37,26 +38,26 @@ struct PackedChanges: Sendable {
         newest = Piece()
     }
 
-    subscript(place: Int) -> KeptChange {
-        read(place) { reader throws(ByteReaderError) in try reader.change() }
+    subscript(offset: Int) -> KeptChange {
+        read(offset) { reader throws(ByteReaderError) in try reader.change() }
     }
 
     /// The change's entry, step and time, without the rest.
-    func head(at place: Int) -> (index: LogIndex, step: UInt32, at: WallTime) {
-        read(place) { reader throws(ByteReaderError) in try reader.changeHead() }
+    func head(at offset: Int) -> (index: LogIndex, step: UInt32, at: WallTime) {
+        read(offset) { reader throws(ByteReaderError) in try reader.changeHead() }
     }
 
     private func read<Value>(
-        _ place: Int, _ body: (inout ByteReader) throws(ByteReaderError) -> Value
+        _ offset: Int, _ body: (inout ByteReader) throws(ByteReaderError) -> Value
     ) -> Value {
-        let number = place / Self.pieceSize - places.lowerBound / Self.pieceSize
+        let number = offset / Self.pieceSize - places.lowerBound / Self.pieceSize
         let piece = number < full.count ? full[number] : newest
-        let start = Int(piece.starts[place % Self.pieceSize])
+        let start = Int(piece.starts[offset % Self.pieceSize])
         var reader = ByteReader(piece.writer.bytes, range: start..<piece.writer.count)
         do throws(ByteReaderError) {
             return try body(&reader)
         } catch {
-            invariantFailure("no change at place \(place): \(error)")
+            invariantFailure("no change at place \(offset): \(error)")
         }
     }
 }

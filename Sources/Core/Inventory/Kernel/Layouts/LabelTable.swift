@@ -1,10 +1,11 @@
 /// Finds the seats of a row by their labels, using open addressing with linear probing (Knuth,
 /// volume 3, 6.4, algorithm L). It is filled one label at a time, because sorting a row of 200,000
-/// would take longer than a node's step may.
+/// would block the node's thread for too long. A label's *appearance* is its form without the
+/// differences that nobody can see, as `Lookalikes.swift` explains.
 struct LabelTable: Sendable {
     /// Positions in the row. At most three of four slots are in use.
     private var slots: [UInt32]
-    /// For labels whose look differs from their spelling.
+    /// For labels whose appearance differs from their spelling.
     private var looks = LookalikeTable()
     private static let vacant = UInt32.max
 
@@ -36,8 +37,8 @@ struct LabelTable: Sendable {
         var slot = label.withUTF8 { firstSlot(of: $0) }
         while slots[slot] != Self.vacant { slot = (slot + 1) & (slots.count - 1) }
         slots[slot] = UInt32(position)
-        if let look = label.appearanceIfDifferent {
-            looks.insert(look, at: position, of: labels, slotCount: slots.count)
+        if let appearance = label.appearanceIfDifferent {
+            looks.insert(appearance, at: position, of: labels, slotCount: slots.count)
         }
     }
 
@@ -53,12 +54,12 @@ struct LabelTable: Sendable {
         return nil
     }
 
-    /// The positions of labels with this look. If there are several, two of them are enough to show
-    /// it.
-    func positions(lookingLike look: [UInt8], in labels: [String]) -> [Int] {
+    /// The positions of labels with this appearance. If there are several, two of them are enough
+    /// to show that.
+    func positions(lookingLike appearance: [UInt8], in labels: [String]) -> [Int] {
         // Labels that are spelled as they look are found by their bytes.
-        let exact = look.withUnsafeBufferPointer { position(of: $0, in: labels) }
-        return (exact.map { [$0] } ?? []) + looks.positions(of: look, in: labels)
+        let exact = appearance.withUnsafeBufferPointer { position(of: $0, in: labels) }
+        return (exact.map { [$0] } ?? []) + looks.positions(of: appearance, in: labels)
     }
 
     private func firstSlot(of label: UnsafeBufferPointer<UInt8>) -> Int {
@@ -66,37 +67,37 @@ struct LabelTable: Sendable {
     }
 }
 
-/// The same by how labels look. Few halls have labels that need this, and the others pay nothing
-/// for it.
+/// Finds the seats of a row by their labels' appearance. Few halls have labels that need this, and
+/// the others pay nothing for it.
 private struct LookalikeTable: Sendable {
-    /// The lower half is a position in the row. The upper half is half of the hash of its look, to
-    /// tell others apart.
+    /// The lower half is a position in the row. The upper half has 32 bits of the hash of its
+    /// label's appearance, to rule most other labels out.
     private var slots: [UInt64] = []
     private static let vacant = UInt64.max
 
-    /// If several labels look the same, only two are kept, because none of them can be found by its
-    /// look.
+    /// If several labels look the same, only two are kept, because that already shows that the
+    /// appearance is ambiguous.
     mutating func insert(
-        _ look: [UInt8], at position: Int, of labels: [String], slotCount: Int
+        _ appearance: [UInt8], at position: Int, of labels: [String], slotCount: Int
     ) {
         if slots.isEmpty { slots = Array(repeating: Self.vacant, count: slotCount) }
-        let (slot, alike) = search(look, in: labels)
+        let (slot, alike) = search(appearance, in: labels)
         guard alike.count < 2 else { return }
-        slots[slot] = hash(of: look) & ~0xFFFF_FFFF | UInt64(position)
+        slots[slot] = hash(of: appearance) & ~0xFFFF_FFFF | UInt64(position)
     }
 
-    func positions(of look: [UInt8], in labels: [String]) -> [Int] {
-        slots.isEmpty ? [] : search(look, in: labels).alike
+    func positions(of appearance: [UInt8], in labels: [String]) -> [Int] {
+        slots.isEmpty ? [] : search(appearance, in: labels).alike
     }
 
-    /// The labels with this look, at most two, and the free slot for another one.
-    private func search(_ look: [UInt8], in labels: [String]) -> (slot: Int, alike: [Int]) {
-        let hash = hash(of: look)
+    /// The labels with this appearance, at most two, and the free slot for another one.
+    private func search(_ appearance: [UInt8], in labels: [String]) -> (slot: Int, alike: [Int]) {
+        let hash = hash(of: appearance)
         var slot = Int(truncatingIfNeeded: hash) & (slots.count - 1)
         var alike: [Int] = []
         while slots[slot] != Self.vacant, alike.count < 2 {
             let position = Int(slots[slot] & 0xFFFF_FFFF)
-            if slots[slot] >> 32 == hash >> 32, labels[position].look == look {
+            if slots[slot] >> 32 == hash >> 32, labels[position].look == appearance {
                 alike.append(position)
             }
             slot = (slot + 1) & (slots.count - 1)
@@ -104,7 +105,7 @@ private struct LookalikeTable: Sendable {
         return (slot, alike)
     }
 
-    private func hash(of look: [UInt8]) -> UInt64 {
-        look.withUnsafeBufferPointer { KeyHash.ofLabel($0) }
+    private func hash(of appearance: [UInt8]) -> UInt64 {
+        appearance.withUnsafeBufferPointer { KeyHash.ofLabel($0) }
     }
 }

@@ -1,5 +1,10 @@
 package import Primitives
 
+// A venue's *layout* is its sections, rows and seats in a fixed order. The rules only know a seat
+// by its index in that order. For example, in a layout that begins with section `Stalls` and row
+// `A`, whose seats are 1 to 20, the seat `Stalls-A-3` has index 2. `Stalls-A` is its row's
+// *prefix*.
+
 /// The seats of one row. Ranges are stored as ranges.
 package enum RowSeats: Hashable, Sendable {
     /// Labels are the decimal numbers from `first` through `last`.
@@ -89,24 +94,24 @@ package final class Layout: Sendable {
     /// The sections with seats, or all sections if there are only standing places.
     let seatedSections: [Int]
 
-    /// Uses the sections without checking them. For a request's sections, `LayoutFault` says
+    /// Uses the sections without checking them. For a request's sections, `LayoutError` says
     /// whether they are valid.
     package convenience init(sections: [LayoutSection], hash: UInt128) {
-        var places: [RowPlace] = []
+        var entries: [RowPlace] = []
         var seat: UInt32 = 0
         for (index, section) in sections.enumerated() {
             for (position, row) in section.rows.enumerated() {
-                places.append(
+                entries.append(
                     RowPlace(
                         row, at: position, in: section, at: index, start: seat,
                         labels: LabelTable(of: row.seats)))
                 seat += UInt32(row.seats.count)
             }
         }
-        self.init(sections: sections, places: places, hash: hash)
+        self.init(sections: sections, places: entries, hash: hash)
     }
 
-    /// - Parameter places: the places of all rows, in order.
+    /// - Parameter entries: one for each row, in order.
     init(sections: [LayoutSection], places: [RowPlace], hash: UInt128) {
         self.sections = sections
         self.hash = hash
@@ -123,15 +128,15 @@ package final class Layout: Sendable {
         seatCount = Int(seat)
         rows = places
         rowStarts = places.map(\.start)
-        let hashes = places.map { place in
-            place.prefix.withUnsafeBufferPointer { Self.prefixHash($0, in: hash) }
+        let hashes = places.map { entry in
+            entry.prefix.withUnsafeBufferPointer { Self.prefixHash($0, in: hash) }
         }
         rowsByHash = places.indices.map(UInt32.init).sorted { hashes[Int($0)] < hashes[Int($1)] }
         prefixHashes = rowsByHash.map { hashes[Int($0)] }
         var lengths: Set<Int> = []
-        for place in places {
-            lengths.insert(place.prefix.count)
-            if let look = place.look { lengths.insert(look.count) }
+        for entry in places {
+            lengths.insert(entry.prefix.count)
+            if let appearance = entry.look { lengths.insert(appearance.count) }
         }
         prefixLengths = lengths.sorted(by: >)
         rowsByAppearance = Dictionary(
@@ -200,47 +205,47 @@ package final class Layout: Sendable {
 
     /// Appends the UTF-8 bytes of the seat's name.
     package func appendName(of seat: SeatIndex, to text: inout [UInt8]) {
-        let place = row(of: seat)
-        let (seats, position) = (seats(of: rows[place]), seat.rawValue - rowStarts[place])
-        text.appendText(countMax: rows[place].prefix.count + 1 + TextCursor.decimalLengthMax) {
-            $0.put(rows[place].prefix)
+        let index = row(of: seat)
+        let (seats, position) = (seats(of: rows[index]), seat.rawValue - rowStarts[index])
+        text.appendText(countMax: rows[index].prefix.count + 1 + TextCursor.decimalLengthMax) {
+            $0.put(rows[index].prefix)
             $0.put("-")
             if case .range(let first, _) = seats { $0.put(decimal: first + position) }
         }
         if case .labels(let labels) = seats { text.appendUTF8(of: labels[Int(position)]) }
     }
 
-    func seats(of place: RowPlace) -> RowSeats { sections[place.section].rows[place.row].seats }
+    func seats(of entry: RowPlace) -> RowSeats { sections[entry.section].rows[entry.row].seats }
 
     /// The section, row and label of a seat of this layout.
     package func place(
         of seat: SeatIndex
     ) -> (section: LayoutSection, row: LayoutRow, label: String) {
-        let place = rows[row(of: seat)]
-        let section = sections[place.section]
-        let row = section.rows[place.row]
-        return (section, row, row.label(Int(seat.rawValue - place.start)))
+        let entry = rows[row(of: seat)]
+        let section = sections[entry.section]
+        let row = section.rows[entry.row]
+        return (section, row, row.label(Int(seat.rawValue - entry.start)))
     }
 
     /// The seat's path in a request, for messages.
     func field(of seat: SeatIndex) -> String {
-        let place = rows[row(of: seat)]
-        let position = seat.rawValue - place.start
-        if sections[place.section].rows[place.row].isStanding {
-            return "sections[\(place.section)].standing"
+        let entry = rows[row(of: seat)]
+        let position = seat.rawValue - entry.start
+        if sections[entry.section].rows[entry.row].isStanding {
+            return "sections[\(entry.section)].standing"
         }
-        return "sections[\(place.section)].rows[\(place.row)].seats[\(position)]"
+        return "sections[\(entry.section)].rows[\(entry.row)].seats[\(position)]"
     }
 
     /// The rows whose seats' names have exactly these bytes before the last dash.
     func rows(withPrefix prefix: [UInt8]) -> [Int] {
         let hash = prefix.withUnsafeBufferPointer { Self.prefixHash($0, in: self.hash) }
         var found: [Int] = []
-        var place = prefixHashes.partitionIndex { $0 >= hash }
-        while place < prefixHashes.count, prefixHashes[place] == hash {
-            let row = Int(rowsByHash[place])
+        var candidate = prefixHashes.partitionIndex { $0 >= hash }
+        while candidate < prefixHashes.count, prefixHashes[candidate] == hash {
+            let row = Int(rowsByHash[candidate])
             if rows[row].prefix == prefix { found.append(row) }
-            place += 1
+            candidate += 1
         }
         return found
     }
@@ -297,10 +302,10 @@ struct RowPlace: Sendable {
 
     /// - Parameter start: the row's first seat.
     init(
-        _ row: LayoutRow, at position: Int, in section: LayoutSection, at place: Int,
+        _ row: LayoutRow, at position: Int, in section: LayoutSection, at sectionIndex: Int,
         start: UInt32, labels: LabelTable
     ) {
-        self.section = place
+        self.section = sectionIndex
         self.row = position
         self.start = start
         self.labels = labels
@@ -355,5 +360,48 @@ extension [UInt32] {
     /// zero.
     fileprivate func lastIndex(startingAtOrBefore value: UInt32) -> Int {
         partitionIndex { $0 > value } - 1
+    }
+}
+
+/// Special properties of a seat in a row.
+package struct SeatMarks: OptionSet, Hashable, Sendable {
+    package let rawValue: UInt8
+    package init(rawValue: UInt8) { self.rawValue = rawValue }
+
+    /// There is an aisle before the seat, so the seats on its two sides are not neighbours.
+    package static let aisleBefore = SeatMarks(rawValue: 1)
+    /// The seat is only chosen for buyers who ask for an accessible one.
+    package static let accessible = SeatMarks(rawValue: 2)
+    static let all: SeatMarks = [.aisleBefore, .accessible]
+}
+
+// Rows by their index in `rows`, and their seats as numbers, for searches for neighbouring seats.
+
+extension Layout {
+    func seats(ofRow row: Int) -> Range<Int> {
+        Int(rows[row].start)..<(row + 1 < rows.count ? Int(rows[row + 1].start) : seatCount)
+    }
+
+    func isStanding(_ row: Int) -> Bool { rows[row].isStanding }
+
+    /// Whether its encoding uses the later version.
+    var hasMarks: Bool { rows.contains { $0.isStanding || !$0.marks.isEmpty } }
+
+    func isAccessible(_ seat: Int, inRow row: Int) -> Bool {
+        !rows[row].marks.isEmpty
+            && rows[row].marks[seat - Int(rows[row].start)].contains(.accessible)
+    }
+
+    /// The first seat after `first` that has an aisle before it, or `end` if there is none.
+    func aisle(inRow row: Int, after first: Int, before end: Int) -> Int {
+        guard !rows[row].marks.isEmpty, first < end else { return end }
+        let start = Int(rows[row].start)
+        return (first + 1..<end).first { rows[row].marks[$0 - start].contains(.aisleBefore) } ?? end
+    }
+
+    /// The index of the section whose id looks like this one. Nil if there is none.
+    package func section(lookingLike id: String) -> Int? {
+        sectionsByID[SeatPrefix(bytes: Array(id.utf8))]
+            ?? sectionsByAppearance[SeatPrefix(bytes: id.look)]?.first
     }
 }

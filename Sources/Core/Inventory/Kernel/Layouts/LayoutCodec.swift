@@ -1,5 +1,8 @@
 package import Primitives
 
+// Encodes a venue's seating layout for the log and the files, and splits the bytes into parts that
+// each fit into a log entry.
+
 /// Why bytes can't be read as a layout.
 package enum LayoutCodecError: Error, Hashable, Sendable {
     case bytes(ByteReaderError)
@@ -97,7 +100,7 @@ extension ImportVenuePart {
     /// Limit for an encoded layout.
     package static let layoutBytesMax = bytesMax * Int(countMax)
 
-    /// A node reads this many bytes in a millisecond or two.
+    /// The usual size of a part. A node decodes this many bytes in a millisecond or two.
     private static let bytesUsual = 32 * 1_024
 
     /// Splits an encoded layout into parts, in order.

@@ -1,7 +1,8 @@
 import Primitives
 
-/// Reads an encoded layout as its bytes arrive, in pieces of any size, because reading a large one
-/// in one go would take longer than a node's step may. `LayoutCodec` defines the encoding.
+/// Decodes a venue's seating layout as its bytes arrive, in pieces of any size, because decoding a
+/// large one at once would block the node's thread for too long. `LayoutCodec` defines the
+/// encoding.
 struct LayoutReader: Sendable {
     /// The next item in the bytes.
     private enum Item: Sendable {
@@ -115,7 +116,8 @@ struct LayoutReader: Sendable {
         case .standing where version == LayoutCodec.version,
             .markedLabels where version == LayoutCodec.version:
             throw .unknownRowKind(kind)
-        // A row without an id is standing places, which no release has written like this.
+        // A row without an id means standing places, and no version has ever encoded those as one
+        // of these kinds.
         case .range where id.isEmpty, .labels where id.isEmpty && version == LayoutCodec.version:
             throw .unknownRowKind(kind)
         case .standing:

@@ -1,5 +1,10 @@
 import Primitives
 
+// Checks that the seats of a new layout have unique names. A seat's name is its row's *prefix* (the
+// ids of its section and row), a dash and its label. Ids and labels may contain dashes, so
+// different rows can clash. For example, seat `B-2` of row `A` has the same name as seat `2` of row
+// `A-B`.
+
 /// A row whose seats are a range, so that their names differ only in the number at the end.
 private struct NumberedRow {
     let first: UInt32
@@ -24,12 +29,12 @@ extension Layout {
         let ranges = try numberedRows()
         if let seat = ranges.values.lazy.compactMap(Self.repetition).min() { throw repeated(seat) }
         var seen: [SeatPrefix: UInt32] = [:]
-        for place in rows {
-            guard case .labels(let labels) = seats(of: place) else { continue }
-            var name = place.prefix + [UInt8(ascii: "-")]
+        for entry in rows {
+            guard case .labels(let labels) = seats(of: entry) else { continue }
+            var name = entry.prefix + [UInt8(ascii: "-")]
             let labelStart = name.count
             for (position, label) in labels.enumerated() {
-                let seat = place.start + UInt32(position)
+                let seat = entry.start + UInt32(position)
                 name.removeSubrange(labelStart...)
                 name.appendUTF8(of: label)
                 try checkLength(name.count, of: seat)
@@ -41,15 +46,15 @@ extension Layout {
         }
     }
 
-    /// By prefix, then by rising first number.
+    /// The rows that are ranges, by their prefix, each list by rising first number.
     private func numberedRows() throws(LayoutFault) -> [SeatPrefix: [NumberedRow]] {
         var ranges: [SeatPrefix: [NumberedRow]] = [:]
-        for place in rows {
-            guard case .range(let first, let last) = seats(of: place) else { continue }
-            let row = NumberedRow(first: first, last: last, start: place.start)
+        for entry in rows {
+            guard case .range(let first, let last) = seats(of: entry) else { continue }
+            let row = NumberedRow(first: first, last: last, start: entry.start)
             let digits = String(last).utf8.count
-            try checkLength(place.prefix.count + 1 + digits, of: row.seat(numbered: last))
-            ranges[SeatPrefix(bytes: place.prefix), default: []].append(row)
+            try checkLength(entry.prefix.count + 1 + digits, of: row.seat(numbered: last))
+            ranges[SeatPrefix(bytes: entry.prefix), default: []].append(row)
         }
         return ranges.mapValues { rows in rows.sorted { $0.first < $1.first } }
     }
@@ -62,7 +67,8 @@ extension Layout {
         return nil
     }
 
-    /// Ids and labels may contain `-` themselves, but numbers can't.
+    /// The seat of a range that has this name, if any. Only the last dash can come before its
+    /// number, because numbers contain none.
     private static func seat(named name: [UInt8], _ ranges: [SeatPrefix: [NumberedRow]]) -> UInt32?
     {
         guard !ranges.isEmpty, let dash = name.lastIndex(of: UInt8(ascii: "-")),
@@ -71,9 +77,9 @@ extension Layout {
             }), let rows = ranges[SeatPrefix(bytes: Array(name[..<dash]))]
         else { return nil }
         // The last range that doesn't begin after the number.
-        let place = rows.partitionIndex { $0.first > number } - 1
-        guard place >= 0, number <= rows[place].last else { return nil }
-        return rows[place].seat(numbered: number)
+        let index = rows.partitionIndex { $0.first > number } - 1
+        guard index >= 0, number <= rows[index].last else { return nil }
+        return rows[index].seat(numbered: number)
     }
 
     private func checkLength(_ count: Int, of seat: UInt32) throws(LayoutFault) {

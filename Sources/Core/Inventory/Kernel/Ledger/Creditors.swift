@@ -1,5 +1,15 @@
 package import Primitives
 
+// Finds a refund's *creditor*, the person who is owed its money. That is whoever had the order when
+// the refund became due, so it may no longer be the order's holder.
+//
+// For example, Ann cancels one of her two seats, and 50 EUR become due. Then she hands the order
+// over to Ben. The order remembers Ann as a former holder, so the 50 EUR are still hers. If the
+// other seat is cancelled later, that refund is Ben's.
+//
+// After an exchange between events, the new event *passes* its refunds *on* to the old event, whose
+// payment has the money. The creditor then comes from the new event's order.
+
 /// The person whom a refund became due to.
 package struct Creditor: Hashable, Sendable {
     /// The only order that counts the refund as owed.
@@ -39,8 +49,8 @@ extension FormerHolder: FieldValue {
 }
 
 extension Inventory {
-    /// Everything that names a creditor asks this function. The orders of `queries(forCreditorOf:)`
-    /// must be in memory.
+    /// The refund's creditor. Everything that names a creditor calls this function. The orders that
+    /// `queries(forCreditorOf:)` asks for must be in memory.
     func creditor(ofRefund index: RefundIndex, in id: ShardID) -> Creditor? {
         read(id) { shard in
             guard shard.refunds.contains(index) else { return nil }
@@ -53,7 +63,8 @@ extension Inventory {
             let order = shard.beneficiary(ofRefund: index)
             guard shard.isKnown(event: shard.orders[order].row.eventIndex) else { return nil }
             var own = shard.creditor(ofRefund: index, for: order)
-            // The other event is forgotten, and so is the name of whoever had its seats.
+            // The other event is forgotten. If somebody else had its seats, their name is gone, and
+            // this order's holder must not be named instead.
             if let request, request.move.taker != KeyDigest.of(.holder, own.user) {
                 own.holder = nil
             }
@@ -65,14 +76,14 @@ extension Inventory {
     func refunds(countedBy id: OrderID, settledToo: Bool = false) -> [RefundIndex] {
         read(id.shard) { shard in
             guard let index = shard.place(of: id) else { return nil }
-            // Below level 12, the other order may stay shelved while its refund is owed.
-            let left = shard.openRefunds(passedOnTo: index).filter {
+            // Below level 12, the other order may stay cold while its refund is owed.
+            var ofForgottenEvents = shard.openRefunds(passedOnTo: index).filter {
                 creditor(ofRefund: $0, in: id.shard)?.order == id
                     && (appliedLevel.keepsCreditors
                         || queries(forCreditorOf: $0, in: id.shard).isEmpty)
-                    && !Mutant.forgottenDebtUncounted.isPlanted
             }
-            return shard.refunds(forOrder: index, settledToo: settledToo) + left
+            plant(.forgottenDebtUncounted) { ofForgottenEvents = [] }
+            return shard.refunds(forOrder: index, settledToo: settledToo) + ofForgottenEvents
         } ?? []
     }
 
@@ -85,7 +96,8 @@ extension Inventory {
 }
 
 extension EventShard {
-    /// If this refund is made for another event: the move, and that event's own refund.
+    /// If another event has passed this refund on, returns the move to that event, and that event's
+    /// own refund. Otherwise nil.
     func request(behind index: RefundIndex) -> (move: Move, refund: RefundIndex)? {
         guard refunds.contains(index) else { return nil }
         let order = orders[beneficiary(ofRefund: index)].row
@@ -114,11 +126,13 @@ extension EventShard {
             isFormerHolder: former != nil)
     }
 
-    /// Remembers the order's holder if they have refunds, and the command names somebody else.
+    /// Remembers the order's holder as a former holder, if the command gives the order to another
+    /// person and refunds have become due to the present one.
     mutating func keepCreditor(
         ofOrder index: OrderIndex, before command: GiveOrder, at now: WallTime
     ) {
-        guard level.keepsCreditors, !Mutant.debtHandedOver.isPlanted else { return }
+        guard level.keepsCreditors else { return }
+        if Mutant.debtHandedOver.isPlanted { return }
         let row = orders[index].row
         let terms = holdTerms[row.holdNumber]
         let holder = terms?.annotations.holder
@@ -138,8 +152,8 @@ extension EventShard {
         updateTerms(ofHold: row.holdNumber) { $0.formerHolders.append(former) }
     }
 
-    /// The order whose seats the refund is for. Below level 11, refunds didn't name it, so the
-    /// likeliest of the payer and the orders that have replaced its seats stands for it.
+    /// The order whose seats the refund is for. Below level 11, refunds didn't record it. It is
+    /// then guessed among the payment's order and the orders that have replaced its seats.
     func beneficiary(ofRefund index: RefundIndex) -> OrderIndex {
         let row = refunds[index].row
         let named = OrderIndex(number: row.beneficiary ?? 0)
@@ -150,6 +164,7 @@ extension EventShard {
             .max { evidence(that: $0, has: row) < evidence(that: $1, has: row) } ?? payer
     }
 
+    /// How likely it is that the refund is for this order, from 0 (no sign of it) to 3 (certain).
     private func evidence(that index: OrderIndex, has refund: RefundRow) -> Int {
         let (order, next) = (orders[index].row, orders[index].successor)
         let terms = order.terms ?? OrderTerms()
@@ -172,7 +187,8 @@ extension EventShard {
             .map { RefundIndex(number: $0) }.filter { refunds.contains($0) && mayBeOwed($0) }
     }
 
-    /// A refund that was passed on may have bounced in the other event.
+    /// Whether the buyer may still lack the refund's money. That includes a confirmed refund that
+    /// was passed on, because it may have bounced in the other event.
     private func mayBeOwed(_ index: RefundIndex) -> Bool {
         refunds[index].row.status == .due || needsPassingOn(refunds[index].row)
     }
@@ -188,8 +204,9 @@ extension EventShard {
 }
 
 extension TicketHolder {
-    /// The name decides, so that staff can correct a creditor's address. Only ASCII is folded,
-    /// because Unicode's tables differ between versions.
+    /// Whether both are the same person. If there is a name, only the names are compared, so that
+    /// staff can correct a creditor's address. Case is ignored only for ASCII letters, because
+    /// Unicode's tables differ between versions.
     package func isSamePerson(as new: TicketHolder) -> Bool {
         let (before, after) = name == nil ? (email, new.email) : (name, new.name)
         let capitals = UInt8(ascii: "A")...UInt8(ascii: "Z")

@@ -1,6 +1,14 @@
 package import Primitives
 
-/// A movement's place in the ledger of all shards.
+// Reads the *ledger*, the list of all money that has moved, by time and across all shards. A
+// *movement* is one of its rows.
+//
+// A page is filled in steps, and each step reads up to a *horizon*: the time up to which every
+// shard has its movements in memory, and not too many for one step. For example, one shard could go
+// on until 14:00, but another would have to load cold orders, which are only in its file, from
+// 11:30 on. The step then takes both shards' movements before 11:30.
+
+/// A movement's position in the ledger of all shards.
 package struct LedgerPosition: Hashable, Comparable, Sendable {
     package var at: WallTime
     package var entry: UInt64 = 0
@@ -28,7 +36,7 @@ package struct LedgerEntry: Hashable, Sendable {
     package var refund: RefundID?
     package var order: OrderNumber
     package var event: EventID
-    /// The name of a key.
+    /// The name of the API key that handled the money.
     package var seller: String?
 }
 
@@ -66,7 +74,7 @@ extension Inventory {
         max(16, min(page.limit, PastQuery.ordersMax / shardCount))
     }
 
-    /// For the page's next step.
+    /// The cold orders that must be loaded for the page's next step.
     package func queries(for page: LedgerPage, in organization: String?) -> [PastQuery] {
         guard let time = page.next?.at, time < page.end else { return [] }
         return queriesInEachShard { shard in
@@ -92,7 +100,7 @@ extension Inventory {
 }
 
 extension EventShard {
-    /// Up to where the shelved orders with movements from this time on are all in memory.
+    /// The first position from `time` on whose cold orders may not be in memory.
     fileprivate func endOfLoadedMovements(from time: WallTime, in organization: String?)
         -> PastCursor
     {
@@ -113,7 +121,7 @@ extension EventShard {
             .marks(from: time)
     }
 
-    /// How far one step can go in this shard.
+    /// The time up to which one step can read this shard's movements.
     fileprivate func horizon(after time: WallTime, count: Int, in organization: String?) -> WallTime
     {
         let loaded = WallTime(endOfLoadedMovements(from: time, in: organization).rank)
@@ -141,8 +149,10 @@ extension EventShard {
             var position = LedgerPosition(at: movement.at)
             (position.entry, position.shard) = (movement.entry, id)
             (position.payment, position.serial) = (row.number, serial)
-            let (isPayout, place) = (movement.kind == .payout, RefundIndex(number: movement.refund))
-            let refund = refunds.contains(place) ? refunds[place].row : nil
+            let (isPayout, refundIndex) = (
+                movement.kind == .payout, RefundIndex(number: movement.refund)
+            )
+            let refund = refunds.contains(refundIndex) ? refunds[refundIndex].row : nil
             return LedgerEntry(
                 position: position, kind: movement.kind, amount: movement.amount,
                 currency: currency(ofPayment: index),

@@ -1,5 +1,9 @@
 package import Primitives
 
+// The ledger has no table of its own. Its rows, the *movements*, are derived from each payment and
+// its refunds. For example, a payment of 100 EUR with a confirmed refund of 40 EUR has two
+// movements, of +100 EUR and -40 EUR. A refund that is still due has none.
+
 /// Money that has come in or gone out for a payment.
 package struct Movement: Hashable, Sendable {
     package enum Kind: String, CaseIterable, Sendable, FieldValue {
@@ -22,10 +26,11 @@ package struct Movement: Hashable, Sendable {
     package var reference = ""
     /// The refund's number, or 0.
     var refund: UInt64 = 0
-    /// Set if another key than the payment's seller has handled the money.
+    /// The API key that has handled the money, if that isn't the payment's seller.
     var seller: String?
-    /// The log entry's index, if an earlier entry has the same time. Otherwise 0. Without it, a
-    /// movement could sort before one that somebody has already read.
+    /// Orders movements with the same time. It is the log entry's index if an earlier entry has the
+    /// same time, and otherwise 0. Without it, a movement could sort before one that somebody has
+    /// already read.
     var entry: UInt64 = 0
 
     /// Before payouts had a `method`, their reference began with this, followed by the method.
@@ -55,8 +60,8 @@ extension Movement: FieldValue {
 extension PaymentRow {
     /// The payment's movements, oldest first. Everything that shows money begins here.
     ///
-    /// Unless they are stored, they only have times at which the payment or a refund was settled.
-    /// `ShelvedTimesTable` relies on that.
+    /// Derived movements only have times at which the payment or a refund was settled. The files'
+    /// index of cold orders by time relies on that.
     func movements(with refunds: [RefundRow]) -> [Movement] {
         if let storedMovements { return storedMovements }
         let paidAt = settledAt ?? createdAt
@@ -84,12 +89,13 @@ extension PaymentRow {
             reference: refund.reference, refund: refund.number)
     }
 
-    /// A refund that is confirmed with a dispute's reference has moved no money of its own.
+    /// Whether the reference is that of one of the payment's disputes. A refund that is confirmed
+    /// with such a reference has moved no money of its own.
     func hasDispute(_ reference: String) -> Bool { disputes.contains { $0.reference == reference } }
 }
 
 extension PastOrder {
-    /// Rising, and each only once.
+    /// The times of the order's movements, rising and without duplicates.
     package var movementTimes: [WallTime] {
         let all = payments.flatMap { payment in
             payment.movements(with: refunds.filter { $0.paymentNumber == payment.number })

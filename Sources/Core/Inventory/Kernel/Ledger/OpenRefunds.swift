@@ -1,5 +1,11 @@
 package import Primitives
 
+// Lists the *open refunds*, whose money hasn't reached the buyer yet, and says what each waits for.
+//
+// For example, 40 EUR are due, but the buyer's bank has already taken 10 EUR back in a dispute that
+// the shop has lost. The open refund is then 30 EUR. A person has to deal with it, because the
+// provider would refund all 40 EUR.
+
 /// What a due refund waits for.
 package enum RefundWait: String, CaseIterable, Sendable, FieldValue {
     case provider
@@ -34,6 +40,7 @@ extension OrderView {
     package var refundOwed: Int64 { openRefunds.reduce(0) { $0 + ($1.isSurplus ? 0 : $1.amount) } }
 }
 
+/// Asks for a page of open refunds.
 package struct OpenRefundQuery: Sendable {
     var after: OpenRefundPage.Position?
     var limit: Int
@@ -60,7 +67,8 @@ extension Inventory {
         read(id.shard) { $0.refundIndex(id) }.flatMap { openRefund($0, in: id.shard) }
     }
 
-    /// Reports that confirm the due refunds whose money the buyers have through lost disputes.
+    /// A confirming report for each due refund whose money the buyer already has through lost
+    /// disputes.
     package var chargedBackRefunds: [ObserveRefund] {
         shards.dropLast().flatMap { id in
             read(id) { shard in
@@ -89,7 +97,7 @@ extension Inventory {
         return page
     }
 
-    /// Orders with due refunds are never shelved, but their creditors' orders may be.
+    /// Orders with due refunds are never cold, but their creditors' orders may be.
     package func queries(for query: OpenRefundQuery, in organization: String?) -> [PastQuery] {
         var found: [PastQuery] = []
         _ = walkOpenRefunds(query, in: organization) { found += queries(forCreditorOf: $0, in: $1) }
@@ -100,14 +108,14 @@ extension Inventory {
     private func walkOpenRefunds(
         _ query: OpenRefundQuery, in organization: String?, _ take: (RefundIndex, ShardID) -> Void
     ) -> OpenRefundPage.Position? {
-        var (last, count, looks) = (query.after, 0, 0)
+        var (last, count, scanned) = (query.after, 0, 0)
         for id in shards.dropLast() where id >= query.after?.shard ?? id {
             let seen = id == query.after?.shard ? query.after?.number ?? 0 : 0
             let isFull = read(id) { shard -> Bool? in
                 let due = shard.dueRefunds.numbers
                 for index in due[due.partitionIndex { $0.number > seen }...] {
-                    if count == query.limit || looks == Self.partsShownMax { return true }
-                    (last, looks) = ((id, index.number), looks + 1)
+                    if count == query.limit || scanned == Self.partsShownMax { return true }
+                    (last, scanned) = ((id, index.number), scanned + 1)
                     let payment = shard.payments[shard.refunds[index].row.paymentIndex].row
                     guard
                         Owner.isVisible(shard.owner(ofOrder: payment.orderIndex), to: organization),
@@ -142,26 +150,27 @@ extension Inventory {
         return found.reversed()
     }
 
-    /// The refunds of another event that this one was passed on to. They can still bounce after
-    /// this one is confirmed, and after their event is forgotten.
+    /// The refunds that pay this one, if it was passed on to another event after an exchange. They
+    /// can still bounce after this one is confirmed, and after their event is forgotten.
     func refunds(making index: RefundIndex, in id: ShardID) -> [(ShardID, RefundIndex)]? {
         read(id) { shard in
             let refund = shard.refunds[index].row
             guard shard.needsPassingOn(refund) else { return nil }
             let order = shard.orders[shard.orderIndex(ofPayment: refund.paymentIndex)].row
             guard let source = shard.moveSource(ofHold: order.holdNumber)?.order.id,
-                let place = place(source.shard), let former = eventShards[place].place(of: source)
+                let shardNumber = place(source.shard),
+                let former = eventShards[shardNumber].place(of: source)
             else { return nil }
-            return eventShards[place].orders[former].row.terms?.passedRefunds
+            return eventShards[shardNumber].orders[former].row.terms?.passedRefunds
                 .first { $0.hold.id == order.hold && $0.number == refund.number }?
                 .refunds.map { (source.shard, RefundIndex(number: $0)) }
-                .filter { eventShards[place].refunds.contains($0.1) }
+                .filter { eventShards[shardNumber].refunds.contains($0.1) }
         }
     }
 }
 
 extension EventShard {
-    /// Nil if the buyer has the money.
+    /// The refund's open amount, and what it waits for. Nil if the buyer has the money.
     func openRefund(_ index: RefundIndex) -> OpenRefund? {
         let row = refunds[index].row
         guard row.status == .due else { return nil }
@@ -174,12 +183,13 @@ extension EventShard {
         guard amount > 0 else { return nil }
         // A refusal because of a dispute is out of date once the shop has won.
         let isWon = payment.disputes.allSatisfy { $0.status == .won }
-        let reported = row.wait != .dispute ? row.wait : isWon ? nil : .review
+        let reportedWait = row.wait != .dispute ? row.wait : isWon ? nil : .review
+        let wait: RefundWait =
+            if isDisputed { .dispute } else if isByHand { .payout } else if amount < row.amount {
+                .review
+            } else { reportedWait ?? .provider }
         return OpenRefund(
-            id: row.id, payment: payment.id, amount: amount,
-            wait: isDisputed
-                ? .dispute
-                : isByHand ? .payout : amount < row.amount ? .review : reported ?? .provider,
+            id: row.id, payment: payment.id, amount: amount, wait: wait,
             provider: payment.provider, method: payment.method,
             seller: payment.seller.map { Owner($0).name }, isSurplus: row.isSurplus)
     }
@@ -187,15 +197,15 @@ extension EventShard {
     /// The part of a due refund that the buyer already has through lost disputes. Their money
     /// counts only once, and for the oldest refunds first.
     func chargedBack(of index: RefundIndex) -> Int64 {
-        let place = refunds[index].row.paymentIndex
-        let payment = payments[place]
+        let paymentIndex = refunds[index].row.paymentIndex
+        let payment = payments[paymentIndex]
         var left = payment.row.lostAmount
         // The refund that this one renews may have been paid after all.
         guard left > 0 || refunds[index].row.original != nil else { return 0 }
         for other in payment.refunds where other < index || refunds[other].row.status != .due {
             left -= refunds[other].row.netAmount
         }
-        for movement in movements(ofPayment: place) where movement.refund > 0 {
+        for movement in movements(ofPayment: paymentIndex) where movement.refund > 0 {
             left -= movement.amount
         }
         return max(0, min(left, refunds[index].row.netAmount))

@@ -1,5 +1,9 @@
 package import Primitives
 
+// The history that staff see with an order. For example, an order that was bought with
+// shows that A-2 was cancelled on Monday, and that the refund of 50 EUR for it was paid on Tuesday.
+// A *movement* is a row of the ledger.
+
 /// What an order has lost since it was bought, and what has become of that money.
 package struct OrderHistory: Sendable {
     /// Seats that were cancelled before the rest, or were moved to another event.
@@ -12,7 +16,8 @@ package struct OrderHistory: Sendable {
     /// A refund for the order's seats, whichever order's payment has the money.
     package struct Refund: Sendable {
         package var id: RefundID
-        /// When the order was corrected. Another event's payment learns of that later.
+        /// When the refund became due for this order. If a payment of another event has the money,
+        /// that payment's refund is created later.
         package var at: WallTime
         package var amount: Int64
         package var reason: String
@@ -28,7 +33,7 @@ package struct OrderHistory: Sendable {
     /// The payouts of the order's own payments, whichever order's seats they were for. After a
     /// restore, a shop needs them to tell which of its payouts the cluster has lost.
     package var payouts: [Movement] = []
-    /// The key that has sold all of the order's seats, as `Owner` writes it.
+    /// The API key that has sold all of the order's seats, in the form of `Owner.text`.
     package var seller: String?
     /// Whether that key is the one that asks. The API sets this.
     package var isOwnSale = false

@@ -1,5 +1,6 @@
-/// A key's name and organization. Rows store both in one text, from which the ids of venues and
-/// events are derived, too. So two organizations can use the same names and idempotency keys.
+/// The name and organization of the API key that has created a venue or an event. Rows store both
+/// in one text, from which the ids of venues and events are derived, too. So two organizations can
+/// use the same names and idempotency keys.
 package struct Owner: Sendable {
     package let name: String
     package let organization: String?
@@ -36,8 +37,10 @@ extension Inventory {
     package func owner(of id: VenueID) -> String? { system.venues[id]?.row.content.owner }
 
     package func owner(of id: EventID) -> String? {
-        place(id.shard).flatMap { place in
-            eventShards[place].place(of: id).flatMap { eventShards[place].owner(ofEvent: $0) }
+        place(id.shard).flatMap { shardNumber in
+            eventShards[shardNumber].place(of: id).flatMap {
+                eventShards[shardNumber].owner(ofEvent: $0)
+            }
         }
     }
 
@@ -46,8 +49,10 @@ extension Inventory {
     }
 
     package func owner(of id: OrderID) -> String? {
-        place(id.shard).flatMap { place in
-            eventShards[place].place(of: id).flatMap { eventShards[place].owner(ofOrder: $0) }
+        place(id.shard).flatMap { shardNumber in
+            eventShards[shardNumber].place(of: id).flatMap {
+                eventShards[shardNumber].owner(ofOrder: $0)
+            }
         }
     }
 
@@ -77,8 +82,8 @@ extension EventShard {
     }
 
     fileprivate func owner(of id: HoldID) -> String? {
-        if let place = holds.place(ofID: id) {
-            return owner(ofEvent: holds.row(at: place).eventIndex)
+        if let slot = holds.place(ofID: id) {
+            return owner(ofEvent: holds.row(at: slot).eventIndex)
         }
         return order(ofArchivedHold: id).flatMap { owner(ofOrder: $0) }
     }

@@ -1,9 +1,11 @@
 import Primitives
 
-// A payment remembers the key that began it, if that key may sell. That key has sold the order.
+// Who has sold an order. A *seller* is an API key that may sell, such as a box office's. A payment
+// remembers the seller that began it, and that key counts as having sold the order. The API uses
+// this to decide which orders a seller may change, and which refunds they may pay out.
 
 extension EventShard {
-    /// Called after a signed command has added a payment.
+    /// Called after a command that names its API key has added a payment.
     mutating func noteSeller(_ owner: String, ofPayment index: PaymentIndex) {
         // Money from another event keeps the seller that it had there.
         if payments[index].row.isMoved { return }
@@ -36,8 +38,8 @@ extension Inventory {
     /// sold the seats that were exchanged for it. Otherwise a seller could cancel any order by
     /// exchanging it first.
     package func wasSold(_ id: OrderID, by owner: String) -> Bool? {
-        guard let (place, index) = locate(id) else { return nil }
-        return eventShards[place].onlySeller(ofOrder: index)?.hasSameUTF8(as: owner) ?? false
+        guard let (shardNumber, index) = locate(id) else { return nil }
+        return eventShards[shardNumber].onlySeller(ofOrder: index)?.hasSameUTF8(as: owner) ?? false
     }
 
     /// The key that began the payment. Nil if a buyer did, if it wasn't recorded, or for a
@@ -56,18 +58,63 @@ extension Inventory {
 
     /// Whether a seller with this key may pay the refund out. Nil if there is no such refund.
     package func mayBePaidOut(_ id: RefundID, by owner: String) -> Bool? {
-        guard let place = place(id.shard), let index = eventShards[place].refundIndex(id) else {
+        guard let shardNumber = place(id.shard),
+            let index = eventShards[shardNumber].refundIndex(id)
+        else {
             return nil
         }
-        let payment = eventShards[place].refunds[index].row.paymentIndex
-        return eventShards[place].payments[payment].row.mayBePaidBack(by: owner)
+        let payment = eventShards[shardNumber].refunds[index].row.paymentIndex
+        return eventShards[shardNumber].payments[payment].row.mayBePaidBack(by: owner)
     }
 }
 
 extension PaymentRow {
-    /// Any till can hand out cash. Other money may be on its way back from its seller's own system.
+    /// Whether this seller may pay out a refund of the payment. Any till may return cash. Other
+    /// money is only returned by the seller who took it, because it may already be on its way back
+    /// from that seller's own system.
     func mayBePaidBack(by owner: String) -> Bool {
-        method == "cash" || seller?.hasSameUTF8(as: owner) == true
-            || Mutant.anyRefundPaidOut.isPlanted
+        var isAllowed = method == "cash" || seller?.hasSameUTF8(as: owner) == true
+        plant(.anyRefundPaidOut) { isAllowed = true }
+        return isAllowed
     }
+}
+
+// An *attributed* command names the API key that asked for it. The rules apply the command as
+// usual, and the key is recorded afterwards.
+
+extension Command {
+    /// The same command without its key.
+    package var unsigned: Command {
+        if case .signed(_, let shard, let command) = self { .shard(shard, command) } else { self }
+    }
+}
+
+extension Inventory {
+    mutating func apply(
+        _ command: ShardCommand, to shard: ShardID, by owner: String, at stamp: WallTime
+    )
+        -> Outcome
+    {
+        let shardNumber = shardIndex(shard)
+        let (digest, payment) = (
+            eventShards[shardNumber].digest, eventShards[shardNumber].payments.endIndex
+        )
+        let intent = eventShards[shardNumber].prepareSigned(command)
+        eventShards[shardNumber].signer = owner
+        defer { eventShards[shardNumber].signer = nil }
+        let outcome = apply(.shard(shard, command))
+        // Refusals, repeated requests, and entries that were already applied leave no trace.
+        guard eventShards[shardNumber].digest != digest else { return outcome }
+        if eventShards[shardNumber].payments.endIndex > payment, !command.isCorrection {
+            eventShards[shardNumber].noteSeller(owner, ofPayment: payment)
+        }
+        let now = max(eventShards[shardNumber].clock, stamp)
+        eventShards[shardNumber].finishSigned(command, intent, outcome, at: now)
+        return outcome
+    }
+}
+
+extension ShardCommand {
+    /// A correction leaves the order with its seller.
+    fileprivate var isCorrection: Bool { if case .correctOrder = self { true } else { false } }
 }

@@ -1,6 +1,8 @@
 package import Primitives
 
-/// The part of an event that only changes when its organizer changes it.
+/// The part of an event that only changes when its organizer changes it: its name, times, status
+/// and prices. It is immutable, so views of the event share it. It includes the former prices,
+/// because a hold keeps the prices from its creation.
 package final class EventContent: Sendable {
     package let event: CreateEvent
     package let layout: Layout
@@ -59,14 +61,15 @@ package final class EventContent: Sendable {
     package var ticketTypes: [TicketType] { event.ticketTypes }
 
     /// A seat's price according to the event's lists. All other prices begin here.
-    /// - Parameters:
-    ///   - place: the type's in `ticketTypes`. If there is no such type, the event's price applies.
-    ///   - number: the hold's. The lists from its creation apply, unless its type is newer.
-    package func price(of seat: SeatIndex, asType place: Int?, atHold number: UInt64 = .max)
+    /// - Parameter typeIndex: an index in `ticketTypes`. If there is no such type, the event's
+    ///   price applies.
+    /// - Parameter number: the hold's number. The lists from its creation apply, unless its type is
+    ///   newer.
+    package func price(of seat: SeatIndex, asType typeIndex: Int?, atHold number: UInt64 = .max)
         -> Int64
     {
-        if let place,
-            let own = ownPrices(ofType: place, atHold: number)?.price(of: seat, in: layout)
+        if let typeIndex,
+            let own = ownPrices(ofType: typeIndex, atHold: number)?.price(of: seat, in: layout)
         {
             return own
         }
@@ -76,10 +79,10 @@ package final class EventContent: Sendable {
         return prices.price(ofOne: seat, in: layout)
     }
 
-    func ownPrices(ofType place: Int, atHold number: UInt64 = .max) -> SeatPrices? {
-        guard typePrices.indices.contains(place) else { return nil }
+    func ownPrices(ofType typeIndex: Int, atHold number: UInt64 = .max) -> SeatPrices? {
+        guard typePrices.indices.contains(typeIndex) else { return nil }
         let former = formerTypePrices.first { number <= $0.lastHold }?.types
-        return (former?.first { $0.id == typePrices[place].id } ?? typePrices[place]).prices
+        return (former?.first { $0.id == typePrices[typeIndex].id } ?? typePrices[typeIndex]).prices
     }
 
     /// Whether the organizer has paused or ended the public sale by then.

@@ -1,4 +1,5 @@
-// What `GET /health` needs to know about the sale.
+// What `GET /health` needs to know about the sale: who is selling, and which payments and refunds
+// still wait for the payment provider or for a person.
 extension Inventory {
     /// The organizations that have live events, sorted. Nil stands for keys without one.
     package var sellingOrganizations: [String?] {
@@ -30,9 +31,11 @@ extension Inventory {
         return work
     }
 
-    /// The due refunds that a person has to pay out: how many are for money that a seller took,
-    /// and those that the provider or a bank has sent back. `unexplained` are those that the
-    /// provider has refused because of a dispute that it hasn't reported.
+    /// The due refunds that need a person.
+    /// - `sellersCount` counts those for money that a seller took.
+    /// - `bounced` are those that the provider or a bank has sent back.
+    /// - `unexplained` are those that the provider has refused because of a dispute that it hasn't
+    ///   reported.
     package var refundsByHand: (sellersCount: Int, bounced: [RefundID], unexplained: [RefundID]) {
         var found = (sellersCount: 0, bounced: [RefundID](), unexplained: [RefundID]())
         for shard in eventShards.indices {

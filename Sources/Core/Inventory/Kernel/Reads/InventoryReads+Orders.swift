@@ -1,8 +1,10 @@
 package import Primitives
 
-// Lists of an event's orders and holds.
+// Pages of an event's orders and holds, for staff and exports. A page ends early once it has taken
+// enough work, because the sale runs on the same thread.
 
-/// An order with its money, for the accountant, and its seats, for the door.
+/// An order with its refunds and movements of money, for accountants, and its seats, for guest
+/// lists.
 package struct OrderMoney: Sendable {
     package var order: OrderView
     package var refunds: [RefundView]
@@ -22,7 +24,7 @@ package struct OrderedSeat: Hashable, Sendable {
     /// forgotten.
     package var price: Int64?
     package var isCancelled: Bool
-    /// Nil if the price is.
+    /// How much of the price was refunded. Nil if the seat is cancelled and its price is unknown.
     package var refunded: Int64?
     package init(index: SeatIndex, price: Int64?, isCancelled: Bool, refunded: Int64?) {
         self.refunded = refunded
@@ -33,7 +35,7 @@ package struct OrderedSeat: Hashable, Sendable {
 }
 
 extension Inventory {
-    /// The most seats and prices in one answer, because all of them must be written.
+    /// The most seats and prices in one response, because encoding them takes time.
     static let partsShownMax = 10_000
 
     /// Makes the event's live holds searchable by user, as long as this node runs.
@@ -45,10 +47,10 @@ extension Inventory {
     }
 
     /// A user's holds that may still be paid for, oldest first. Nil if the event isn't known. Call
-    /// `findHolds` before.
+    /// `indexHoldsByUser` before.
     package func holds(ofUser user: String, at id: EventID) -> [HoldView]? {
-        guard let (place, event) = locate(id) else { return nil }
-        return eventShards[place].holds(ofUser: user, event: event)
+        guard let (shardNumber, event) = locate(id) else { return nil }
+        return eventShards[shardNumber].holds(ofUser: user, event: event)
     }
 
     /// The holds that keep seats from being sold, oldest first, and the number after which the list
@@ -56,8 +58,8 @@ extension Inventory {
     package func liveHolds(at id: EventID, after last: UInt64, limit: Int)
         -> ([HoldView], next: UInt64?)?
     {
-        guard let (place, event) = locate(id) else { return nil }
-        return eventShards[place].liveHolds(of: event, after: last, limit: limit)
+        guard let (shardNumber, event) = locate(id) else { return nil }
+        return eventShards[shardNumber].liveHolds(of: event, after: last, limit: limit)
     }
 
     /// The event's orders, oldest first: after the first `skipped`, at most `limit` with this
@@ -68,8 +70,8 @@ extension Inventory {
         ofEvent id: EventID, skipping skipped: Int, status: OrderStatus?, limit: Int,
         hasSeats: Bool = true, hasMovements: Bool = false, matching search: OrderSearch? = nil
     ) -> (orders: [OrderMoney], next: Int?)? {
-        guard let (place, event) = locate(id) else { return nil }
-        var page = eventShards[place].orders(
+        guard let (shardNumber, event) = locate(id) else { return nil }
+        var page = eventShards[shardNumber].orders(
             ofEvent: event, skipping: skipped, status: status, limit: limit, hasSeats: hasSeats,
             matching: search)
         for row in page.orders.indices {
@@ -96,7 +98,8 @@ extension EventShard {
             .map { view(ofHold: $0, at: now) }
     }
 
-    /// Goes through the event's seats, because the shard may have a million other holds.
+    /// See `Inventory.liveHolds`. Finds the holds through the event's seats, because the shard may
+    /// have a million other holds.
     fileprivate func liveHolds(of index: EventIndex, after last: UInt64, limit: Int)
         -> ([HoldView], next: UInt64?)
     {
@@ -132,7 +135,7 @@ extension EventShard {
         var next = min(skipped, all.count)
         // If a status is rare, a single read must not go through a whole stadium's orders.
         let end = min(all.count, next + max(limit, Self.ordersScannedMax))
-        // A row for a seat costs as much as ten seats that are only named.
+        // A seat with its price takes as long to encode as ten seats that are only named.
         var partsLeft = hasSeats ? Inventory.partsShownMax / 10 : Inventory.partsShownMax
         var pass = search?.pass(overEvent: event, in: self)
         var bytesLeft = Self.pastBytesScannedMax
@@ -162,6 +165,7 @@ extension EventShard {
         func price(_ seats: [SeatIndex]) -> Int64 {
             self.price(of: seats, ofHold: row.holdNumber, event: row.eventIndex)
         }
+        // If the prices don't add up to the order's amount, a seller's prices are no longer stored.
         let isKnown = price(row.seats) == row.amount
         var feesReturned = row.terms?.feesReturned ?? 0
         return (row.seats + row.cancelledSeats).map { seat in

@@ -3,7 +3,8 @@ package import Primitives
 /// Applied state as clients see it. The functions accept ids as clients sent them. If an id names a
 /// shard that this cluster doesn't have, nothing is found.
 extension Inventory {
-    /// The position in `eventShards` of the shard that a client's id names.
+    /// The index in `eventShards` of the shard that a client's id names. Nil if there is no such
+    /// shard.
     func place(_ id: ShardID) -> Int? {
         id.rawValue < shardCount ? Int(id.rawValue) : nil
     }
@@ -21,10 +22,10 @@ extension Inventory {
     /// array to call its methods, which takes 4,000 instructions for a shard. It doesn't copy what
     /// is passed `inout`, and `body` still can't change the shard.
     func read<Result>(_ id: ShardID, _ body: (EventShard) -> Result?) -> Result? {
-        guard let place = place(id) else { return nil }
+        guard let shardNumber = place(id) else { return nil }
         func lend(_ shard: inout EventShard) -> Result? { body(shard) }
         return eventShards.withUnsafeBufferPointer {
-            lend(&UnsafeMutableBufferPointer(mutating: $0)[place])
+            lend(&UnsafeMutableBufferPointer(mutating: $0)[shardNumber])
         }
     }
 
@@ -49,8 +50,8 @@ extension Inventory {
     /// The event's layout, once it is known here. Every hold needs it. Only `mutating` because
     /// Swift copies the whole shard for calls that can't change it.
     package mutating func layout(ofEvent id: EventID) -> Layout? {
-        guard let place = place(id.shard) else { return nil }
-        return eventShards[place].layout(ofEvent: id)
+        guard let shardNumber = place(id.shard) else { return nil }
+        return eventShards[shardNumber].layout(ofEvent: id)
     }
 
     /// The venue, once it is published.
@@ -64,10 +65,10 @@ extension Inventory {
     package func hold(_ id: HoldID, at now: WallTime = .zero) -> HoldView? {
         read(id.shard) { shard in
             let time = max(now, shard.clock)
-            guard let place = shard.holdPlace(id) else { return nil }
-            var hold = shard.view(ofHold: place, at: time)
+            guard let slot = shard.holdPlace(id) else { return nil }
+            var hold = shard.view(ofHold: slot, at: time)
             if hold.terms != nil {
-                let row = shard.holds.row(at: place)
+                let row = shard.holds.row(at: slot)
                 hideFormerOrder(
                     in: &hold.terms,
                     from: shard.holder(
@@ -93,14 +94,14 @@ extension Inventory {
         ofUser user: String, in organization: String? = nil, after: OrderPosition? = nil,
         limit: Int = .max
     ) -> [OrderView] {
-        var found: [(position: OrderPosition, place: Int, index: OrderIndex)] = []
-        for place in eventShards.indices {
-            let orders = eventShards[place].orders(
+        var found: [(position: OrderPosition, shardNumber: Int, index: OrderIndex)] = []
+        for shardNumber in eventShards.indices {
+            let orders = eventShards[shardNumber].orders(
                 ofUser: user, in: organization, after: after, limit: limit)
-            found += orders.map { ($0.position, place, $0.index) }
+            found += orders.map { ($0.position, shardNumber, $0.index) }
         }
         return found.sorted { $0.position < $1.position }.prefix(limit).map {
-            withLinks(eventShards[$0.place].view(ofOrder: $0.index))
+            withLinks(eventShards[$0.shardNumber].view(ofOrder: $0.index))
         }
     }
 
@@ -161,15 +162,19 @@ extension Inventory {
 
     /// Payments whose outcome the provider has not reported yet, by shard and age.
     package func openPayments() -> [PaymentDetails] {
-        eventShards.indices.flatMap { place in
-            eventShards[place].openPayments.numbers.map { eventShards[place].view(ofPayment: $0) }
+        eventShards.indices.flatMap { shardNumber in
+            eventShards[shardNumber].openPayments.numbers.map {
+                eventShards[shardNumber].view(ofPayment: $0)
+            }
         }
     }
 
     /// Refunds that the provider has not confirmed yet, by shard and age.
     package func dueRefunds() -> [RefundView] {
-        eventShards.indices.flatMap { place in
-            eventShards[place].dueRefunds.numbers.map { eventShards[place].view(ofRefund: $0) }
+        eventShards.indices.flatMap { shardNumber in
+            eventShards[shardNumber].dueRefunds.numbers.map {
+                eventShards[shardNumber].view(ofRefund: $0)
+            }
         }
     }
 
@@ -178,8 +183,8 @@ extension Inventory {
     package func nextOpenPayment(_ walk: inout ShardWalk) -> PaymentDetails? {
         for _ in 0..<Self.looksMax {
             let next = walk.next(of: shardCount) { eventShards[$0].openPayments.next(after: $1) }
-            guard let (place, index) = next else { return nil }
-            let payment = eventShards[place].view(ofPayment: index)
+            guard let (shardNumber, index) = next else { return nil }
+            let payment = eventShards[shardNumber].view(ofPayment: index)
             if payment.provider != PaymentRow.external { return payment }
         }
         return nil
@@ -189,21 +194,23 @@ extension Inventory {
     package func nextDueRefund(_ walk: inout ShardWalk) -> RefundID? {
         for _ in 0..<Self.looksMax {
             let next = walk.next(of: shardCount) { eventShards[$0].dueRefunds.next(after: $1) }
-            guard let (place, index) = next else { return nil }
-            let refund = eventShards[place].view(ofRefund: index)
+            guard let (shardNumber, index) = next else { return nil }
+            let refund = eventShards[shardNumber].view(ofRefund: index)
             if !refund.isByHand { return refund.id }
         }
         return nil
     }
 
+    /// The most payments or refunds that one call skips.
     private static let looksMax = 256
 
-    /// Refunds that became due since the last call, except those that their commands name.
+    /// The refunds that became due since the last call, and whose ids a rule has derived. The
+    /// caller already knows those that a command names.
     package mutating func takeFurtherRefunds(of shard: ShardID) -> [RefundID] {
-        let place = shardIndex(shard)
-        guard !eventShards[place].furtherRefunds.isEmpty else { return [] }
-        defer { eventShards[place].furtherRefunds = [] }
-        return eventShards[place].furtherRefunds
+        let shardNumber = shardIndex(shard)
+        guard !eventShards[shardNumber].furtherRefunds.isEmpty else { return [] }
+        defer { eventShards[shardNumber].furtherRefunds = [] }
+        return eventShards[shardNumber].furtherRefunds
     }
 
     /// The number of due refunds.
@@ -247,33 +254,34 @@ extension Inventory {
 
     /// The states are shared until the event's next change, not copied.
     package func seatMap(_ id: EventID) -> SeatMapView? {
-        guard let (place, index) = locate(id), let view = eventShards[place].view(ofEvent: index)
+        guard let (shardNumber, index) = locate(id),
+            let view = eventShards[shardNumber].view(ofEvent: index)
         else { return nil }
         var map = SeatMapView(
-            event: withPlace(view), asOf: eventShards[place].clock,
-            states: eventShards[place].events[index].states)
-        eventShards[place].describe(event: index, in: &map.features)
+            event: withPlace(view), asOf: eventShards[shardNumber].clock,
+            states: eventShards[shardNumber].events[index].states)
+        eventShards[shardNumber].describe(event: index, in: &map.features)
         return map
     }
 
     /// The same for readers that are notified of each change. The next change then copies all
     /// versions, too, so don't use this for others.
     package func followedSeatMap(_ id: EventID) -> SeatMapView? {
-        guard var map = seatMap(id), let (place, index) = locate(id) else { return nil }
-        map.versions = eventShards[place].events[index].versions
+        guard var map = seatMap(id), let (shardNumber, index) = locate(id) else { return nil }
+        map.versions = eventShards[shardNumber].events[index].versions
         return map
     }
 
     /// How many of the event's seats are in each state.
     package func counts(of id: EventID) -> SeatCounts? {
-        guard let (place, index) = locate(id) else { return nil }
-        return eventShards[place].events[index].counts
+        guard let (shardNumber, index) = locate(id) else { return nil }
+        return eventShards[shardNumber].events[index].counts
     }
 
     /// Nil if the event isn't known or was purged.
     package func stage(of id: EventID) -> EventStage? {
-        guard let (place, index) = locate(id) else { return nil }
-        return eventShards[place].stage(ofEvent: index)
+        guard let (shardNumber, index) = locate(id) else { return nil }
+        return eventShards[shardNumber].stage(ofEvent: index)
     }
 
     /// Why `hold` doesn't find this hold: its event is archived, or there is no such hold.
@@ -283,9 +291,9 @@ extension Inventory {
 
     /// The events of all shards.
     package var eventCounts: EventCounts {
-        eventShards.indices.reduce(into: EventCounts()) { counts, place in
-            counts.live += eventShards[place].eventCounts.live
-            counts.archived += eventShards[place].eventCounts.archived
+        eventShards.indices.reduce(into: EventCounts()) { counts, shardNumber in
+            counts.live += eventShards[shardNumber].eventCounts.live
+            counts.archived += eventShards[shardNumber].eventCounts.archived
         }
     }
 
@@ -301,15 +309,16 @@ extension Inventory {
     }
 
     /// Memory that isn't in use yet, but will be needed: for an order for each open hold, and for
-    /// the rows that a start reads at once. It reads one shard at a time.
+    /// the rows that a node reads at once at startup, which are those of one shard.
     package var reservedBytes: Int {
-        let start = shards.reduce(0) { most, id in
+        let startupBytes = shards.reduce(0) { most, id in
             max(most, read(id) { $0.holds.endedBytes + $0.loadingBytesOfFeatures } ?? 0)
         }
-        return activeHolds * Self.orderBytes + start
+        return activeHolds * Self.orderBytes + startupBytes
     }
 
-    /// An order with its payment and holder, its change in the feed, and their places in tables.
+    /// The memory for an order with its payment and holder, its change in the feed, and their
+    /// entries in the indexes.
     private static let orderBytes = 2_048
 
     /// Webhooks that were kept because they match no payment.

@@ -1,8 +1,12 @@
 import Primitives
 
-/// The text that box office staff type to find an order.
+/// Finds orders by the text that box office staff type. The text may be a name, an email address, a
+/// phone number, the shop's reference, a seat, a ticket code, an order number, or the beginning of
+/// an order's or a user's id. There is no index, so a search goes through one event's orders, a
+/// page at a time.
 package struct OrderSearch: Sendable {
-    /// An order's id and a user's id are random, so a shorter text would find them by chance.
+    /// The shortest text that may match the beginning of an id. Ids are random, so a shorter text
+    /// would match some by chance.
     private static let idPrefixBytesMin = 12
 
     /// The most orders that one page goes through.
@@ -12,7 +16,7 @@ package struct OrderSearch: Sendable {
     private let text: String
     /// Nil unless the text may be an email address.
     private let addressKey: String?
-    /// The ways to read the text as words. All words of one reading must be found.
+    /// The ways to split and spell the text as words. All words of one of them must be found.
     private let readings: [[[UInt8]]]
     /// Nil unless the text may be a part of a phone number.
     private let digits: [UInt8]?
@@ -37,7 +41,8 @@ package struct OrderSearch: Sendable {
         let search: OrderSearch
         let seat: SeatIndex?
         let orderOfCode: OrderIndex?
-        /// How much text may still be folded for this page, in about 50 ns.
+        /// How much work this page may still do, in units of about 50 ns. Most of it goes into
+        /// converting names to the form that is compared.
         var effortLeft = OrderSearch.ordersMax * OrderSearch.effortPerOrder
     }
 
@@ -58,7 +63,8 @@ package struct OrderSearch: Sendable {
         text.utf8.filter { UInt8(ascii: "0")...UInt8(ascii: "9") ~= $0 }
     }
 
-    /// One of the two numbers may have a country's code in place of the other's leading zero.
+    /// Whether the text matches the `phone` in an order's metadata. One of the two numbers may have
+    /// a country code instead of the other's leading zero.
     fileprivate func isPhone(in metadata: [MetadataEntry]?) -> Bool {
         guard let digits, let phone = metadata?.first(where: { $0.key == "phone" }) else {
             return false
@@ -79,10 +85,11 @@ package struct OrderSearch: Sendable {
     }
 
     fileprivate func isIn(_ texts: [String]) -> Bool {
-        if let sign = text.firstIndex(of: "@"), !text.contains(" ") {
-            // As words, one address would also find all that begin alike.
+        if let atSign = text.firstIndex(of: "@"), !text.contains(" ") {
+            // An address isn't split into words, because it would then also find all addresses that
+            // begin alike.
             let wanted = text.lowercased()
-            let isWhole = sign > text.startIndex && text[sign...].dropLast(2).contains(".")
+            let isWhole = atSign > text.startIndex && text[atSign...].dropLast(2).contains(".")
             return texts.contains {
                 isAddress($0) || !isWhole && $0.lowercased().contains(wanted)
             }
@@ -101,14 +108,16 @@ extension OrderSearch.Pass {
         }
         if search.number == OrderNumber(row.id) { return true }
         if let seat, row.seats.contains(seat) { return true }
-        let notes = shard.annotations(ofHold: row.holdNumber)
-        if search.isPhone(in: notes.metadata) { return true }
-        let texts = [notes.holder?.name, notes.holder?.email, notes.reference].compactMap(\.self)
+        let annotations = shard.annotations(ofHold: row.holdNumber)
+        if search.isPhone(in: annotations.metadata) { return true }
+        let texts = [annotations.holder?.name, annotations.holder?.email, annotations.reference]
+            .compactMap(\.self)
         return findsWords(in: texts)
     }
 
-    /// A steward finds a name, a seat or a whole email address. They may not read ids and
-    /// addresses, so they can't try their beginnings either.
+    /// The search for stewards, who check tickets at the entrance. It only matches a name, a seat
+    /// or a whole email address. Stewards may not read ids and addresses, so they must not be able
+    /// to guess them by trying their beginnings.
     mutating func findsGuest(ofOrder index: OrderIndex, in shard: borrowing some KernelView) -> Bool
     {
         let row = shard.orders[index].row

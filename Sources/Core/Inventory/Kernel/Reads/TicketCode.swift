@@ -22,8 +22,8 @@ package struct TicketCode: Hashable, Sendable {
         message.u64(order.low)
         message.u64(UInt64(seat.rawValue))
         let proof = UInt64(SHA256.first128(message.bytes) >> 68)
-        let place = UInt64(seat.rawValue) << Self.numberBits | number % Self.numberPeriod
-        bits = UInt128(proof) << 40 | UInt128(place ^ Self.mask(of: proof))
+        let locator = UInt64(seat.rawValue) << Self.numberBits | number % Self.numberPeriod
+        bits = UInt128(proof) << 40 | UInt128(locator ^ Self.mask(of: proof))
     }
 
     /// Fibonacci hashing (Knuth, TAOCP §6.4) to 40 bits.
@@ -45,23 +45,23 @@ package struct TicketCode: Hashable, Sendable {
         self.bits = bits
     }
 
-    private var place: UInt64 { UInt64(bits % (1 << 40)) ^ Self.mask(of: UInt64(bits >> 40)) }
-    var seat: SeatIndex { SeatIndex(UInt32(place >> Self.numberBits)) }
+    private var locator: UInt64 { UInt64(bits % (1 << 40)) ^ Self.mask(of: UInt64(bits >> 40)) }
+    var seat: SeatIndex { SeatIndex(UInt32(locator >> Self.numberBits)) }
     /// The order's number, modulo `numberPeriod`.
-    var orderNumber: UInt64 { place % Self.numberPeriod }
+    var orderNumber: UInt64 { locator % Self.numberPeriod }
 
     package var text: String {
         String(unsafeUninitializedCapacity: Self.length) { buffer in
             let digits = buffer.extracting(..<Self.length)
             Base32.writeBase32(bits, to: digits)
-            for place in digits.indices where digits[place] > UInt8(ascii: "9") {
-                digits[place] -= UInt8(ascii: "a") - UInt8(ascii: "A")
+            for locator in digits.indices where digits[locator] > UInt8(ascii: "9") {
+                digits[locator] -= UInt8(ascii: "a") - UInt8(ascii: "A")
             }
             return Self.length
         }
     }
 
-    /// Lets a scanner recognise the code without knowing it.
+    /// A short hash of the code, with which a scanner can recognise the code without storing it.
     package var digest: String { Hex.encode(Array(SHA256.digest(Array(text.utf8)).bytes[..<8])) }
 }
 
@@ -105,5 +105,33 @@ extension KernelView {
             }
         }
         return nil
+    }
+}
+
+/// A name for an order that people can read out, such as `46DS-9KQ2`: characters 5 to 12 of its id.
+/// That leaves 88 bits of the id secret.
+package struct OrderNumber: Hashable, Sendable {
+    private let bits: UInt128
+
+    package init(_ id: OrderID) { bits = (id.bits >> 84) & 0xFF_FFFF_FFFF }
+
+    /// Reads it in any case, and with the letters that people mistake for digits.
+    package init?(typed text: String) {
+        let digits = text.lowercased().filter { !"- #".contains($0) }
+            .flatMap { ($0 == "o" ? "0" : $0 == "i" || $0 == "l" ? "1" : $0).utf8 }
+        guard digits.count == 8, let bits = digits.withUnsafeBufferPointer(Base32.number) else {
+            return nil
+        }
+        self.bits = bits
+    }
+
+    package var text: String {
+        String(unsafeUninitializedCapacity: 9) { text in
+            Base32.writeBase32(bits >> 20, to: text.extracting(0..<4))
+            text[4] = UInt8(ascii: "-")
+            Base32.writeBase32(bits & 0xF_FFFF, to: text.extracting(5..<9))
+            for index in 0..<9 where text[index] >= UInt8(ascii: "a") { text[index] -= 32 }
+            return 9
+        }
     }
 }

@@ -1,7 +1,9 @@
 import Primitives
 
-/// Creating events, and taking seats off sale and putting them back.
+/// Creating events, and blocking and unblocking seats. A blocked seat is off the public sale. It
+/// may be kept for a *pool*, whose buyers can still hold it, as `SeatPools` explains.
 extension EventShard {
+    /// The plan is the venue's layout. A repeated request gets the event that it created before.
     func decideCreation(_ command: CreateEvent, _ scope: EntryScope) -> Decision<Layout> {
         if let index = place(of: command.event) {
             let hash = events[index].row.content.bodyHash
@@ -12,11 +14,11 @@ extension EventShard {
             return .answer(.event(view, .replayed))
         }
         guard let venue = scope.venue(command.venue) else { return .refuse(.notFound(.venue)) }
-        if let fault = command.prices.fault(in: venue.layout, by: level) {
-            return .refuse(.pricesInvalid(fault))
+        if let reason = command.prices.fault(in: venue.layout, by: level) {
+            return .refuse(.pricesInvalid(reason))
         }
-        if let fault = command.termsFault(in: venue.layout, level) {
-            return .refuse(.eventInvalid(fault))
+        if let reason = command.termsFault(in: venue.layout, level) {
+            return .refuse(.eventInvalid(reason))
         }
         return .perform(venue.layout)
     }
@@ -49,6 +51,7 @@ extension EventShard {
         var pool: UInt8
     }
 
+    /// Refuses the whole command if any of its seats is held or booked.
     func decideBlocking(_ command: SetBlocked, at now: WallTime) -> Decision<BlockPlan> {
         guard let index = eventIndex(command.event), let view = view(ofEvent: index) else {
             return .refuse(.notFound(.event))
@@ -72,8 +75,8 @@ extension EventShard {
             {
                 changesNothing = false
             }
-            guard let conflict, conflict != .blocked, !Mutant.claimedSeatsBlocked.isPlanted
-            else { continue }
+            guard let conflict, conflict != .blocked else { continue }
+            if Mutant.claimedSeatsBlocked.isPlanted { continue }
             conflicts.append(SeatConflict(seat: seat, state: conflict))
         }
         guard conflicts.isEmpty else {

@@ -11,8 +11,8 @@ import Primitives
 /// The step also says how long ended holds are remembered. Outcomes depend on whether a key is
 /// still known, so nodes must not use their own settings.
 extension EventShard {
-    /// Sets a hold's timer. Holds with a payment have none, because a late success must still find
-    /// them.
+    /// Sets a hold's expiry timer. A hold whose payment is open has none, because it doesn't expire
+    /// until the payment has ended.
     mutating func schedule(_ slot: HoldSlot) {
         guard holds[slot].row.status == .held else { return }
         timers.insert(
@@ -46,11 +46,11 @@ extension EventShard {
     private func isCurrent(_ due: ShardTimer) -> Bool {
         switch due.kind {
         case .holdExpiry:
-            return holds.holds(due.number, in: due.slot)
-                && (holds[due.slot].row.status == .held
-                    || holds[due.slot].row.status == .paymentPending
-                        && Mutant.lockedSeatsExpire.isPlanted)
-                && holds[due.slot].row.expiresAt == due.time
+            guard holds.holds(due.number, in: due.slot) else { return false }
+            let status = holds[due.slot].row.status
+            var canExpire = status == .held
+            plant(.lockedSeatsExpire) { canExpire = status == .held || status == .paymentPending }
+            return canExpire && holds[due.slot].row.expiresAt == due.time
         case .paymentDeadline:
             guard payments.contains(PaymentIndex(number: due.number)) else { return false }
             let row = payments[PaymentIndex(number: due.number)].row
@@ -81,7 +81,7 @@ extension EventShard {
 
     private static let droppedTimersMax = 4_096
 
-    /// When something next ends or has to be forgotten.
+    /// When something next ends or has to be forgotten. It is `.zero` if work is already waiting.
     mutating func nextDue(for step: ExpireDue) -> WallTime? {
         if level.forgetsTokens, !spentTokens.numbers.isEmpty { return .zero }
         if step.purges(at: level), unreferencedEvent != nil { return .zero }
@@ -93,9 +93,9 @@ extension EventShard {
 
     mutating func expireDue(_ step: ExpireDue, at now: WallTime) -> Outcome {
         var budget = StepBudget(step, by: level)
-        while !budget.isSpent,
-            let due = dueTimer(at: Mutant.expiryNotChecked.isPlanted ? WallTime(.max) : now)
-        {
+        var dueBy = now
+        plant(.expiryNotChecked) { dueBy = WallTime(.max) }
+        while !budget.isSpent, let due = dueTimer(at: dueBy) {
             _ = timers.removeMin()
             switch due.kind {
             case .holdExpiry:
@@ -121,10 +121,9 @@ extension EventShard {
     }
 
     private mutating func passDeadline(ofPayment index: PaymentIndex, at now: WallTime) {
-        switch payments[index].row.deadlineRule {
-        case .cancelOnceMoved where Mutant.freedWhileBuyerActs.isPlanted:
-            settle(index, as: .cancelled, "", at: now)
-            failOrder(ofPayment: index, at: now)
+        var rule = payments[index].row.deadlineRule
+        plant(.freedWhileBuyerActs) { if rule == .cancelOnceMoved { rule = .free } }
+        switch rule {
         case .cancel, .cancelOnceMoved:
             updatePayment(index) { $0.status = .cancelling }
         case .free:
@@ -146,8 +145,9 @@ extension EventShard {
         }
     }
 
-    /// Forgets these holds' ids and keys. Holds that ended in the same millisecond are forgotten
-    /// together, even beyond the limit, because nodes may have them in different orders.
+    /// Forgets the ids and idempotency keys of the holds that had ended by `time`. Holds that ended
+    /// in the same millisecond are forgotten together, even beyond the limit, because nodes may
+    /// have them in different orders.
     mutating func forgetHolds(endedBy time: WallTime, atMost limit: UInt32) {
         var remaining = limit
         var last: WallTime?
@@ -165,14 +165,14 @@ extension EventShard {
 }
 
 extension ExpireDue {
-    /// Whether the step removes events that only the feed has kept.
+    /// Whether the step also deletes forgotten events once the feed no longer mentions them.
     func purges(at level: FeatureLevel) -> Bool {
         level.retainsFeedReferences && (feedSeconds != nil || !level.purgesOnlyWithFeed)
     }
 }
 
-/// How much one step may still end. Seats count, because a hold has up to a hundred, and each takes
-/// time.
+/// How much work one `ExpireDue` step may still do. It is counted in seats, because a hold has up
+/// to a hundred, and each takes time.
 struct StepBudget {
     private(set) var remaining: UInt32
     private let countsSeats: Bool

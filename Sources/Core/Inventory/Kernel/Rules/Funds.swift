@@ -1,5 +1,15 @@
 import Primitives
 
+// Finds the payments that hold an order's money, and refunds from them. Money always stays with the
+// payment that took it, because a provider can only refund that payment. So after an exchange, the
+// new order has *credits*: amounts that payments of earlier orders hold for it. The earlier order
+// counts the same amounts as `lent`.
+//
+// For example, order 1 pays 50 EUR for seat A-1 with payment P1. Its buyer exchanges A-1 for B-1,
+// which costs 80 EUR, and pays the difference with P2. Order 2 now has 30 EUR in its own payment,
+// and a credit of 50 EUR in P1. If order 2 is cancelled with a refund of 70 EUR, P2 refunds 30 EUR
+// and P1 refunds 40 EUR. The seller retains the last 10 EUR of P1 as a fee.
+
 /// Money that is taken from an order, and the payment that holds it.
 struct Fund {
     var payment: PaymentIndex
@@ -9,7 +19,8 @@ struct Fund {
 extension [OrderCredit] {
     var total: Int64 { reduce(0) { $0 + $1.amount } }
 
-    /// Takes money from the latest credits first.
+    /// Removes `amount` from these credits, beginning with the last one.
+    /// - Returns: how much was taken from each payment.
     mutating func take(_ amount: Int64) -> [Fund] {
         var funds: [Fund] = []
         var rest = amount
@@ -59,22 +70,21 @@ extension EventShard {
         for fund in takeFunds(seats.worth, ofOrder: index) {
             let excess = min(surplus, fund.amount)
             surplus -= excess
-            if !Mutant.differenceKept.isPlanted {
-                giveBack(
-                    Fund(payment: fund.payment, amount: excess), ofOrder: index, for: seats, at: now
-                )
-            }
+            var refund = Fund(payment: fund.payment, amount: excess)
+            plant(.differenceKept) { refund.amount = 0 }
+            giveBack(refund, ofOrder: index, for: seats, at: now)
             guard fund.amount > excess else { continue }
             credits.append(
                 OrderCredit(paymentNumber: fund.payment.number, amount: fund.amount - excess))
         }
         // Credits are taken from the end. A refund must reach the same payment with or without this
         // exchange, because the repair after a restore may leave the exchange out.
-        if level.keepsRefundOrder, !Mutant.refundOrderReversed.isPlanted { credits.reverse() }
+        if Mutant.refundOrderReversed.isPlanted { return credits }
+        if level.keepsRefundOrder { credits.reverse() }
         return credits
     }
 
-    /// Refunds the money of cancelled seats.
+    /// Refunds the money of cancelled seats from these funds, in their order.
     /// - Parameters:
     ///   - amount: how much to refund. The seller retains the rest. Nil for all of it.
     ///   - id: the id of the first refund.
@@ -82,16 +92,17 @@ extension EventShard {
         _ funds: [Fund], upTo amount: Int64?, ofOrder index: OrderIndex, for seats: ReturnedSeats,
         as id: RefundID, at now: WallTime
     ) {
-        let amount = Mutant.feeTakesAll.isPlanted ? amount.map { _ in 0 } : amount
+        var amount = amount
+        plant(.feeTakesAll) { amount = amount.map { _ in 0 } }
         // Older levels recorded fees even for an order that nobody had paid for.
         if let amount, orders[index].row.confirmedAt != nil || !level.tracesMoney {
             noteFees(for: seats.seats, refunding: amount, ofOrder: index)
         }
         var rest = amount ?? .max
-        for (place, fund) in funds.enumerated() {
+        for (offset, fund) in funds.enumerated() {
             let part = Fund(payment: fund.payment, amount: min(rest, fund.amount))
             rest -= part.amount
-            giveBack(part, ofOrder: index, for: seats, as: place == 0 ? id : nil, at: now)
+            giveBack(part, ofOrder: index, for: seats, as: offset == 0 ? id : nil, at: now)
             guard part.amount < fund.amount else { continue }
             let fee = OrderCredit(
                 paymentNumber: fund.payment.number, amount: fund.amount - part.amount)
@@ -102,7 +113,8 @@ extension EventShard {
         }
     }
 
-    /// Makes money of the payment a fee. A negative amount undoes that.
+    /// Records that the seller retains `amount` of the payment as a fee for the order's cancelled
+    /// seats. A negative amount gives a fee up.
     mutating func retain(_ amount: Int64, of payment: PaymentIndex, forOrder index: OrderIndex) {
         let payer = orderIndex(ofPayment: payment)
         updateOrder(payer) { row in
@@ -113,7 +125,8 @@ extension EventShard {
         }
     }
 
-    /// The refund goes to the first seats, and the others make up the fee.
+    /// Records the fee of each cancelled seat. The refund counts for the first seats. For example,
+    /// if two seats cost 50 EUR each and 70 EUR are refunded, only the second has a fee, of 30 EUR.
     private mutating func noteFees(
         for seats: [SeatIndex], refunding amount: Int64, ofOrder index: OrderIndex
     ) {
@@ -127,8 +140,8 @@ extension EventShard {
         if !fees.isEmpty { updateOrder(index) { $0.changeTerms { $0.fees += fees } } }
     }
 
-    /// Makes part of a payment due back for seats of an order, which may not be the order that was
-    /// paid for.
+    /// Creates a due refund of the fund, for seats of the order at `index`. After an exchange, the
+    /// fund's payment may belong to an earlier order, and both orders then record that.
     /// - Parameter id: the refund's id from the command. Nil if the command has none.
     mutating func giveBack(
         _ fund: Fund, ofOrder index: OrderIndex, for seats: ReturnedSeats, as id: RefundID? = nil,

@@ -1,13 +1,16 @@
 import Primitives
 
-/// Releasing and amending a hold, and how a hold ends.
+/// Releasing a hold, amending it, and ending it. An *amendment* adds or releases seats, extends the
+/// hold's time, or changes its ticket types or annotations. A *pool* is a set of seats that are
+/// kept for some buyers, as `SeatPools` explains.
 extension EventShard {
     /// Why a buyer can't change the hold. Nil while it is held.
     private func refusal(toChange hold: HoldSlot, at now: WallTime) -> Refusal? {
-        switch status(ofHold: hold, at: now) {
+        var state = status(ofHold: hold, at: now)
+        plant(.paidSeatsReleased) { if state == .booked { state = .held } }
+        return switch state {
         case .held: nil
         case .paymentPending: .paymentPending
-        case .booked where Mutant.paidSeatsReleased.isPlanted: nil
         case .booked: .holdCommitted(orders[bookedOrder(ofHold: hold)].row.id)
         case .released: .holdReleased
         case .expired: .holdExpired
@@ -17,8 +20,8 @@ extension EventShard {
     // MARK: release
 
     func decideRelease(of hold: HoldID, at now: WallTime) -> Decision<HoldSlot> {
-        guard let place = holdPlace(hold) else { return .refuse(refusal(ofMissing: hold)) }
-        guard let refusal = refusal(toChange: place, at: now) else { return .perform(place) }
+        guard let slot = holdPlace(hold) else { return .refuse(refusal(ofMissing: hold)) }
+        guard let refusal = refusal(toChange: slot, at: now) else { return .perform(slot) }
         return refusal == .holdReleased ? .answer(.released) : .refuse(refusal)
     }
 
@@ -40,19 +43,31 @@ extension EventShard {
         var furtherSeats: [SeatIndex] = []
         /// Seats that are released now and were added after the hold was created.
         var addedSeatsLeft: [SeatIndex] = []
-        /// Remembered if the request had a key.
+        /// The hashes of the request's idempotency key and body, for recognising a repetition. Nil
+        /// if the request had no key.
         var record: AmendmentRecord?
-        /// Nil if they stay as they are.
+        /// The seats' new prices and ticket types. Nil if they stay as they are.
         var fares: [Fare]?
         var annotations: Annotations?
-        /// Only used if seats are added.
+        /// What the features want to remember in the hold's row. Only used if seats are added.
         var noteOfFeatures: AmendmentRecord?
-        /// Set if the hold's order and payment have to follow.
+        /// The open payment, if the hold belongs to a pay-later order. That order and its payment
+        /// must then get the hold's new seats and amount.
         var laterPayment: PaymentIndex?
+
+        /// Extends the hold, but not beyond the event's longest time for a hold. An extension
+        /// that gains no time only counts at levels without `keepsIdleExtensions`.
+        mutating func extend(
+            _ row: HoldRow, by time: Milliseconds, within ttl: HoldTTL, _ level: FeatureLevel
+        ) {
+            let latest = max(row.expiresAt, row.createdAt + .seconds(Int64(ttl.maxSeconds)))
+            expiresAt = min(row.expiresAt + time, latest)
+            if expiresAt > row.expiresAt || !level.keepsIdleExtensions { extensions += 1 }
+        }
     }
 
     func decideHoldChange(_ command: AmendHold, at now: WallTime) -> Decision<AmendPlan> {
-        guard let place = holdPlace(command.hold) else {
+        guard let slot = holdPlace(command.hold) else {
             return .refuse(refusal(ofMissing: command.hold))
         }
         let record = command.key.map { key in
@@ -60,19 +75,19 @@ extension EventShard {
                 keyHash: KeyDigest.of(.amendment, key),
                 bodyHash: KeyDigest.ofBody(command))
         }
-        let row = holds.row(at: place)
+        let row = holds.row(at: slot)
         if let record, let earlier = row.amendments.first(where: { $0.keyHash == record.keyHash }) {
             // Older members ignored fares, and a retry may follow an upgrade.
             var plain = command
             plain.fares = []
             return earlier == record || earlier.bodyHash == KeyDigest.ofBody(plain)
-                ? .answer(.hold(view(ofHold: place, at: now), .replayed))
+                ? .answer(.hold(view(ofHold: slot, at: now), .replayed))
                 : .refuse(.idempotencyKeyReused)
         }
         let laterPayment =
             command.isBySeller && level.managesPayLaterOrders
             ? laterPayment(ofOrder: row.orderIndex) : nil
-        if laterPayment == nil, let refusal = refusal(toChange: place, at: now) {
+        if laterPayment == nil, let refusal = refusal(toChange: slot, at: now) {
             return .refuse(refusal)
         }
         if record != nil, row.amendmentCount >= AmendHold.recordsMax(level) {
@@ -83,17 +98,12 @@ extension EventShard {
             return .refuse(.unknownSeat(seat))
         }
         var plan = AmendPlan(
-            slot: place, expiresAt: row.expiresAt, extensions: row.extensions,
+            slot: slot, expiresAt: row.expiresAt, extensions: row.extensions,
             seats: row.seats.filter { !command.releaseSeats.contains($0) }, record: record)
         if let extendSeconds = command.extendSeconds {
             guard row.extensions == 0 else { return .refuse(.limitExceeded(.extensions)) }
             let ttl = events[row.eventIndex].row.content.ttl
-            plan.expiresAt = min(
-                row.expiresAt + .seconds(Int64(extendSeconds)),
-                max(row.expiresAt, row.createdAt + .seconds(Int64(ttl.maxSeconds))))
-            if plan.expiresAt > row.expiresAt || !level.keepsIdleExtensions {
-                plan.extensions += 1
-            }
+            plan.extend(row, by: .seconds(Int64(extendSeconds)), within: ttl, level)
         }
         let added = command.addSeats.filter { !plan.seats.contains($0) }
         plan.seats += added
@@ -120,7 +130,7 @@ extension EventShard {
         let altersOrder = plan.seats != row.seats || plan.fares != nil || plan.annotations != nil
         if altersOrder { plan.laterPayment = laterPayment }
         return !altersOrder && plan.extensions == row.extensions && record == nil
-            ? .answer(.hold(view(ofHold: place, at: now), .first)) : .perform(plan)
+            ? .answer(.hold(view(ofHold: slot, at: now), .first)) : .perform(plan)
     }
 
     /// Adding seats to a hold has the same requirements as creating another hold.
@@ -157,15 +167,16 @@ extension EventShard {
         }
     }
 
-    /// A hold may outlast the presale that it came from, and can then still gain public seats. A
-    /// seat that an exchange keeps is already the buyer's, so it needn't be on sale.
+    /// Checks that the added seats are on sale. Public seats go by the public sale's opening, so a
+    /// hold can still gain them after its presale has closed. A seat that an exchange keeps is
+    /// already the buyer's, so it needn't be on sale.
     private func checkOpening(
         ofAdded seats: [SeatIndex], keeping kept: [SeatIndex], for pool: UInt8,
         ofEvent index: EventIndex, at now: WallTime
     ) throws(Refusal) {
-        var isBySeat = level.appliesHoursBySeat
-        if Mutant.closedPoolBindsHold.isPlanted { isBySeat = false }
-        guard isBySeat else {
+        var checksEachSeat = level.appliesHoursBySeat
+        plant(.closedPoolBindsHold) { checksEachSeat = false }
+        guard checksEachSeat else {
             return try checkOpening(of: seats, for: pool, ofEvent: index, at: now)
         }
         let taken = seats.filter { !kept.contains($0) }
@@ -196,7 +207,9 @@ extension EventShard {
         let isExtended = plan.expiresAt != holds[slot].row.expiresAt
         updateHold(slot) { row in
             row.request(further: plan.furtherSeats)
-            if !Mutant.releasedSeatsKept.isPlanted { row.seats = plan.seats }
+            var seats = plan.seats
+            plant(.releasedSeatsKept) { seats = row.seats }
+            row.seats = seats
             row.amount = amount
             row.expiresAt = plan.expiresAt
             row.extensions = plan.extensions
@@ -204,19 +217,20 @@ extension EventShard {
             if !added.isEmpty { row.setNoteOfFeatures(plan.noteOfFeatures) }
         }
         if let payment = plan.laterPayment { followHold(ofLaterPayment: payment, at: now) }
-        var place = slot
+        var finalSlot = slot
         if plan.seats.isEmpty {
-            place = endHold(slot, as: .released, at: now)
+            finalSlot = endHold(slot, as: .released, at: now)
         } else if isExtended {
             schedule(slot)
         }
         advanceRevisions()
-        return .hold(view(ofHold: place, at: now), .first)
+        return .hold(view(ofHold: finalSlot, at: now), .first)
     }
 
     // MARK: ends
 
-    /// Leaves out the seats that another hold claims, because an exchange keeps them.
+    /// Frees those of the seats that this hold claims. In an exchange, a hold may also name seats
+    /// that the old order's hold still claims, and those stay taken.
     mutating func free(_ seats: [SeatIndex], ofHold slot: HoldSlot, event index: EventIndex) {
         for seat in seats where events[index].claim(of: seat) == slot {
             setSeat(seat, ofEvent: index, to: .available, claim: nil)

@@ -5,7 +5,7 @@ struct HoldPlan {
     var eventIndex: EventIndex
     var keyHash: UInt128
     var ttl: Milliseconds
-    /// The command's, with the seats that the hold gets.
+    /// The command's user and key, with the seats that the hold gets.
     var details: HoldDetails
     /// The pool that the seats may belong to; 0 for public seats.
     var pool: UInt8 = 0
@@ -13,7 +13,8 @@ struct HoldPlan {
     @Rare var terms: OptionTerms?
 
     var seats: [SeatIndex] { details.seats }
-    /// See `keptSeats(of:)`.
+    /// The seats that an exchange gives back. If the hold names one of them again, the old order
+    /// keeps it until the hold is booked.
     var keptSeats: [SeatIndex] { terms?.exchangedSeats ?? [] }
 }
 
@@ -33,15 +34,15 @@ extension EventShard {
             plan.pool = pool
             plan.terms?.pool = pool
         }
-        // The public's opening doesn't depend on the seats.
-        let kept = plan.pool > 0 ? command.seats : []
-        try checkOpening(of: kept, for: plan.pool, ofEvent: plan.eventIndex, at: now)
+        // A pool's opening time may depend on the seats, but the public sale's doesn't.
+        let poolSeats = plan.pool > 0 ? command.seats : []
+        try checkOpening(of: poolSeats, for: plan.pool, ofEvent: plan.eventIndex, at: now)
         if plan.terms != nil { try checkExchange(of: command, &plan) }
-        if content.isClosed(at: now), !content.isOpenAtTill(isBySeller: command.isBySeller, level),
-            !Mutant.closedEventSold.isPlanted
-        {
-            throw .saleClosed(content.status)
-        }
+        var isClosed =
+            content.isClosed(at: now)
+            && !content.isOpenAtTill(isBySeller: command.isBySeller, level)
+        plant(.closedEventSold) { isClosed = false }
+        if isClosed { throw .saleClosed(content.status) }
         try checkPrecedence(of: command, plan, at: now)
     }
 
@@ -49,8 +50,9 @@ extension EventShard {
     func checkOpening(
         of seats: [SeatIndex], for pool: UInt8, ofEvent index: EventIndex, at now: WallTime
     ) throws(Refusal) {
-        let own = pool > 0 ? try opening(ofPool: pool, for: seats, ofEvent: index, at: now) : nil
-        if let opensAt = own ?? events[index].row.content.onSaleAt, now < opensAt {
+        let sellersPrices =
+            pool > 0 ? try opening(ofPool: pool, for: seats, ofEvent: index, at: now) : nil
+        if let opensAt = sellersPrices ?? events[index].row.content.onSaleAt, now < opensAt {
             throw .notOnSale(opensAt: opensAt)
         }
     }
@@ -79,7 +81,8 @@ extension EventShard {
     /// Stores the hold's rows, and makes it findable by its id and its key.
     @inline(__always)
     mutating func insertHold(
-        _ command: HoldSeats, _ plan: HoldPlan, noting note: AmendmentRecord?, at now: WallTime
+        _ command: HoldSeats, _ plan: HoldPlan, noting featureRecord: AmendmentRecord?,
+        at now: WallTime
     ) -> HoldSlot {
         let index = plan.eventIndex
         let amount =
@@ -89,8 +92,8 @@ extension EventShard {
             number: holds.lastNumber + 1, eventNumber: events[index].row.number, for: command,
             plan.details, createdAt: now, expiresAt: now + plan.ttl,
             amount: amount - (plan.terms?.amountGivenBack ?? 0))
-        if let notes = plan.terms?.notes, !notes.isEmpty { row.amendments = notes }
-        if let note { row.amendments.append(note) }
+        if let records = plan.terms?.notes, !records.isEmpty { row.amendments = records }
+        if let featureRecord { row.amendments.append(featureRecord) }
         if let amounts = command.amounts { setPrices(amounts, of: row) }
         let slot = holds.insert(HoldRecord(row: row), key: plan.keyHash)
         if plan.terms != nil || command.isAnnotated {
@@ -114,15 +117,16 @@ extension EventShard {
     /// Whether the hold's first seats have the prices in the request. A request without prices
     /// means the event's prices at that time.
     private func isPriced(_ hold: HoldRow, as command: HoldSeats) -> Bool {
-        let own = holdPrices.isEmpty ? nil : holdPrices[hold.number]?.amounts
-        guard level.remembersSeats, own != nil || command.amounts != nil else {
-            return own == command.amounts
+        let sellersPrices = holdPrices.isEmpty ? nil : holdPrices[hold.number]?.amounts
+        guard level.remembersSeats, sellersPrices != nil || command.amounts != nil else {
+            return sellersPrices == command.amounts
         }
         let seats = hold.firstSeats
-        let usual = seats.map {
+        let listPrices = seats.map {
             events[hold.eventIndex].content?.price(of: [$0], atHold: hold.number) ?? 0
         }
-        return own.map { Array($0.prefix(seats.count)) } ?? usual == command.amounts ?? usual
+        return sellersPrices.map { Array($0.prefix(seats.count)) } ?? listPrices == command.amounts
+            ?? listPrices
     }
 }
 

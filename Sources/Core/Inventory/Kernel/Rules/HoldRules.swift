@@ -22,9 +22,9 @@ extension EventShard {
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
 
         let key = KeyHash.of(command.details, eventNumber: index.number)
-        if let hold = holds.place(ofKey: key), !Mutant.retryAppliedTwice.isPlanted {
-            return .answer(replay(command, ofHold: hold, at: now))
-        }
+        var earlier = holds.place(ofKey: key)
+        plant(.retryAppliedTwice) { earlier = nil }
+        if let earlier { return .answer(replay(command, ofHold: earlier, at: now)) }
         // Ids are random, so only a damaged or forged command has an id that already exists.
         guard holds.place(ofID: command.hold) == nil else { return .refuse(.idempotencyKeyReused) }
 
@@ -46,9 +46,9 @@ extension EventShard {
         _ command: HoldSeats, _ plan: HoldPlan, at now: WallTime, isRequested: Bool = true
     ) -> Outcome {
         let (index, seats) = (plan.eventIndex, plan.details.seatList)
-        let note = prepareHold(command, plan, isRequested: isRequested, at: now)
+        let featureRecord = prepareHold(command, plan, isRequested: isRequested, at: now)
         for seat in seats { freeLapsed(seat, ofEvent: index, at: now) }
-        let slot = insertHold(command, plan, noting: note, at: now)
+        let slot = insertHold(command, plan, noting: featureRecord, at: now)
         for seat in seats where plan.takes(seat) {
             setSeat(seat, ofEvent: index, to: .held, claim: slot)
         }
@@ -58,11 +58,11 @@ extension EventShard {
     }
 
     /// The answer if the key was used before. A hold that has ended is never made again.
-    private func replay(_ command: HoldSeats, ofHold place: HoldSlot, at now: WallTime) -> Outcome {
-        let row = holds.row(at: place)
+    private func replay(_ command: HoldSeats, ofHold slot: HoldSlot, at now: WallTime) -> Outcome {
+        let row = holds.row(at: slot)
         guard isRepeat(command, of: row) else { return .refused(.idempotencyKeyReused) }
         switch row.status(at: now) {
-        case .held, .paymentPending, .booked: return .hold(view(ofHold: place, at: now), .replayed)
+        case .held, .paymentPending, .booked: return .hold(view(ofHold: slot, at: now), .replayed)
         case .released: return .refused(.holdReleased)
         case .expired: return .refused(.holdExpired)
         }

@@ -9,6 +9,10 @@ import Primitives
 /// The rules can't refuse money that has moved, so every success ends in one of two ways. It books
 /// the seats if the hold still has them or they are free. Otherwise a refund becomes due in the
 /// same command. A success never takes a seat from another buyer.
+///
+/// For example, a payment for A-1 is cancelled at its deadline, and the hold expires. A minute
+/// later, the provider reports a success after all. If A-1 is still free, the buyer gets it. If
+/// somebody else holds it, the whole amount is refunded.
 extension EventShard {
     enum ObservationPlan {
         /// The payment has paid for its hold's seats, which are still held or free.
@@ -39,25 +43,29 @@ extension EventShard {
         return .perform(plan)
     }
 
-    /// Nil if the success is already known, or if its seller was told to return the money.
+    /// What to do about a successful payment: book its seats, or give the money back. Nil if the
+    /// success is already known, or if its seller was told to return the money.
     func plan(
         ofSuccess command: ObservePayment, _ index: PaymentIndex, at now: WallTime
     ) -> ObservationPlan? {
         let payment = payments[index].row
-        guard payment.status != .succeeded || Mutant.successAppliedTwice.isPlanted,
-            payments[index].refunds.isEmpty,
+        var isNewSuccess = payment.status != .succeeded
+        plant(.successAppliedTwice) { isNewSuccess = true }
+        guard isNewSuccess, payments[index].refunds.isEmpty,
             payment.refusedReport(repeatedBy: command.reference) == nil
         else { return nil }
-        guard command.amount == payment.amount,
-            command.currency == currency(ofPayment: index) || Mutant.foreignMoneyTaken.isPlanted
-        else {
+        var isExpectedMoney =
+            command.amount == payment.amount && command.currency == currency(ofPayment: index)
+        plant(.foreignMoneyTaken) { isExpectedMoney = command.amount == payment.amount }
+        guard isExpectedMoney else {
             if command.amount > 0 { return .giveBack(index, .amountMismatch) }
             return payment.status.isOpen ? .close(index, .declined) : nil
         }
         let order = orderIndex(ofPayment: index)
         switch orders[order].row.status {
-        case .confirmed where Mutant.chargedTwice.isPlanted: return nil
-        case .confirmed: return .giveBack(index, .secondPayment)
+        case .confirmed:
+            if Mutant.chargedTwice.isPlanted { return nil }
+            return .giveBack(index, .secondPayment)
         case .cancelled: return .giveBack(index, .orderCancelled)
         case .pending, .failed: break
         }
@@ -74,16 +82,17 @@ extension EventShard {
         let event = hold.eventIndex
         let pool = pool(ofHold: hold.number)
         let kept = holdTerms.keptSeats(of: hold)
-        let canHave = hold.seatList.allSatisfy { seat in
+        var areSeatsAvailable = hold.seatList.allSatisfy { seat in
             events[event].claim(of: seat) == slot || kept.contains(seat)
                 || conflict(at: seat, ofEvent: event, for: pool, at: now) == nil
         }
+        plant(.lateSuccessTakesSeats) { areSeatsAvailable = true }
         if exceedsSeatLimit(ifBookedLate: hold, at: now) { return .giveBack(index, .seatsTaken) }
-        return canHave || Mutant.lateSuccessTakesSeats.isPlanted
-            ? .book(index) : .giveBack(index, .seatsTaken)
+        return areSeatsAvailable ? .book(index) : .giveBack(index, .seatsTaken)
     }
 
-    /// The buyer may have taken other seats after the hold ended.
+    /// Whether booking a hold that has ended would give its buyer more seats than the event allows.
+    /// They may have taken other seats since.
     func exceedsSeatLimit(ifBookedLate hold: HoldRow, at now: WallTime) -> Bool {
         guard level.limitsLatePayments, !hold.status(at: now).isLive,
             let max = events[hold.eventIndex].row.content.maxSeatsPerUser
@@ -115,7 +124,8 @@ extension EventShard {
             index = payment
             let wasOpen = payments[index].row.status.isOpen
             settle(index, as: .succeeded, command, at: now)
-            // The seats that should have been exchanged are gone, so there is nothing to wait for.
+            // An open payment only gets here if it can't book its hold, for example because the
+            // seats to exchange are gone. So the order stops waiting for it.
             if wasOpen { failOrder(ofPayment: index, at: now) }
             if Mutant.lateSuccessNotOwed.isPlanted { break }
             oweRefund(command.refund, of: index, command.amount, reason, at: now)

@@ -1,5 +1,11 @@
 import Primitives
 
+// Cancellations of whole orders and of single seats, which free the seats and make refunds due. A
+// cancellation may refund less than the seats' price. The seller then retains the rest as a fee.
+//
+// For example, an order has for 50 EUR each. Cancelling A-2 with an `amount` of 45 EUR
+// frees A-2, makes 45 EUR due, and retains 5 EUR. The order stays confirmed, with A-1 for 50 EUR.
+
 /// Why money is refunded. Raw values are those in the database column.
 package enum RefundReason: String, Sendable {
     case orderCancelled = "order_cancelled"
@@ -11,7 +17,8 @@ package enum RefundReason: String, Sendable {
 }
 
 extension RefundRow {
-    /// Whether the money never paid for the order.
+    /// Whether the refund returns *surplus* money, which never paid for the order. A second payment
+    /// for an order that was already paid is an example.
     var isSurplus: Bool {
         reason != RefundReason.orderCancelled.rawValue && reason != RefundReason.goodwill.rawValue
     }
@@ -36,8 +43,8 @@ extension EventShard {
             ? .perform(index) : .refuse(.idempotencyKeyReused)
     }
 
-    /// The answer if the seats are already cancelled. A request for another refund is refused,
-    /// because its sender would believe that the money was paid.
+    /// The answer if the seats are already cancelled. If the request names another amount than was
+    /// refunded, it is refused, because its sender would believe that this amount was paid.
     /// - Parameter named: nil for all seats.
     private func replay(
         cancelling named: [SeatIndex]?, ofOrder index: OrderIndex, for amount: Int64?
@@ -47,11 +54,12 @@ extension EventShard {
             if case .seatsCancelled(let seats) = moment.change { seats } else { nil }
         }
         if row.status == .cancelled, row.confirmedAt != nil { batches.append(row.seats) }
-        // If this request has cancelled any of the seats, they are those that were cancelled last.
-        let last = batches.last { $0.contains { named?.contains($0) ?? true } } ?? []
+        // If this is a repeated request, its first attempt made the latest cancellation that
+        // includes any of its seats.
+        let lastBatch = batches.last { $0.contains { named?.contains($0) ?? true } } ?? []
         let refunded =
-            price(of: last, ofHold: row.holdNumber, event: row.eventIndex)
-            - (row.terms?.fees.price(of: last) ?? 0)
+            price(of: lastBatch, ofHold: row.holdNumber, event: row.eventIndex)
+            - (row.terms?.fees.price(of: lastBatch) ?? 0)
         return amount == nil || amount == refunded
             ? .order(view(ofOrder: index), .replayed) : .refused(.refundDiffers(refunded))
     }
@@ -79,16 +87,20 @@ extension EventShard {
             row.cancelledAt = now
         }
         endImpossibleExchanges(ofOrder: index, at: now)
-        if !Mutant.cancelledOrderNotOwed.isPlanted {
-            let seats = ReturnedSeats(
-                seats: orders[index].row.seats, worth: orders[index].row.amount)
-            giveBack(
-                takeFunds(seats.worth, ofOrder: index), upTo: command.amount, ofOrder: index,
-                for: seats, as: command.refund, at: now)
-        }
+        refundCancelledOrder(command, index, at: now)
         note(.orderCancelled, ofOrder: index, at: now)
         advanceRevisions()
         return .order(view(ofOrder: index), .first)
+    }
+
+    private mutating func refundCancelledOrder(
+        _ command: CancelOrder, _ index: OrderIndex, at now: WallTime
+    ) {
+        if Mutant.cancelledOrderNotOwed.isPlanted { return }
+        let seats = ReturnedSeats(seats: orders[index].row.seats, worth: orders[index].row.amount)
+        giveBack(
+            takeFunds(seats.worth, ofOrder: index), upTo: command.amount, ofOrder: index,
+            for: seats, as: command.refund, at: now)
     }
 
     /// The payment that paid for the order. Nil if none has.
@@ -131,7 +143,8 @@ extension EventShard {
         if row.status == .pending { return .refuse(.paymentPending) }
         let seats = row.seats.filter { command.seats.contains($0) }
         guard !seats.isEmpty, row.status != .cancelled else {
-            // A request that once succeeded names only cancelled seats.
+            // If all named seats are cancelled, this may be a repeated request. Otherwise some have
+            // gone to a new order, and the refusal names that order.
             if !command.seats.allSatisfy(row.cancelledSeats.contains),
                 let refusal = refusal(ifReplaced: index)
             {
@@ -148,7 +161,7 @@ extension EventShard {
             ? .perform(PartPlan(order: index, seats: seats)) : .refuse(.idempotencyKeyReused)
     }
 
-    /// If the order loses its last seats, or was never paid for, all of it ends.
+    /// Cancels some seats. Cancels the whole order if no seats remain, or if it was never paid for.
     mutating func performSeatCancellation(
         _ command: CancelSeats, _ plan: PartPlan, at now: WallTime
     ) -> Outcome {
@@ -168,7 +181,9 @@ extension EventShard {
                 hold.amount -= share
             }
         }
-        let funds = Mutant.partNotOwed.isPlanted ? [] : takeFunds(share, ofOrder: index)
+        var owed = share
+        plant(.partNotOwed) { owed = 0 }
+        let funds = takeFunds(owed, ofOrder: index)
         let moment = PastMoment(.seatsCancelled(plan.seats), at: now)
         let keepsPast = level.retainsOrderHistory
         updateOrder(index) { row in

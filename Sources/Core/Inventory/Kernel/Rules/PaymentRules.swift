@@ -16,9 +16,8 @@ extension EventShard {
     }
 
     func decidePayment(_ command: BeginPayment, at now: WallTime) -> Decision<PaymentPlan> {
-        let lacksProvider =
-            command.provider == PaymentRow.own && level.refusesWithoutProvider
-            && !Mutant.ownPaymentDriven.isPlanted
+        var lacksProvider = command.provider == PaymentRow.own && level.refusesWithoutProvider
+        plant(.ownPaymentDriven) { lacksProvider = false }
         return decidePurchase(
             of: command.hold, key: command.key, command.payment, command.order,
             expecting: command.expectedAmount, lacksProvider: lacksProvider, at: now)
@@ -29,29 +28,32 @@ extension EventShard {
         of hold: HoldID, key: String, _ payment: PaymentID, _ order: OrderID,
         expecting amount: Int64?, lacksProvider: Bool = false, at now: WallTime
     ) -> Decision<PaymentPlan> {
-        guard let place = holdPlace(hold) else { return .refuse(refusal(ofMissing: hold)) }
-        let row = holds.row(at: place)
+        guard let slot = holdPlace(hold) else { return .refuse(refusal(ofMissing: hold)) }
+        let row = holds.row(at: slot)
         let keyHash = KeyHash.of(.purchase, eventNumber: row.eventNumber, row.user, key)
-        if let index = paymentIndex(ofPurchase: keyHash),
-            !Mutant.purchaseKeyPerHold.isPlanted
-                || orders[orderIndex(ofPayment: index)].holdSlot == place
-        {
-            return .answer(replay(payment: index, ofHold: place))
+        var earlier = paymentIndex(ofPurchase: keyHash)
+        plant(.purchaseKeyPerHold) {
+            if let index = earlier, orders[orderIndex(ofPayment: index)].holdSlot != slot {
+                earlier = nil
+            }
         }
-        switch Mutant.lapsedHoldPaid.isPlanted ? row.status : row.status(at: now) {
+        if let earlier { return .answer(replay(payment: earlier, ofHold: slot)) }
+        var status = row.status(at: now)
+        plant(.lapsedHoldPaid) { status = row.status }
+        switch status {
         case .paymentPending: return .refuse(.idempotencyInProgress)
-        case .booked: return .answer(.order(view(ofOrder: bookedOrder(ofHold: place)), .replayed))
+        case .booked: return .answer(.order(view(ofOrder: bookedOrder(ofHold: slot)), .replayed))
         case .released: return .refuse(.holdReleased)
         case .expired: return .refuse(.holdExpired)
-        // The hold counts as released.
+        // The event's cancellation is about to release the hold, so it counts as released.
         case .held where events[row.eventIndex].isCancelled: return .refuse(.holdReleased)
         case .held where !canExchange(for: row): return .refuse(.holdReleased)
         case .held where lacksProvider && row.amountToPay > 0: return .refuse(.noProvider)
         case .held:
             // An exchange for cheaper seats has a negative amount, and nothing to pay.
-            if let amount, amount != row.amount, amount != row.amountToPay,
-                !Mutant.expectedAmountIgnored.isPlanted
-            {
+            var isAsExpected = amount.map { $0 == row.amount || $0 == row.amountToPay } ?? true
+            plant(.expectedAmountIgnored) { isAsExpected = true }
+            guard isAsExpected else {
                 let currency = events[row.eventIndex].row.content.currency
                 return .refuse(.amountChanged(row.amount, currency))
             }
@@ -60,11 +62,12 @@ extension EventShard {
                 paymentIndex(payment) == nil
                 && (row.orderNumber != nil || self.place(of: order) == nil)
             return isNew
-                ? .perform(PaymentPlan(slot: place, keyHash: keyHash))
+                ? .perform(PaymentPlan(slot: slot, keyHash: keyHash))
                 : .refuse(.idempotencyKeyReused)
         }
     }
 
+    /// The payment that a purchase with this hashed idempotency key has started.
     func paymentIndex(ofPurchase key: UInt128) -> PaymentIndex? {
         purchaseKeys.place(of: key) { index in
             purchaseKey(orders[orderIndex(ofPayment: index)].row, payments[index].row)
@@ -75,23 +78,24 @@ extension EventShard {
         KeyHash.of(.purchase, eventNumber: order.eventNumber, order.user, payment.key)
     }
 
-    private func replay(payment index: PaymentIndex, ofHold place: HoldSlot) -> Outcome {
-        guard orders[orderIndex(ofPayment: index)].holdSlot == place else {
+    private func replay(payment index: PaymentIndex, ofHold slot: HoldSlot) -> Outcome {
+        guard orders[orderIndex(ofPayment: index)].holdSlot == slot else {
             return .refused(.idempotencyKeyReused)
         }
         return outcome(ofPayment: index, .replayed)
     }
 
-    /// The answer to the purchase that started this payment. While the order is pending, this is
-    /// the payment as it is now. Afterwards it is the payment's result, unless the hold's state
-    /// since then says more.
+    /// The answer to the purchase that started this payment. While the payment and its order are
+    /// pending, the answer shows the payment. Afterwards it is the order if the hold is booked, and
+    /// otherwise the reason why it isn't.
     func outcome(ofPayment index: PaymentIndex, _ replay: Replay) -> Outcome {
         let order = orderIndex(ofPayment: index)
         let status = payments[index].row.status
         if status.isOpen, orders[order].row.status == .pending {
             return .payment(view(ofPayment: index), replay)
         }
-        // Unless another payment had already paid by then.
+        // A declined payment is reported as such, unless another payment had already paid for the
+        // order by then.
         if status == .declined, !isPaid(order, before: payments[index].row) {
             return .refused(.paymentDeclined(view(ofPayment: index)))
         }
@@ -150,7 +154,7 @@ extension EventShard {
         return .payment(view(ofPayment: index), .first)
     }
 
-    /// Adds the next payment.
+    /// Stores a new payment, and sets the timer for its deadline.
     mutating func addPayment(_ row: PaymentRow, keyHash: UInt128) -> PaymentIndex {
         let index = payments.endIndex
         changeMoney(ofOrder: row.orderIndex) { $0.insert(row, keyHash: keyHash) }
@@ -202,15 +206,18 @@ extension EventShard {
 }
 
 extension EventShard {
+    /// Decides whether to record the provider's reference for an open payment, or to give the buyer
+    /// more time for an action such as 3-D Secure.
     func decideTracking(_ command: TrackPayment) -> Decision<PaymentIndex> {
         guard let index = paymentIndex(command.payment) else {
             return .refuse(.notFound(.payment))
         }
         let row = payments[index].row
-        let isNews =
+        let changesPayment =
             row.status.isOpen
             && (row.reference != command.reference || movesDeadline(command, of: row))
-        return isNews ? .perform(index) : .answer(.payment(view(ofPayment: index), .replayed))
+        return changesPayment
+            ? .perform(index) : .answer(.payment(view(ofPayment: index), .replayed))
     }
 
     /// The deadline moves only once. Otherwise a buyer who never acts would keep their seats

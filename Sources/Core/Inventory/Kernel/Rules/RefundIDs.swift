@@ -7,7 +7,7 @@ struct ReturnedSeats {
     var worth: Int64
     /// Seats that were bought in their place.
     var others: [SeatIndex] = []
-    /// If no seat is given back, the digest of the request's key.
+    /// Set for a goodwill refund, which gives no seat back. It is the digest of the request's key.
     var goodwill: UInt128?
 }
 
@@ -16,8 +16,13 @@ struct ReturnedSeats {
 /// id is derived from what is refunded. The same refund gets the same id again and isn't paid
 /// twice, and no other refund can be mistaken for it. `ForgottenRefunds.swift` deals with a
 /// cancellation that is repeated in another way.
+///
+/// For example, a payment has paid for. Cancelling A-2 always gives the id that is
+/// derived from that payment and A-2. If a restore loses the cancellation and staff repeat it, the
+/// provider recognises the id, and pays nothing more.
 extension EventShard {
-    /// - Parameter id: the id in the command, which an earlier rule uses.
+    /// The id for a new refund of the fund.
+    /// - Parameter id: the id in the command. Only levels without `derivesRefundIDs` use it.
     func refundID(of fund: Fund, for returned: ReturnedSeats, as id: RefundID?) -> RefundID {
         let payment = payments[fund.payment].row
         guard level.derivesRefundIDs else {
@@ -25,7 +30,9 @@ extension EventShard {
             return id
                 ?? freeRefundID(of: RefundID(beside: payment.id, bits: payment.id.bits &+ 1))
         }
+        // A refund of the whole payment needs nothing else to tell it apart.
         guard fund.amount < payment.amount else { return freeRefundID(of: payment.id.refund) }
+        // The seats alone identify a plain cancellation. Other refunds add what makes them differ.
         var terms = ""
         if !returned.others.isEmpty || fund.amount != returned.worth {
             let others = returned.others.sorted().map { "\($0.rawValue)" }

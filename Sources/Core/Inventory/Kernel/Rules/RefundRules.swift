@@ -1,6 +1,13 @@
 import Primitives
 
-/// A refund's life, from the moment that it is due.
+/// The life of a refund. It is `due` from the command that creates it, and `confirmed` once the
+/// buyer has the money. The money can reach the buyer in three ways: the provider refunds it, a
+/// person pays it out, or the buyer's bank takes it back in a dispute that the shop loses. A refund
+/// *bounces* if the provider reports a failure after it has confirmed the refund.
+///
+/// For example, a cancellation makes 40 EUR due, and the provider confirms the refund. A week later
+/// it reports that the buyer's card is closed. The refund is due again, and the ledger shows that
+/// 40 EUR have come back. A till then pays the buyer in cash, which confirms the refund for good.
 extension EventShard {
     /// Records that a captured amount is due back. An amount of zero makes no refund.
     /// - Parameter beneficiary: the order whose seats it is for.
@@ -18,7 +25,7 @@ extension EventShard {
         owe(row, at: now)
     }
 
-    /// Adds the next refund.
+    /// Stores a new due refund, and tells the feed about it.
     mutating func owe(_ row: RefundRow, at now: WallTime) {
         let (index, payment) = (refunds.endIndex, row.paymentIndex)
         let order = orderIndex(ofPayment: payment)
@@ -27,7 +34,8 @@ extension EventShard {
         if needsPassingOn(refunds[index].row) { return }
         note(.refundDue, ofOrder: order, subject: index.number, at: now)
         confirmChargedBack(ofPayment: payment, at: now)
-        // The provider would be asked for all of it, although the buyer has a part already.
+        // If a lost dispute has given the buyer a part of the money, the provider would still
+        // refund all of it. So the refund is marked as failed, and a person pays the rest.
         if level.keepsLedger, let rest = openRefund(index)?.amount, rest < row.amount {
             let report = ObserveRefund(refund: row.id, reference: "", word: .failed)
             _ = performRefundReport(report, index, at: now)
@@ -47,8 +55,9 @@ extension EventShard {
         }
     }
 
-    /// The provider's reports count until it has given up. After that, only a person's report
-    /// counts, so that a late message isn't mistaken for it.
+    /// Decides whether a report changes the refund. Once the provider has reported a failure, its
+    /// further reports are ignored, and only a person can confirm the refund. Otherwise a late
+    /// message from the provider could be mistaken for that person's payout.
     func decideRefundReport(_ command: ObserveRefund) -> Decision<RefundIndex> {
         guard let index = refundIndex(command.refund) else { return .refuse(.notFound(.refund)) }
         let row = refunds[index].row
@@ -56,16 +65,18 @@ extension EventShard {
             return .refuse(.refundPaid)
         }
         if let refusal = refusal(ofPayout: command, index) { return .refuse(refusal) }
-        let isNews =
+        let changesRefund =
             switch command.word {
             case .succeeded:
                 row.failedAt == nil
                     && (row.status == .due || isSettledOtherwise(row) && !has(.refund, row))
             case .failed: row.failedAt == nil
-            // The dispute has covered only a part, and the rest is still owed.
+            // This report names a lost dispute. It only confirms the refund if the dispute has
+            // covered all of it.
             case .paidOut where level.keepsLedger && isLost(command.reference, row):
                 row.status == .due && openRefund(index) == nil
-            // A dispute may be lost between a payout and its report.
+            // If a dispute was lost between a payout and its report, the refund is already
+            // confirmed, but the payout must still be recorded.
             case .paidOut:
                 row.status == .due
                     || isSettledOtherwise(row) && !has(.payout, row)
@@ -73,11 +84,12 @@ extension EventShard {
             case .delayed:
                 row.status == .due && row.failedAt == nil && row.wait ?? .provider != command.wait
             }
-        return isNews ? .perform(index) : .answer(outcome(of: command, row, .replayed))
+        return changesRefund ? .perform(index) : .answer(outcome(of: command, row, .replayed))
     }
 
-    /// A till's list may be out of date. For example, it shows 40.00, but a lost dispute has since
-    /// given the buyer 10.00. The till is then told that 30.00 is owed.
+    /// Refuses a payout of another amount than is owed, because a till's list may be out of date.
+    /// For example, the list shows 40.00, but a lost dispute has since given the buyer 10.00. The
+    /// till is then told that 30.00 is owed.
     private func refusal(ofPayout report: ObserveRefund, _ index: RefundIndex) -> Refusal? {
         if Mutant.payoutAmountIgnored.isPlanted { return nil }
         let row = refunds[index].row
@@ -92,11 +104,12 @@ extension EventShard {
         return .paidOut(amount: -(movement(.payout, of: row)?.amount ?? 0), replay)
     }
 
-    /// Tells another person's report from a repetition. Tills that share a key differ in their
+    /// Whether the refund was already paid out by somebody else. It is false if the report only
+    /// repeats the first payout's report. Tills that share an API key are told apart by their
     /// references.
     private func isSecondPayout(_ report: ObserveRefund, of row: RefundRow) -> Bool {
-        guard report.word == .paidOut, let signer, !Mutant.paidOutTwice.isPlanted,
-            let first = movement(.payout, of: row)
+        if Mutant.paidOutTwice.isPlanted { return false }
+        guard report.word == .paidOut, let signer, let first = movement(.payout, of: row)
         else { return false }
         let payer = first.seller ?? payments[row.paymentIndex].row.seller ?? signer
         return !Owner(payer).name.hasSameUTF8(as: Owner(signer).name)
@@ -130,8 +143,9 @@ extension EventShard {
         return outcome(of: command, row, .first)
     }
 
-    /// Suppose that a lost dispute has settled a refund, and the dispute was then won, so a new
-    /// refund owes that money again. If the old refund is paid after all, the new one is paid too.
+    /// Confirms the *renewals* of a refund that was paid after all. A renewal is a new refund that
+    /// owes the same money again, because a lost dispute had settled the old refund, and was then
+    /// won.
     private mutating func confirmRenewals(of row: RefundRow, upTo paid: Int64, at now: WallTime) {
         if Mutant.renewalPaidAgain.isPlanted { return }
         guard level.confirmsRenewals, row.renewed > 0 else { return }
@@ -155,7 +169,8 @@ extension EventShard {
         switch command.word {
         case .succeeded where !needsPassingOn(row):
             (movement.kind, movement.amount) = (.refund, -row.amount)
-        case .failed where has(.refund, row) && !Mutant.bounceNotPosted.isPlanted:
+        case .failed where has(.refund, row):
+            if Mutant.bounceNotPosted.isPlanted { return nil }
             (movement.kind, movement.amount) = (.refundReturned, row.amount)
         case .paidOut where !payment.hasDispute(command.reference):
             let amount = openRefund(index)?.amount ?? amountBeforeLastDispute(of: row)

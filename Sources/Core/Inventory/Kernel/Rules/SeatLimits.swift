@@ -1,6 +1,8 @@
 import Primitives
 
-/// How many seats of an event a user may have, whether or not their holds are paid for.
+/// The limit on how many seats of an event one user may have, held or booked. A user's *claims* are
+/// their live holds for the event. A hold has *lapsed* if its time is up but no entry has ended it
+/// yet.
 extension EventShard {
     /// Whether the user may have this many more seats. Lapsed holds don't count, but are only
     /// looked for when it matters, because a box office has thousands of holds.
@@ -21,9 +23,9 @@ extension EventShard {
         return live + seats <= max
     }
 
-    /// How many more seats the user has when a hold with `count` seats is paid for. Seats that they
-    /// give back in exchange don't raise the limit for other holds, because this one may never be
-    /// paid for.
+    /// How many seats the hold adds to its user's total if it has `count` seats. In an exchange,
+    /// the seats that are given back are subtracted. The result is never negative, because the hold
+    /// may never be paid for, so it must not make room for other holds.
     func addedSeats(by hold: HoldRow, having count: Int) -> Int {
         guard level.countsExchanges, !holdTerms.isEmpty, hold.status != .booked,
             let terms = holdTerms[hold.number], terms.exchangedOrder > 0
@@ -33,12 +35,13 @@ extension EventShard {
         return max(0, count - terms.exchangedSeats.count)
     }
 
+    /// Starts to keep `claimsByUser`, even if the event has no seat limit.
     mutating func findHolds(ofEvent index: EventIndex) {
         events[index].findsHolds = true
         if events[index].row.content.maxSeatsPerUser == nil { findClaims(ofEvent: index) }
     }
 
-    /// Users' claims are only kept for events that need them.
+    /// Builds `claimsByUser` from the event's seats. Only events that need it have this index.
     mutating func findClaims(ofEvent index: EventIndex) {
         let event = events[index]
         // Goes through the event's own seats, because the shard may have a million other holds. An
@@ -66,8 +69,8 @@ extension EventShard {
 }
 
 extension OrderRow {
-    /// Whether a user has fewer seats if the order loses some. This can be its buyer, for whom the
-    /// seats count, or the user who was given the order.
+    /// Whether the order's seats count as this user's in an exchange. That is so for its buyer,
+    /// whose limit they count against, and for the user who was given the order.
     func isOf(_ other: String, _ level: FeatureLevel) -> Bool {
         user.hasSameUTF8(as: other) || level.countsExchanges && holder.hasSameUTF8(as: other)
     }

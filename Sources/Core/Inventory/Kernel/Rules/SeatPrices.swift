@@ -1,12 +1,16 @@
 import Primitives
 
+// Turns an event's price list into a price for each seat, and checks such lists. A price names a
+// row, a section, or `*` for all sections, and the most specific one applies.
+
 /// The price of each seat of an event, or the prices that a ticket type has of its own.
 struct SeatPrices: Sendable {
     /// Stands for a price that a ticket type leaves to the event.
     private static let absent: Int64 = -1
 
+    /// The price of each section, in the layout's order.
     private let sections: [Int64]
-    /// Empty if no row has a price of its own.
+    /// The price of each row. Empty if no row has a price of its own.
     private let rows: [Int64]
 
     init(_ prices: [SectionPrice], in layout: Layout, isPartial: Bool = false) {
@@ -42,12 +46,14 @@ struct SeatPrices: Sendable {
     func rows(
         ofSection section: Int, upTo amount: Int64, under own: SeatPrices?, in layout: Layout
     ) -> [Range<Int>] {
-        func isCheap(_ row: Int) -> Bool {
+        func isAffordable(_ row: Int) -> Bool {
             own?.price(ofRow: row, in: section) ?? price(ofRow: row, in: section) ?? 0 <= amount
         }
         let all = layout.rows(ofSection: section)
-        if rows.isEmpty, own?.rows.isEmpty ?? true { return isCheap(all.lowerBound) ? [all] : [] }
-        return all.filter(isCheap).map { $0..<$0 + 1 }
+        if rows.isEmpty, own?.rows.isEmpty ?? true {
+            return isAffordable(all.lowerBound) ? [all] : []
+        }
+        return all.filter(isAffordable).map { $0..<$0 + 1 }
     }
 
     /// Nil if the prices are partial, and have none for this seat.
@@ -61,6 +67,7 @@ struct SeatPrices: Sendable {
         return price == Self.absent ? nil : price
     }
 
+    /// The seat's price in a complete list.
     func price(ofOne seat: SeatIndex, in layout: Layout) -> Int64 {
         rows.isEmpty ? sections[layout.section(of: seat)] : rows[layout.row(of: seat)]
     }
@@ -79,7 +86,8 @@ extension [SectionPrice] {
         contains { !layout.isPriced(asSection: [UInt8]($0.section.utf8)) }
     }
 
-    /// Every price must apply to a seat. Every seat needs a price, unless the list may be partial.
+    /// The list's first error, or nil if it is valid. Every price must apply to a seat. Every seat
+    /// needs a price, unless the list may be partial.
     func fault(
         in layout: Layout, by level: FeatureLevel, mayBePartial: Bool = false
     ) -> PriceFault? {
@@ -96,8 +104,8 @@ extension [SectionPrice] {
             guard isKnown else { return .unknownSection(price.section) }
         }
         if mayBePartial { return nil }
-        for (place, section) in layout.sections.enumerated() where list[section.id] == nil {
-            let hasPrices = layout.rows(ofSection: place).allSatisfy { row in
+        for (index, section) in layout.sections.enumerated() where list[section.id] == nil {
+            let hasPrices = layout.rows(ofSection: index).allSatisfy { row in
                 let id = layout.rows[row].prefix
                 return level.pricesRows && !layout.isPriced(asSection: id) && list.own(id) != nil
             }

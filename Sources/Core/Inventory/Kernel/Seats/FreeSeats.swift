@@ -19,8 +19,9 @@ extension EventShard {
         throw refusal
     }
 
-    /// Whether these are a few free seats, as in most holds. If so, `refusal` needn't be called,
-    /// which would copy the whole shard. So would this function if it weren't `mutating`.
+    /// A fast path for the usual hold, whose seats are distinct and all available. If so, `refusal`
+    /// needn't be called, which would copy the whole shard. This function is only `mutating` to
+    /// avoid the same copy.
     private mutating func areFree(_ seats: HoldDetails.SeatList, ofEvent index: EventIndex) -> Bool
     {
         guard 1...HoldSeats.seatsMax ~= seats.count, seats.areDistinct else { return false }
@@ -57,9 +58,10 @@ extension EventShard {
     func conflict(
         at seat: SeatIndex, ofEvent index: EventIndex, for pool: UInt8 = 0, at now: WallTime
     ) -> SeatConflict.State? {
-        switch events[index].state(of: seat) {
+        var state = events[index].state(of: seat)
+        plant(.heldSeatsGiven) { if state == .held { state = .available } }
+        return switch state {
         case .available: nil
-        case .held where Mutant.heldSeatsGiven.isPlanted: nil
         case .held where !isHeldByLapsed(seat, ofEvent: index, at: now): .held
         case .held:
             [0, pool].contains(events[index].pools.number(of: seat)) ? nil : .blocked

@@ -1,5 +1,7 @@
 import Primitives
 
+// Counts an event's free seats at each price, so that buyers who wait can see what is left.
+
 /// How many seats the public can hold at one price.
 package struct PriceCount: Hashable, Sendable {
     /// In minor units, for the default ticket type.
@@ -19,7 +21,7 @@ struct PriceStock: Sendable {
     /// For each row, its price's position in `prices`. All seats of a row cost the same.
     private var positions: [Int] = []
 
-    /// Stands in until the event's layout is known.
+    /// An empty stock, which is used until the event's layout is known.
     init() {}
 
     init(_ content: EventContent, _ states: [SeatState]) {
@@ -51,6 +53,7 @@ extension EventState {
     /// Counts the free seats by price, and keeps the counts up to date from now on.
     mutating func keepStock() { stock = content.map { PriceStock($0, states) } ?? PriceStock() }
 
+    /// Counts again if the prices have changed.
     /// - Parameter before: the event until now. Nil if its layout wasn't known.
     mutating func repriceStock(after before: EventContent?) {
         guard

@@ -1,8 +1,9 @@
 import Primitives
 
-/// Seats that are kept for some buyers. Each seat is in one pool, and pool 0 is the public's. While
-/// a seat of another pool is free, it is blocked for all holds that don't come with that pool. A
-/// feature decides which holds do.
+/// A *pool* is a set of seats that are kept for some buyers, for example for a presale. Each seat
+/// is in one pool, and pool 0 is the public's. While a seat of another pool is free, its state is
+/// `blocked`, and only holds with access to that pool can take it. A feature decides which holds
+/// have access.
 struct SeatPools: Sendable {
     /// How many seats a pool has, and how many of them can still be held.
     struct Counts: Sendable {
@@ -27,6 +28,7 @@ struct SeatPools: Sendable {
         counts.isEmpty ? Counts() : counts[Int(number)]
     }
 
+    /// Moves the seat to another pool.
     /// - Parameter isFree: whether the seat is neither held nor booked.
     mutating func give(_ seat: SeatIndex, to number: UInt8, isFree: Bool, seatCount: Int) {
         if numbers.isEmpty {
@@ -49,7 +51,8 @@ struct SeatPools: Sendable {
 }
 
 extension EventShard {
-    /// If the seat is free, the caller must also block it or put it on sale.
+    /// Moves the seat to another pool. If the seat is free, the caller must also block it or put it
+    /// on sale.
     mutating func move(_ seat: SeatIndex, ofEvent index: EventIndex, toPool pool: UInt8) {
         let (state, count) = (events[index].state(of: seat), events[index].states.count)
         events[index].pools.give(seat, to: pool, isFree: state == .blocked, seatCount: count)

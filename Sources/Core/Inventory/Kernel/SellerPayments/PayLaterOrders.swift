@@ -1,8 +1,14 @@
 import Primitives
 
-/// A pay-later order has a seller's payment that lasts until its show is over, and that any till
-/// takes.
+/// A *pay-later order* keeps its seats until its guest pays at a *till*, which is a seller's
+/// checkout, such as the box office. It has an open payment that any till may collect, and whose
+/// deadline follows the show.
+///
+/// For example, a guest reserves two seats for a show that ends at 22:00. They can pay until then,
+/// unless the payment was given an earlier deadline. If the show moves, the deadline moves with it,
+/// but never beyond the one that the payment was given.
 extension EventShard {
+    /// Makes a new payment that of a pay-later order.
     mutating func reserve(_ index: PaymentIndex, at now: WallTime) {
         updatePayment(index) { $0.reservedUntil = $0.deadline }
         moveDeadline(ofLaterPayment: index, at: now)
@@ -10,7 +16,7 @@ extension EventShard {
         note(.orderReserved, ofOrder: orderIndex(ofPayment: index), at: now)
     }
 
-    /// Nil unless the order is still to be paid later.
+    /// The order's open payment, if the order is still to be paid later. Otherwise nil.
     func laterPayment(ofOrder index: OrderIndex?) -> PaymentIndex? {
         guard let index, orders[index].row.status == .pending,
             let last = orders[index].payments.last
@@ -18,7 +24,8 @@ extension EventShard {
         return payments[last].row.reservedUntil == nil ? nil : last
     }
 
-    /// Called when a seller has changed the hold. Without seats, the pay-later order ends.
+    /// Gives a pay-later order and its payment the hold's seats and amount, after a seller has
+    /// changed the hold. If no seats are left, the order fails.
     mutating func followHold(ofLaterPayment index: PaymentIndex, at now: WallTime) {
         let order = orderIndex(ofPayment: index)
         let hold = holds[holdSlot(ofOrder: order)].row
@@ -28,17 +35,19 @@ extension EventShard {
             return noteRelease(of: index, at: now)
         }
         updateOrder(order) { ($0.seats, $0.amount) = (hold.seats, hold.amountToPay) }
-        if !Mutant.reservationKeepsAmount.isPlanted {
-            updatePayment(index) { $0.amount = hold.amountToPay }
-        }
+        setAmount(hold.amountToPay, ofLaterPayment: index)
         note(.orderReserved, ofOrder: order, at: now)
     }
 
-    /// Called when a payment's order has failed.
+    private mutating func setAmount(_ amount: Int64, ofLaterPayment index: PaymentIndex) {
+        if Mutant.reservationKeepsAmount.isPlanted { return }
+        updatePayment(index) { $0.amount = amount }
+    }
+
+    /// Called when a payment's order has failed. Tells the feed if it was a pay-later order.
     mutating func noteRelease(of index: PaymentIndex, at now: WallTime) {
-        guard level.managesPayLaterOrders, payments[index].row.reservedUntil != nil,
-            !Mutant.releaseNotTold.isPlanted
-        else { return }
+        guard level.managesPayLaterOrders, payments[index].row.reservedUntil != nil else { return }
+        if Mutant.releaseNotTold.isPlanted { return }
         note(.orderReleased, ofOrder: orderIndex(ofPayment: index), at: now)
     }
 
@@ -46,14 +55,15 @@ extension EventShard {
     func refusal(toCollect index: PaymentIndex) -> Refusal? {
         let order = orders[orderIndex(ofPayment: index)].row
         guard level.managesPayLaterOrders, payments[index].row.reservedUntil != nil,
-            events[order.eventIndex].isCancelled, !Mutant.cancelledReservationPaid.isPlanted,
+            events[order.eventIndex].isCancelled,
             let layout = events[order.eventIndex].content?.layout
         else { return nil }
+        if Mutant.cancelledReservationPaid.isPlanted { return nil }
         return .seatsUnavailable(
             order.seats.map { SeatConflict(seat: $0, state: .blocked) }, in: layout)
     }
 
-    /// Called after the event has changed.
+    /// Moves the deadlines of the event's pay-later orders after the event has changed.
     mutating func movePayLaterOrders(
         ofEvent event: EventIndex, from before: EventRow, at now: WallTime
     ) {
@@ -69,20 +79,22 @@ extension EventShard {
         guard let limit = row.reservedUntil else { return }
         let event = events[orders[orderIndex(ofPayment: index)].row.eventIndex].row
         var end = event.payLaterDeadline ?? limit
-        // The show still sells, so it may be about to get a new date.
+        // The show's date has passed, but its sale hasn't ended, so it may be about to get a new
+        // date. The order waits another day.
         if end <= now, event.terms?.status.isFinal != true { end = now + .seconds(86_400) }
         updatePayment(index) { $0.deadline = min(limit, max(now, end)) }
         schedule(payment: index)
     }
 
-    /// Two tills may well use the same receipt number.
+    /// Whether the report repeats the one that paid the payment. The API key is compared, too,
+    /// because two tills may use the same receipt number.
     func isRepeated(_ report: SettlePayment, of paid: PaymentRow) -> Bool {
         (paid.reference, paid.method) == (report.reference, report.method ?? "")
             && signer?.hasSameUTF8(as: paid.seller ?? "") != false
     }
 
-    /// Called before the money is posted. A pay-later order belongs to the till that is paid for
-    /// it.
+    /// Records how the payment was made. A pay-later order also gets the till that collects it as
+    /// its seller. Call this before the money enters the ledger.
     mutating func noteTill(of index: PaymentIndex, method: String?) {
         let till = payments[index].row.reservedUntil == nil ? nil : signer
         guard till != nil || method != nil else { return }
@@ -91,10 +103,12 @@ extension EventShard {
 }
 
 extension EventRow {
-    /// Latecomers pay at the door, so a show without an end isn't over when it starts.
+    /// The assumed length of a show without an end. Its start can't be the deadline, because
+    /// latecomers pay at the entrance.
     private static let usualLength = Milliseconds.seconds(6 * 3_600)
 
-    /// Nil while the show is postponed, or its date is probably mistyped.
+    /// When the event's pay-later orders expire. Nil while the show is postponed, or its date is
+    /// probably mistyped.
     fileprivate var payLaterDeadline: WallTime? {
         if terms?.status == .cancelled { return .zero }
         let isInDoubt = dateHistory?.isPausedEarly == true || dateHistory?.movedIntoPastAt != nil

@@ -1,5 +1,8 @@
 package import Primitives
 
+// The commands for payments that a *seller* collects without Holdfast's payment provider, for
+// example in cash at a box office. `SellerPaymentRules.swift` has their rules.
+
 /// Books a hold's seats in one step, because the seller already has the money.
 package struct BookPaid: Hashable, Sendable {
     package var hold: HoldID

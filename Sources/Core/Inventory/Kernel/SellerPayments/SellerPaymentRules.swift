@@ -2,6 +2,10 @@ import Primitives
 
 /// Payments that sellers collect themselves: at their box office, by invoice, or in their own
 /// checkout. Nobody else can be asked about them, so the seller's report decides.
+///
+/// For example, a box office that has just taken 50 EUR in cash sends one `BookPaid`, which books
+/// the hold. A shop that sends an invoice first begins a payment, which locks the seats. It sends a
+/// `SettlePayment` when the money arrives.
 extension EventShard {
     // MARK: paid already
 
@@ -21,18 +25,16 @@ extension EventShard {
         guard case .perform(let plan) = decision else { return decision }
         let hold = holds[plan.slot].row
         let currency = events[hold.eventIndex].row.content.currency
-        guard hold.amountToPay == command.amount,
-            currency == command.currency || Mutant.foreignMoneyTaken.isPlanted
-        else {
-            return .refuse(.amountMismatch(hold.amountToPay, currency))
-        }
+        var isExpectedMoney = hold.amountToPay == command.amount && currency == command.currency
+        plant(.foreignMoneyTaken) { isExpectedMoney = hold.amountToPay == command.amount }
+        guard isExpectedMoney else { return .refuse(.amountMismatch(hold.amountToPay, currency)) }
         return decision
     }
 
     /// Whether a payment for the hold has the same key.
     private func isRepeated(_ command: BookPaid) -> Bool {
-        guard let place = holdPlace(command.hold) else { return false }
-        let hold = holds.row(at: place)
+        guard let slot = holdPlace(command.hold) else { return false }
+        let hold = holds.row(at: slot)
         let key = KeyHash.of(.purchase, eventNumber: hold.eventNumber, hold.user, command.key)
         return paymentIndex(ofPurchase: key) != nil
     }
@@ -105,8 +107,9 @@ extension EventShard {
             settlement = .giveBack(index, reason)
         case .close, .giveBack: return decideRefusal(refusal(toBook: order, at: now), of: index)
         }
-        return command.expectedAmount ?? payment.amount == payment.amount
-            || Mutant.reportedAmountIgnored.isPlanted
+        var isAsExpected = (command.expectedAmount ?? payment.amount) == payment.amount
+        plant(.reportedAmountIgnored) { isAsExpected = true }
+        return isAsExpected
             ? .perform(settlement) : .refuse(.amountChanged(payment.amount, success.currency))
     }
 
@@ -168,9 +171,10 @@ extension EventShard {
         _ index: PaymentIndex, as report: SettlePayment, at now: WallTime
     ) {
         noteTill(of: index, method: report.method)
-        // The reference of an earlier `failed` would make a repetition look like another till's.
+        // An earlier report of a failure may have left its reference. A repetition of this report
+        // would then look like another till's.
         var forgetsReference = level.hasFinalReports
-        if Mutant.failedReferenceKept.isPlanted { forgetsReference = false }
+        plant(.failedReferenceKept) { forgetsReference = false }
         if forgetsReference { updatePayment(index) { $0.reference = "" } }
         settle(index, as: .succeeded, report.reference, at: now)
         postCapture(of: payments[index].row.amount, to: index, at: now)

@@ -1,6 +1,7 @@
 import Primitives
 
-/// All shards' events in the order of (`starts_at`, id).
+/// The index for listing and searching events. It has the events of all shards, in the order of
+/// their start and then their id.
 struct Catalog: Sendable {
     struct Entry: Sendable {
         var startsAt: WallTime
@@ -24,8 +25,8 @@ struct Catalog: Sendable {
     private var durationMax = Milliseconds.zero
 
     mutating func insert(_ event: CreateEvent) {
-        let place = entries.partitionIndex { !$0.isBefore(event.startsAt, event.event) }
-        entries.insert(Entry(event), at: place)
+        let index = entries.partitionIndex { !$0.isBefore(event.startsAt, event.event) }
+        entries.insert(Entry(event), at: index)
         durationMax = max(durationMax, event.lastsUntil - event.startsAt)
     }
 
@@ -40,14 +41,14 @@ struct Catalog: Sendable {
 
     /// Searches from the oldest event on, because old events are purged.
     mutating func remove(_ event: EventID) {
-        if let place = entries.firstIndex(where: { $0.event == event }) {
-            entries.remove(at: place)
+        if let index = entries.firstIndex(where: { $0.event == event }) {
+            entries.remove(at: index)
         }
     }
 
-    /// At most `count` events from `place` on, in order, that start by `time`.
-    func events(from place: Int, startingBy time: WallTime, count: Int) -> [EventID] {
-        entries.dropFirst(place).prefix(count).prefix { $0.startsAt <= time }.map(\.event)
+    /// At most `count` events from `index` on, in order, that start by `time`.
+    func events(from index: Int, startingBy time: WallTime, count: Int) -> [EventID] {
+        entries.dropFirst(index).prefix(count).prefix { $0.startsAt <= time }.map(\.event)
     }
 
     /// Calls `body` with the ids of matching events, in order, until it stops or `countMax` events
@@ -58,23 +59,23 @@ struct Catalog: Sendable {
         after: (startsAt: WallTime, event: EventID)?, lookingAt countMax: Int,
         _ body: (EventID) -> Walk
     ) -> (startsAt: WallTime, event: EventID)? {
-        var place =
+        var index =
             from.map { from in entries.partitionIndex { $0.startsAt + durationMax >= from } } ?? 0
         if let after {
             let beyond = entries.partitionIndex {
                 !$0.isBefore(after.startsAt, after.event) && $0.event != after.event
             }
-            place = max(place, beyond)
+            index = max(index, beyond)
         }
         let queries = words.map { Array($0.utf8) }
-        let end = countMax < entries.count - place ? place + countMax : entries.count
-        while place < entries.count, to.map({ entries[place].startsAt <= $0 }) ?? true {
-            if place == end { return (entries[place - 1].startsAt, entries[place - 1].event) }
+        let end = countMax < entries.count - index ? index + countMax : entries.count
+        while index < entries.count, to.map({ entries[index].startsAt <= $0 }) ?? true {
+            if index == end { return (entries[index - 1].startsAt, entries[index - 1].event) }
             let matches =
-                from.map { entries[place].lastsUntil >= $0 } ?? true
-                && queries.allSatisfy { entries[place].name.hasWord(beginningWith: $0) }
-            if matches, body(entries[place].event) == .stop { return nil }
-            place += 1
+                from.map { entries[index].lastsUntil >= $0 } ?? true
+                && queries.allSatisfy { entries[index].name.hasWord(beginningWith: $0) }
+            if matches, body(entries[index].event) == .stop { return nil }
+            index += 1
         }
         return nil
     }

@@ -2,6 +2,10 @@ package import Primitives
 
 /// The money of an event, or of one of its orders, in minor units. At all times, money that was
 /// captured and not refunded is the price of sold seats, due back, or retained.
+///
+/// For example, two seats are sold for 50 EUR each, and one is cancelled with a refund of 45 EUR.
+/// `captured` is then 100 EUR, `sold` 50, `due` 45 and `retained` 5. When the provider confirms the
+/// refund, the 45 EUR move from `due` to `refunded`.
 package struct EventMoney: Hashable, Sendable {
     /// Money taken from buyers.
     package var captured: Int64 = 0
@@ -66,6 +70,7 @@ extension EventShard {
         events[event].money += money(ofOrder: index)
     }
 
+    /// Computes the order's money from its row, its payments and their refunds.
     func money(ofOrder index: OrderIndex) -> EventMoney {
         var money = EventMoney()
         let (terms, amount) = (orders[index].row.terms, orders[index].row.amount)
@@ -83,12 +88,13 @@ extension EventShard {
             money.moved = -moved.total
             money.retained = terms.retained
         }
-        for place in orders[index].payments {
+        for payment in orders[index].payments {
             // If money did not pay for the order, the refund has the amount that was captured.
             var surplus: Int64?
-            for place in payments[place].refunds {
-                let refund = refunds[place].row
+            for refundIndex in payments[payment].refunds {
+                let refund = refunds[refundIndex].row
                 if refund.isSurplus, refund.original == nil { surplus = refund.amount }
+                // A refund that another event pays only reduces the money that was moved here.
                 let amount = needsPassingOn(refund) ? 0 : refund.netAmount
                 money.moved -= refund.netAmount - amount
                 switch refund.status {
@@ -100,12 +106,12 @@ extension EventShard {
                     money.refunds.done += 1
                 }
             }
-            if payments[place].row.isMoved {
-                money.moved += payments[place].row.amount
+            if payments[payment].row.isMoved {
+                money.moved += payments[payment].row.amount
                 continue
             }
-            let isPaid = payments[place].row.status == .succeeded
-            money.captured += surplus ?? (isPaid ? payments[place].row.amount : 0)
+            let isPaid = payments[payment].row.status == .succeeded
+            money.captured += surplus ?? (isPaid ? payments[payment].row.amount : 0)
         }
         return money
     }
@@ -124,10 +130,10 @@ extension Inventory {
 
     /// The shard's first order whose money does not balance. There must be none.
     package func unbalancedOrder(in shard: ShardID) -> (order: OrderID, money: EventMoney)? {
-        guard let place = place(shard) else { return nil }
-        for index in eventShards[place].orders.places {
-            let money = eventShards[place].money(ofOrder: index)
-            if !money.isBalanced { return (eventShards[place].orders[index].row.id, money) }
+        guard let shardNumber = place(shard) else { return nil }
+        for index in eventShards[shardNumber].orders.places {
+            let money = eventShards[shardNumber].money(ofOrder: index)
+            if !money.isBalanced { return (eventShards[shardNumber].orders[index].row.id, money) }
         }
         return nil
     }
@@ -140,7 +146,8 @@ extension Inventory {
             for event in eventShards[shard].events.places {
                 let money = eventShards[shard].events[event].money
                 ledger.total += money
-                // A past event's orders are forgotten one by one.
+                // `carried` only adds up to zero while the event has all of its orders, and an
+                // archived event's orders are purged one by one.
                 let isWhole = !eventShards[shard].events[event].isArchived
                 if !money.isBalanced || isWhole && money.carried != 0 {
                     ledger.unbalancedEvents += 1
@@ -166,8 +173,8 @@ extension Inventory {
     package var overduePaymentCount: Int {
         eventShards.indices.reduce(0) { count, shard in
             count
-                + eventShards[shard].openPayments.numbers.count { place in
-                    eventShards[shard].payments[place].row.deadlineRule == .reported
+                + eventShards[shard].openPayments.numbers.count { payment in
+                    eventShards[shard].payments[payment].row.deadlineRule == .reported
                 }
         }
     }

@@ -7,12 +7,12 @@ import Primitives
 /// already applied. A rule that read two shards would then see a state that never existed.
 ///
 /// Every rule has two halves. `decide…` either answers or makes a plan, and `perform…` carries the
-/// plan out. The leader calls `judge`, which runs only the first half, so a refusal or a repeated
+/// plan out. The leader calls `dryRun`, which runs only the first half, so a refusal or a repeated
 /// request needs no log entry. Every node calls `apply`, which decides again, because other entries
 /// may have come in between.
 ///
-/// The rows are the state. The other tables only find rows, and a start builds them again. The
-/// kernel knows its features only through `Hooks.swift`.
+/// The rows are the state. The other tables only find rows, and are built again at startup. The
+/// rules in this shard call the features only through `Hooks.swift`.
 struct EventShard: Rules, Sendable {
     let id: ShardID
     var history = HistoryID.none
@@ -44,11 +44,14 @@ struct EventShard: Rules, Sendable {
     var areOrdersByTime = true
     /// Orders by their hold's id, for holds that were removed when their event was archived.
     var archivedHolds = IDTable<OrderIndex>()
+    /// The payments by the times of their movements of money, for reading the ledger.
     var timeline = Timeline()
     var timelinesByOrganization: [String: Timeline] = [:]
+    /// The highest numbers of deleted rows, so that they aren't used again.
     var retired = RetiredNumbers()
+    /// The orders of archived events that the shard's file can give back.
     var shelf = Shelf()
-    /// By hold number.
+    /// Prices that sellers have set, by hold number.
     var holdPrices: [UInt64: HoldPricesRow] = [:]
     var holdTerms = HoldTermsTable()
     /// Holds that should replace an order's seats: for each order number, the holds' numbers and
@@ -66,7 +69,7 @@ struct EventShard: Rules, Sendable {
     /// Events that only the feed still mentions.
     var forgottenEvents = SortedNumbers<EventIndex>()
     var features = ShardFeatures()
-    /// By rising event number.
+    /// Cancelled events that may still have holds or orders to end, by rising event number.
     var cancellations: [Cancellation] = []
     /// Events with a scheduled cancellation.
     var eventsToCancel = SortedNumbers<EventIndex>()
@@ -74,16 +77,17 @@ struct EventShard: Rules, Sendable {
     var eventCounts = EventCounts()
     var openPayments = SortedNumbers<PaymentIndex>()
     var dueRefunds = SortedNumbers<RefundIndex>()
-    /// Refunds that became due since the last call of `takeFurtherRefunds`, except those that
-    /// commands name.
+    /// Refunds whose ids a rule has derived, so that no command names them. `takeDerivedRefunds`
+    /// collects them.
     var furtherRefunds: [RefundID] = []
     /// Settled payments that still have their token, rising.
     var spentTokens = SortedNumbers<PaymentIndex>()
     var timers = BinaryHeap<ShardTimer>()
 
-    /// The level of the command that is being judged or applied. Rules have no other source of it.
+    /// The feature level of the command that is being decided or applied. Rules have no other
+    /// source of it.
     private(set) var level = FeatureLevel.first
-    /// The key that asked for the current command, if the command is signed.
+    /// The API key that asked for the current command, if the command names one.
     var signer: String?
     var journal = Journal()
     /// Events whose seats the current command has changed.
@@ -185,8 +189,9 @@ struct EventShard: Rules, Sendable {
         }
     }
 
-    /// Asks the rules of another level. The leader may do that inside an entry, which must end by
-    /// its own level, as it does on the followers.
+    /// Runs `question` with the rules of another feature level, and then restores the level. The
+    /// leader may call this in the middle of an entry, and the rest of that entry must use the
+    /// entry's own level, as it does on the followers.
     @inline(__always)
     mutating func ask<Answer>(
         by other: FeatureLevel, _ question: (inout EventShard) -> Answer
@@ -197,6 +202,7 @@ struct EventShard: Rules, Sendable {
         return question(&self)
     }
 
+    /// Sets the feature level and the log index that the next command's rules use.
     mutating func begin(_ scope: EntryScope) {
         level = scope.level
         feed.openEntry = level.keepsFeed ? scope.index : nil
@@ -211,8 +217,8 @@ struct EventShard: Rules, Sendable {
     }
 
     private mutating func amendHold(_ command: AmendHold, at now: WallTime) -> Outcome {
-        if !command.addSeats.isEmpty, let place = holdPlace(command.hold) {
-            let index = holds.row(at: place).eventIndex
+        if !command.addSeats.isEmpty, let slot = holdPlace(command.hold) {
+            let index = holds.row(at: slot).eventIndex
             prepareTaking(command.addSeats, ofEvent: { _ in index }, at: now)
         }
         return perform(decideHoldChange(command, at: now)) {
@@ -232,4 +238,43 @@ struct EntryScope: Sendable {
         guard let venue = venues[id], venue.row.publishedIndex < index else { return nil }
         return venue
     }
+}
+
+/// The rules' decision about a command: an answer that changes nothing, or a plan. `dryRun` only
+/// uses the answer, and `apply` carries out the plan. So the same rules check a request on the
+/// leader and apply it on every node.
+enum Decision<Plan> {
+    case answer(Outcome)
+    case perform(Plan)
+
+    static func refuse(_ refusal: Refusal) -> Decision { .answer(.refused(refusal)) }
+
+    /// Nil if there is something to do.
+    var answer: Outcome? {
+        switch self {
+        case .answer(let outcome): outcome
+        case .perform: nil
+        }
+    }
+}
+
+/// State that commands change in two steps: `decide…`, and then `perform…`.
+protocol Rules {}
+
+extension Rules {
+    @inline(__always)
+    mutating func perform<Plan>(
+        _ decision: Decision<Plan>, _ action: (inout Self, Plan) -> Outcome
+    ) -> Outcome {
+        switch decision {
+        case .answer(let outcome): outcome
+        case .perform(let plan): action(&self, plan)
+        }
+    }
+}
+
+extension String {
+    /// Compares bytes, because the result of `==` depends on the version of the standard library,
+    /// and nodes may run different ones.
+    package func hasSameUTF8(as other: String) -> Bool { utf8.elementsEqual(other.utf8) }
 }

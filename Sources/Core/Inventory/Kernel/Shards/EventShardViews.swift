@@ -29,18 +29,18 @@ extension EventShard {
         return index.flatMap { events[$0].content?.layout }
     }
 
-    /// The hold's position, which is a slot as long as the hold may change. Also nil for a hold of
-    /// an archived event. `refusal(ofMissing:)` tells the two cases apart.
+    /// Where the hold is stored. Nil if there is no such hold, and also if its event is archived.
+    /// `refusal(ofMissing:)` tells the two cases apart.
     func holdPlace(_ id: HoldID) -> HoldSlot? {
-        guard let place = holds.place(ofID: id) else { return nil }
-        let event = holds.row(at: place).eventIndex
+        guard let slot = holds.place(ofID: id) else { return nil }
+        let event = holds.row(at: slot).eventIndex
         // An ended hold without an order may outlive its event.
         guard events.contains(event), events[event].content != nil, !events[event].isArchived
         else { return nil }
-        return place
+        return slot
     }
 
-    /// Why `holdPlace` doesn't find this hold.
+    /// Why `findHold` doesn't find this hold.
     func refusal(ofMissing id: HoldID) -> Refusal {
         let event =
             order(ofArchivedHold: id).map { orders[$0].row.eventIndex }
@@ -85,14 +85,15 @@ extension EventShard {
 
     func orderIndex(ofPayment index: PaymentIndex) -> OrderIndex { payments[index].row.orderIndex }
 
-    func status(ofHold place: HoldSlot, at now: WallTime) -> HoldStatus {
-        holds.row(at: place).status(at: now)
+    func status(ofHold slot: HoldSlot, at now: WallTime) -> HoldStatus {
+        holds.row(at: slot).status(at: now)
     }
 
     func view(ofEvent index: EventIndex) -> EventView? {
         guard let content = events[index].content else { return nil }
         var refunds = events[index].money.refunds
-        // Its orders are being cancelled step by step.
+        // A cancelled event's orders are cancelled step by step, so the refunds that are still to
+        // come already count as due.
         if content.status == .cancelled { refunds.due += refunds.expected }
         refunds.expected = 0
         var view = EventView(
@@ -110,8 +111,8 @@ extension EventShard {
         return view
     }
 
-    func view(ofHold place: HoldSlot, at now: WallTime) -> HoldView {
-        var row = holds.row(at: place)
+    func view(ofHold slot: HoldSlot, at now: WallTime) -> HoldView {
+        var row = holds.row(at: slot)
         let status = row.status(at: now)
         var order: OrderID?
         if status == .booked, let index = row.orderIndex {
@@ -147,22 +148,26 @@ extension EventShard {
         view.isDisputed = orders[index].payments.contains { payments[$0].row.isDisputed }
         view.hasLostDispute = view.payments.contains { $0.disputes.contains { $0.status == .lost } }
         (view.buyer, view.number) = (row.user, row.number)
-        let isSettled = row.confirmedAt != nil && view.terms == nil
+        // If the event's prices don't add up to the amount, the hold had a seller's prices that are
+        // no longer stored. The view then has no hold number to look prices up with.
+        let isPlainSale = row.confirmedAt != nil && view.terms == nil
         let event = row.eventIndex
-        let isForgotten =
-            isSettled && price(of: row.seats, ofHold: row.holdNumber, event: event) != row.amount
-        view.holdNumber = isForgotten ? nil : row.holdNumber
+        let arePricesLost =
+            isPlainSale && price(of: row.seats, ofHold: row.holdNumber, event: event) != row.amount
+        view.holdNumber = arePricesLost ? nil : row.holdNumber
         if row.terms != nil || orders[index].successor.number > 0 {
             view.successor = successor(ofOrder: index)
         }
         return view
     }
 
+    /// The money for this order that other orders' payments hold, minus the money in its own
+    /// payments that isn't for its seats any more.
     private func paidElsewhere(_ terms: OrderTerms, ofOrder index: OrderIndex) -> Int64 {
         var sum = terms.credits.filter { !isOwn($0, ofOrder: index) }.total
         // Such a payment only stands for money of another event.
-        for place in orders[index].payments where payments[place].row.isMoved {
-            let payment = payments[place]
+        for moveIndex in orders[index].payments where payments[moveIndex].row.isMoved {
+            let payment = payments[moveIndex]
             sum += payment.refunds.reduce(payment.row.amount) { $0 - refunds[$1].row.amount }
         }
         let moved = terms.moves.flatMap(\.funds).filter { isOwn($0, ofOrder: index) }
@@ -187,7 +192,7 @@ extension EventShard {
         return ((row.cancelledSeats + row.seats).sorted(), row.amount + before)
     }
 
-    /// Money from another event is only shown if a person has to refund it.
+    /// A stand-in payment for money from another event is only shown if a person has to refund it.
     private func isShown(payment index: PaymentIndex) -> Bool {
         !payments[index].row.isMoved
             || payments[index].refunds.contains { !needsPassingOn(refunds[$0].row) }

@@ -10,21 +10,24 @@ struct EventState: Sendable {
     private(set) var content: EventContent?
     private(set) var counts: SeatCounts
     private(set) var states: [SeatState]
+    /// How often each seat has changed.
     private(set) var versions: [UInt32]
     /// The slot of the hold that claims each seat, or `noClaim`.
     private var claims: [UInt32]
-    /// By `KeyHash` of the user. Only kept if `keepsClaims` is true.
+    /// Each user's live holds, by the `KeyHash` of the user. Only kept if `keepsClaims` is true.
     var claimsByUser: [UInt128: UserClaims] = [:]
     /// The oldest first. Orders that are only in the file may be left out.
     var orders: [OrderIndex] = []
-    /// How many are left out.
+    /// How many orders `orders` leaves out.
     var unlistedOrderCount = 0
-    /// A purge begins with the newest order. Since this node started, it has reached this number.
+    /// The lowest number among the event's orders that were purged since this node started. A purge
+    /// begins with the newest order, so all of its orders from this number on are gone.
     var firstPurgedOrder = UInt64.max
     /// How many of `orders`, from the oldest on, have lost their hold because the event was
     /// archived.
     var archivedOrderCount = 0
-    /// Open payments and due refunds, which still wait for the provider.
+    /// The number of open payments, due refunds and orders with pledged seats. The event is only
+    /// archived or purged while this is zero.
     var awaitedCount = 0
     /// The number of changes in the feed that mention the event or its orders.
     var feedReferenceCount = 0
@@ -40,10 +43,10 @@ struct EventState: Sendable {
     var pools = SeatPools()
     /// Used to choose seats for buyers. Created at the first such request.
     var vacancies: [Vacancies] = []
-    /// Whether users' holds were requested, so that `claimsByUser` is kept even without a seat
-    /// limit.
+    /// Whether a client has asked for a user's holds, so that `claimsByUser` is kept even without a
+    /// seat limit.
     var findsHolds = false
-    /// Nil unless a feature has asked for it.
+    /// The free seats by price. Nil unless a feature has asked for them.
     var stock: PriceStock?
 
     private static let noClaim = UInt32.max
@@ -141,7 +144,9 @@ struct EventState: Sendable {
         states[index] = state
         claims[index] = claim.map { UInt32($0.position) } ?? Self.noClaim
         pools.note(seat, wasFree: former == .blocked, isFree: state == .blocked)
-        if state == .available || !Mutant.takenSeatChosen.isPlanted { noteVacancy(of: seat) }
+        var updatesVacancies = true
+        plant(.takenSeatChosen) { updatesVacancies = state == .available }
+        if updatesVacancies { noteVacancy(of: seat) }
         if stock != nil { noteStock(of: seat, from: former, to: state) }
     }
 }

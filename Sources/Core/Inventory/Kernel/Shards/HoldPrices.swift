@@ -11,7 +11,8 @@ extension EventShard {
         journal.changes.holdPrices.append(row)
     }
 
-    /// If a seller has set a hold's prices, seats that are added later cost the event's prices.
+    /// Updates a hold's stored prices when its seats change. If a seller has set the hold's prices,
+    /// seats that are added later cost the event's prices.
     /// - Parameter left: seats that were added in this way and are now released.
     mutating func changePrices(
         ofHold number: UInt64, adding seats: [SeatIndex], dropping left: [SeatIndex],
@@ -47,11 +48,11 @@ extension Inventory {
     package func price(of seat: SeatIndex, at id: EventID, forHoldOf user: String, key: String)
         -> Int64
     {
-        guard let (place, event) = locate(id) else { return 0 }
-        let hold = eventShards[place].holds.place(
+        guard let (shardNumber, event) = locate(id) else { return 0 }
+        let hold = eventShards[shardNumber].holds.place(
             ofKey: KeyHash.of(.hold, eventNumber: event.number, user, key))
-        let number = hold.map { eventShards[place].holds.row(at: $0).number }
-        return eventShards[place].events[event].content?.price(
+        let number = hold.map { eventShards[shardNumber].holds.row(at: $0).number }
+        return eventShards[shardNumber].events[event].content?.price(
             of: [seat], atHold: number ?? .max) ?? 0
     }
 }

@@ -1,22 +1,27 @@
 import Primitives
 
-/// The parts of its request that a hold remembers.
+// A hold's *terms* are what it stores besides its own row: the pool of seats that it may take from,
+// the seats that it gives back in an exchange, its *fares* (each seat's price and ticket type), and
+// its annotations. Most holds have none of these, so the terms are a separate row. The hold's order
+// goes on using that row.
+
+/// The terms of a hold that is being planned.
 struct OptionTerms {
     /// The digest of the request's options.
     let digest: UInt128?
-    /// 0 for none.
+    /// The pool that the hold may take seats from; 0 for none.
     var pool: UInt8 = 0
     /// The number of the order whose seats are given back; 0 for none.
     var exchangedOrder: UInt64 = 0
     var exchangedSeats: [SeatIndex] = []
     var exchangedTypes: [String]
-    /// What the seats on both sides of the exchange are worth.
+    /// The fares of the seats that the hold gives back and also takes again.
     var keptFares: [Fare] = []
     /// The value of the seats that are given back.
     var amountGivenBack: Int64 = 0
     /// How many of them belong to the same user.
     var seatsGivenBack = 0
-    /// Their order's `ownership`.
+    /// The `ownershipDigest` of their order.
     var formerHolder: UInt128?
     var moveSource: MoveSource?
     var fares: [Fare] = []
@@ -84,6 +89,7 @@ extension EventShard {
         journal.changes.terms.holds.append(row)
     }
 
+    /// Puts the row into memory and into the indexes. Doesn't change the digest or the journal.
     /// - Parameter slot: the hold's slot. Nil if the hold has ended.
     mutating func noteTerms(_ row: HoldTermsRow, _ slot: HoldSlot?) {
         holdTerms.set(row)
@@ -101,7 +107,7 @@ extension EventShard {
         journal.changes.terms.forgottenHolds.append(number)
     }
 
-    /// Undoes `noteTerms`.
+    /// Undoes `insertTerms`.
     mutating func unloadTerms(ofHold number: UInt64) -> HoldTermsRow? {
         guard let row = holdTerms.removeValue(forKey: number) else { return nil }
         indexSubjects(ofHold: number, from: row.allSubjects, to: nil)
@@ -113,6 +119,7 @@ extension EventShard {
         return row
     }
 
+    /// The hold's terms as clients see them. Nil if it has none.
     /// - Parameter holder: the user who has the hold or its order now.
     func terms(
         ofHold number: UInt64, of holder: @autoclosure () -> String, event index: EventIndex

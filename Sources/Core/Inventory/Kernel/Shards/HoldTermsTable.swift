@@ -1,6 +1,8 @@
 import Primitives
 
-/// A shard's terms by hold number.
+/// The *terms* of a shard's holds, by hold number. Terms are the optional data of a hold and its
+/// order, such as annotations, prices, and the seats of an exchange. Many holds have only a
+/// reference, a name and an address. Such *plain* rows are packed into bytes to save memory.
 struct HoldTermsTable: Sendable {
     private enum Box {
         /// Only a reference, a name and an address. This takes one allocation instead of five.
@@ -14,9 +16,11 @@ struct HoldTermsTable: Sendable {
     var isEmpty: Bool { chunks.isEmpty }
 
     private func box(ofHold number: UInt64) -> Box? {
-        let place = Int(number % 64)
-        guard !isEmpty, let chunk = chunks[number / 64], chunk.contains(place) else { return nil }
-        return chunk.records[chunk.offset(of: place)]
+        let position = Int(number % 64)
+        guard !isEmpty, let chunk = chunks[number / 64], chunk.contains(position) else {
+            return nil
+        }
+        return chunk.records[chunk.offset(of: position)]
     }
 
     func annotations(ofHold number: UInt64) -> Annotations? {
@@ -97,7 +101,8 @@ private struct AddedFieldCount: AddedFieldVisitor {
 }
 
 extension HoldTermsRow {
-    /// Whether `plainBytes` has the whole row. Fields are counted, so a new one can't get lost.
+    /// Whether `plainBytes` can store the whole row. It counts the optional fields that are set,
+    /// and subtracts those that the bytes include. So a field that is added later can't get lost.
     fileprivate var isPlain: Bool {
         var (row, others) = (self, AddedFieldCount())
         row.visitAddedFields(&others)
@@ -119,7 +124,7 @@ extension HoldTermsRow {
             holder?.language ?? "",
         ]
         var writer = ByteWriter(capacity: texts.indices.reduce(32) { $0 + texts[$1].utf8.count })
-        for place in texts.indices { writer.string(texts[place]) }
+        for position in texts.indices { writer.string(texts[position]) }
         writer.u64(firstAnnotations ?? 0)
         if let subjects, let user = subjects.users.first {
             writer.u32(subjects.eventNumber)

@@ -3,16 +3,16 @@ import Primitives
 // Rules change memory, and SQLite follows later, because the Raft log already makes an answer
 // durable. So each change of a row has to do two more things, and the functions here do both.
 //
-// It notes the row for the next write. A hold that is made, paid and booked between two writes is
+// It records the row for the next write. A hold that is made, paid and booked between two writes is
 // then written once.
 //
 // It also updates the shard's digest, which is the sum of all rows' hashes. A sum doesn't depend on
 // the order of the rows, and a change only subtracts the old hash and adds the new one. So nodes
-// can compare their whole state several times a second, and a start can check a file against the
-// digest that was stored with it.
+// can compare their whole state several times a second, and a node that starts can check a file
+// against the digest that was stored with it.
 
 /// The changes in a shard since it was last written. Seats are recorded change by change. For other
-/// rows only the position is recorded, and the delta takes their current state.
+/// rows only the index is recorded, and `takeChanges` reads their current state.
 struct Journal: Sendable {
     /// All changes except for the rows below.
     var changes = RowChanges()
@@ -113,7 +113,7 @@ extension EventShard {
         touched.removeAll(keepingCapacity: true)
     }
 
-    /// For a change that clients don't see, so the event's revision stays as it is.
+    /// Changes the event's row in a way that clients don't see, so its revision stays as it is.
     mutating func updateEvent(_ index: EventIndex, _ change: (inout EventRow) -> Void) {
         var row = events[index].row
         change(&row)
@@ -207,6 +207,7 @@ extension EventShard {
         notePayment(index)
     }
 
+    /// Adds a payment's row to the digest, the journal and the lists of open payments.
     mutating func notePayment(_ index: PaymentIndex) {
         digest &+= RowHash.payment(payments[index].row)
         noteAwaited(
@@ -219,20 +220,22 @@ extension EventShard {
         journal.payments.append(index)
     }
 
-    /// The token of a settled payment is no longer needed.
+    /// Keeps `spentTokens` up to date. It lists the settled payments that still have a payment
+    /// token, which they no longer need.
     mutating func noteToken(of index: PaymentIndex) {
         _ =
             payments[index].row.status.isOpen || payments[index].row.token.isEmpty
             ? spentTokens.remove(index) : spentTokens.insert(index)
     }
 
-    /// Counts the payments and refunds of an event that still wait for the provider.
+    /// Adds `change` to the number of open payments and due refunds of the payment's event.
     mutating func noteAwaited(_ change: Int, payment index: PaymentIndex) {
         guard change != 0 else { return }
         events[orders[orderIndex(ofPayment: index)].row.eventIndex].awaitedCount += change
     }
 
-    /// A due refund waits for its provider or a person, or else for the event that has the money.
+    /// Lists a due refund in `dueRefunds` if it waits for its provider or a person, and in
+    /// `refundsToPassOn` if a payment of another event has the money.
     mutating func noteDue(_ row: RefundRow) {
         let (isDue, needsPassingOn) = (row.status == .due, needsPassingOn(row))
         let index = RefundIndex(number: row.number)
@@ -249,6 +252,7 @@ extension EventShard {
         noteRefund(index)
     }
 
+    /// Adds a refund's row to the digest, the journal and the lists of due refunds.
     mutating func noteRefund(_ index: RefundIndex) {
         let row = refunds[index].row
         digest &+= RowHash.refund(row)

@@ -30,6 +30,7 @@ protocol FeedKernel: KernelView {
         at now: WallTime)
 }
 
+/// A part of the sale that has its own tables and rules, outside the kernel.
 protocol Feature: Rules, Sendable {
     /// An empty feature, which allocates nothing.
     init()
@@ -38,8 +39,9 @@ protocol Feature: Rules, Sendable {
 }
 
 extension EventShard: FeedKernel {
-    /// Runs a rule that changes a feature. Swift forbids two overlapping changes, so the feature
-    /// leaves the shard meanwhile. Nothing in its view of the kernel may lead back to it.
+    /// Runs a rule that changes a feature. Swift forbids overlapping access to the shard and a part
+    /// of it, so the feature is swapped out of the shard while the rule runs. So the rule must not
+    /// call anything in the kernel that uses this same feature.
     @inline(__always)
     mutating func with<State: Feature, Result>(
         _ path: WritableKeyPath<ShardFeatures, State>,

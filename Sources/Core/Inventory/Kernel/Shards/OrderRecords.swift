@@ -1,7 +1,7 @@
 import Primitives
 
-/// Puts orders, payments and refunds into memory and takes them out, with their places in the
-/// tables that find them. The digest and the journal are the caller's business.
+/// Puts orders, payments and refunds into memory and takes them out, together with their entries in
+/// the indexes that find them. The caller has to update the digest and the journal.
 extension EventShard {
     mutating func insert(_ row: OrderRow, holdSlot: HoldSlot?) {
         let index = OrderIndex(number: row.number)
@@ -26,12 +26,14 @@ extension EventShard {
         payments[row.paymentIndex].refunds.append(index)
     }
 
+    /// Adds the order to its holder's list. Clears `areOrdersByTime` if the order's time doesn't
+    /// fit between those of its neighbours there.
     mutating func indexByHolder(order index: OrderIndex) {
         let user = KeyHash.of(.user, orders[index].row.holder)
         guard ordersByUser.insert(index, for: user), areOrdersByTime else { return }
         let all = ordersByUser[user]
-        let place = all.partitionIndex { $0 >= index }
-        let times = all[max(all.startIndex, place - 1)...].prefix(3).map {
+        let offset = all.partitionIndex { $0 >= index }
+        let times = all[max(all.startIndex, offset - 1)...].prefix(3).map {
             orders[$0].row.createdAt
         }
         areOrdersByTime = zip(times, times.dropFirst()).allSatisfy(<=)

@@ -1,6 +1,7 @@
 import Primitives
 
-// Rows as a shard keeps them in memory, together with data that would take long to find.
+// Rows as a shard keeps them in memory. A *record* is a row, together with links to related rows
+// that would take long to find, and a flag that says whether the row waits to be written.
 
 struct HoldRecord: Sendable {
     var row: HoldRow
@@ -32,62 +33,6 @@ struct RefundRecord: Sendable {
     var isDirty = false
 }
 
-/// A set of numbers in rising order. New numbers are usually the highest and don't stay long, so
-/// most changes are near one of the ends.
-struct SortedNumbers<Number: Comparable & Sendable>: Sendable {
-    /// Slots before `first` were removed.
-    private var slots: [Number] = []
-    private var first = 0
-
-    var numbers: ArraySlice<Number> { slots[first...] }
-
-    private func place(of number: Number) -> Int { numbers.partitionIndex { $0 >= number } }
-
-    /// The lowest number above this one.
-    func next(after number: Number) -> Number? {
-        let place = numbers.partitionIndex { $0 > number }
-        return place < slots.count ? slots[place] : nil
-    }
-
-    /// - Returns: the change in the set's size.
-    mutating func insert(_ number: Number) -> Int {
-        let place = place(of: number)
-        if place < slots.count, slots[place] == number { return 0 }
-        slots.insert(number, at: place)
-        return 1
-    }
-
-    /// Moves the numbers on the shorter side.
-    /// - Returns: the change in the set's size, which is never positive.
-    mutating func remove(_ number: Number) -> Int {
-        let place = place(of: number)
-        guard place < slots.count, slots[place] == number else { return 0 }
-        if place - first < slots.count - place {
-            for slot in stride(from: place, to: first, by: -1) { slots[slot] = slots[slot - 1] }
-            leaveFirst(1)
-        } else {
-            slots.remove(at: place)
-        }
-        return -1
-    }
-
-    /// Removes and returns the lowest numbers.
-    mutating func removeFirst(atMost count: Int) -> [Number] {
-        let lowest = Array(numbers.prefix(count))
-        leaveFirst(lowest.count)
-        return lowest
-    }
-
-    /// At least as many numbers were removed as have to move now, so a removal's average cost is
-    /// constant.
-    private mutating func leaveFirst(_ count: Int) {
-        first += count
-        guard first * 2 >= slots.count else { return }
-        slots.removeFirst(first)
-        first = 0
-    }
-}
-
 /// One user's claims for one event.
 struct UserClaims: Sendable {
     /// Slots of live holds, including lapsed ones, rising. A box office has tens of thousands.
@@ -99,8 +44,8 @@ struct UserClaims: Sendable {
     }
 
     mutating func remove(_ slot: HoldSlot) {
-        let place = holds.partitionIndex { $0 >= slot.position }
-        if place < holds.count, holds[place] == slot.position { holds.remove(at: place) }
+        let index = holds.partitionIndex { $0 >= slot.position }
+        if index < holds.count, holds[index] == slot.position { holds.remove(at: index) }
     }
 
     mutating func add(_ slot: HoldSlot, seatCount count: Int) {

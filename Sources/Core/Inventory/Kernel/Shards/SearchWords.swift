@@ -1,6 +1,7 @@
 import Primitives
 
-// Words in the form that searches compare, so that people with another keyboard find them, too.
+// Converts names to the form that searches compare, so that people with another keyboard find them,
+// too. For example, `munchen`, `muenchen` and `MÜNCHEN` all find "München".
 
 /// How to write letters for people who type them without their marks.
 enum Transcription {
@@ -139,11 +140,11 @@ struct SearchableName: Sendable {
     }
 
     private func has(_ query: [UInt8], at start: Int) -> Bool {
-        var place = start
+        var index = start
         for byte in query {
-            while bytes[place] == Self.space { place += 1 }
-            guard bytes[place] == byte, byte != 0 else { return false }
-            place += 1
+            while bytes[index] == Self.space { index += 1 }
+            guard bytes[index] == byte, byte != 0 else { return false }
+            index += 1
         }
         return true
     }

@@ -1,8 +1,14 @@
 package import Primitives
 
-/// Restores an event shard from its file. Tables, claims, counts and timers are derived from the
-/// rows. If rows contradict each other although they are exactly what was stored, a bug in a
-/// program has written them.
+/// Rebuilds an event shard from its file, when a node starts or installs a snapshot. The file has
+/// only rows. The indexes, counts and timers are derived from them here.
+///
+/// For example, a hold's row says that it is `held` until 12:05, and the row of seat A-1 names that
+/// hold. Loading them gives the hold a slot and a timer for 12:05, and makes A-1 point to that
+/// slot. If the hold's row were missing, loading would fail.
+///
+/// The rows are first checked against their stored digest. So if they contradict each other, the
+/// disk isn't to blame: a bug in a program has written them.
 extension EventShard {
     /// - Parameter pieces: the rows of a growing table, by rising number.
     init(
@@ -20,7 +26,7 @@ extension EventShard {
         try loadEvents(image.events, group)
         let slots = try loadHolds(pieces(.holds), group)
         for piece in pieces(.seats) { try loadSeats(piece.seats, slots) }
-        // The highest numbers of the rows that were purged or left out.
+        // The highest numbers of the rows that were purged, or that are cold and stay in the file.
         var gone = retired
         for row in image.pastEvents {
             gone.order = max(gone.order, row.lastOrder)
@@ -54,12 +60,14 @@ extension EventShard {
         refunds.skip(to: Int(gone.refund))
     }
 
-    /// Whether a row may come next after `count` places. There are no gaps beyond `gone`.
+    /// Whether the row with this number may come next in a table that has `count` positions.
+    /// Numbers must rise, and only numbers up to `gone` may be missing.
     private func follows(_ number: UInt64, _ count: Int, gone: UInt64) -> Bool {
         number > count && (number == UInt64(count) + 1 || number - 1 <= gone)
     }
 
-    /// Hashes only cover the own bits of ids. The rest of an id depends on where its row is.
+    /// Throws unless an id names this shard and group. The digest doesn't cover those parts of an
+    /// id.
     private func checkIDs(areOwn: Bool) throws(InventoryRestoreError) {
         guard areOwn else { throw .inconsistent("an id of another shard") }
     }
@@ -93,13 +101,14 @@ extension EventShard {
         _ pieces: AnySequence<ShardImage>, _ group: GroupID
     ) throws(InventoryRestoreError) -> [UInt64: HoldSlot] {
         var slots: [UInt64: HoldSlot] = [:]
-        // Packed until their order is known, because there may be millions.
+        // Ended holds must be inserted in the order in which they ended. Until all are read, they
+        // are kept packed, because there may be millions.
         var packed = EndedHolds()
-        var ended: [(at: WallTime, place: HoldSlot)] = []
+        var ended: [(at: WallTime, slot: HoldSlot)] = []
         for piece in pieces {
             let rows = piece.holds
-            for place in rows.indices.sorted(by: { rows[$0].number < rows[$1].number }) {
-                let row = rows[place]
+            for slot in rows.indices.sorted(by: { rows[$0].number < rows[$1].number }) {
+                let row = rows[slot]
                 try checkIDs(areOwn: row.id.isOf(id, in: group))
                 if !row.status.isLive, row.orderNumber == nil, let end = row.endedAt {
                     ended.append((end, packed.append(row)))
@@ -109,8 +118,8 @@ extension EventShard {
             }
         }
         ended.sort { $0.at < $1.at }
-        for (_, place) in ended {
-            let row = packed[place]
+        for (_, slot) in ended {
+            let row = packed[slot]
             // The hold may outlive its event.
             guard row.eventNumber > 0,
                 row.eventNumber <= retired.event || events.contains(row.eventIndex)
@@ -130,9 +139,9 @@ extension EventShard {
         let slot = holds.insert(HoldRecord(row: row), key: try newKey(of: row))
         slots[row.number] = slot
         if row.status.isOpen { holds.openCount += 1 }
-        if row.status.isLive, !events[event].isArchived, !Mutant.claimsForgotten.isPlanted {
-            noteClaims(of: slot)
-        }
+        var claimsSeats = row.status.isLive && !events[event].isArchived
+        plant(.claimsForgotten) { claimsSeats = false }
+        if claimsSeats { noteClaims(of: slot) }
         schedule(slot)
     }
 
@@ -256,12 +265,12 @@ extension EventShard {
         throws(InventoryRestoreError)
     {
         var last: FeedRow?
-        for (place, row) in rows.enumerated() {
+        for (index, row) in rows.enumerated() {
             guard (last?.index ?? .zero, last?.step ?? 0) <= (row.index, row.step) else {
                 throw .inconsistent("change \(row.step) of entry \(row.index)")
             }
             last = row
-            keep(row, pastEvent: place < pastEvents.count ? pastEvents[place] : 0)
+            keep(row, pastEvent: index < pastEvents.count ? pastEvents[index] : 0)
         }
     }
 
@@ -338,7 +347,37 @@ extension InventoryRestoreError: CustomStringConvertible {
         case .checksumMismatch(let stored, let computed):
             "its rows have the seal \(Hex.encode(computed)), and \(Hex.encode(stored)) was "
                 + "stored with them; they or meta were edited by hand, or the disk is faulty"
-        case .inconsistent(let place): "its rows contradict each other: \(place)"
+        case .inconsistent(let details): "its rows contradict each other: \(details)"
         }
+    }
+}
+
+// Finds the *feature level* at startup. It is the version of the commands and rules that all
+// members have agreed on, and a restart must not make a node forget it. The system shard doesn't
+// store the lower levels, but some rows prove one. For example, only level 8 can have written a
+// hold's terms, so a shard with such a row has reached at least that level.
+
+extension Inventory {
+    /// The highest level of any applied entry. A member that can't read such entries can't rejoin.
+    package var appliedLevel: FeatureLevel { max(system.level, levelOfRows) }
+}
+
+extension SystemShard {
+    /// A level that some entry must have had, according to the rows.
+    var levelOfRows: FeatureLevel {
+        layouts.values.contains(where: \.hasMarks) ? .eighth : .first
+    }
+}
+
+extension EventShard {
+    /// The same for an event's shard.
+    var levelOfRows: FeatureLevel { max(levelOfFeatures, levelOfSale) }
+
+    private var levelOfSale: FeatureLevel {
+        let hasTerms =
+            !holdTerms.isEmpty || orders.places.contains { orders[$0].row.terms != nil }
+        if hasTerms { return .eighth }
+        if events.places.contains(where: { events[$0].row.terms != nil }) { return .seventh }
+        return feed.count > 0 || retired.feed != .zero ? .fifth : .first
     }
 }

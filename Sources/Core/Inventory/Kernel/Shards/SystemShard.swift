@@ -8,7 +8,12 @@ struct PublishedVenue: Sendable {
     var view: VenueView { VenueView(content: row.content, layout: layout) }
 }
 
-/// The system shard: venues, and everything that belongs to no event.
+/// The system shard has everything that belongs to no event: venues, the cluster's members and
+/// feature level, and webhooks that match no payment. It calls its own features, such as API keys,
+/// directly through `SystemFeatures`.
+///
+/// A venue's layout can be too large for one log entry. So it is imported in parts, and stays
+/// invisible until a last command publishes the venue.
 struct SystemShard: Sendable {
     var appliedIndex = LogIndex.zero
     var clock = WallTime.zero
@@ -50,7 +55,8 @@ struct SystemShard: Sendable {
         /// layout in one go would take longer than a node's step may.
         private var layoutHash = SHA256()
         private var layout = LayoutReader()
-        /// Nil once a part was replaced. All parts are then read at the end instead.
+        /// How many parts have been read so far. Nil once a part was replaced. All parts are then
+        /// read at the end instead.
         private var readParts: UInt32? = 0
 
         init(venue: VenueID, startedAt: WallTime) {
@@ -90,8 +96,9 @@ struct SystemShard: Sendable {
         }
     }
 
-    /// Whether a venue can be published is only decided when the command is applied, because its
-    /// parts may still be on their way in the log.
+    /// The command's answer if it changes nothing, and otherwise nil. Whether a venue can be
+    /// published is only decided when the command is applied, because its parts may still be on
+    /// their way in the log.
     func judge(_ command: SystemCommand, at now: WallTime) -> Outcome? {
         switch command {
         case .importVenuePart(let part): decidePart(part).answer
@@ -148,15 +155,15 @@ struct SystemShard: Sendable {
     }
 
     private mutating func keep(_ part: ImportVenuePart, at now: WallTime) {
-        let place = imports.partitionIndex { $0.venue >= part.venue }
-        if place == imports.count || imports[place].venue != part.venue {
-            imports.insert(VenueImport(venue: part.venue, startedAt: now), at: place)
+        let index = imports.partitionIndex { $0.venue >= part.venue }
+        if index == imports.count || imports[index].venue != part.venue {
+            imports.insert(VenueImport(venue: part.venue, startedAt: now), at: index)
         }
-        excludedDigest &-= imports[place].hash
-        imports[place].keep(part)
-        excludedDigest &+= imports[place].hash
+        excludedDigest &-= imports[index].hash
+        imports[index].keep(part)
+        excludedDigest &+= imports[index].hash
         var row = part
-        row.receivedAt = imports[place].startedAt
+        row.receivedAt = imports[index].startedAt
         changes.venueParts.append(row)
     }
 
@@ -169,10 +176,10 @@ struct SystemShard: Sendable {
         _ command: PublishVenue, at now: WallTime, index: LogIndex
     ) -> Outcome {
         if let venue = venues[command.venue] { return replay(command, venue) }
-        guard let place = imports.firstIndex(where: { $0.venue == command.venue }),
-            let layout = imports[place].layout(publishedBy: command)
+        guard let importIndex = imports.firstIndex(where: { $0.venue == command.venue }),
+            let layout = imports[importIndex].layout(publishedBy: command)
         else { return .refused(.layoutIncomplete) }
-        excludedDigest &-= imports.remove(at: place).hash
+        excludedDigest &-= imports.remove(at: importIndex).hash
         let row = VenueRow(content: command, createdAt: now, publishedIndex: index)
         let venue = add(row, layout)
         changes.venues.append(row)
@@ -189,10 +196,10 @@ struct SystemShard: Sendable {
         let venue = PublishedVenue(row: row, layout: shared)
         venues[row.content.venue] = venue
         lastAmendedIndex = max(lastAmendedIndex, row.amendment?.index ?? .zero)
-        let place = venueOrder.partitionIndex { id in
+        let index = venueOrder.partitionIndex { id in
             (venues[id]?.row.publishedIndex ?? .zero, id) > (row.publishedIndex, row.content.venue)
         }
-        venueOrder.insert(row.content.venue, at: place)
+        venueOrder.insert(row.content.venue, at: index)
         return venue
     }
 
@@ -251,9 +258,9 @@ struct SystemShard: Sendable {
         changes.members.append(bytes)
     }
 
-    /// Called when an entry of this level is applied. Released programs apply the same entries but
-    /// have no row for their level. So a level only gets a row if those programs can't read its
-    /// entries.
+    /// Called when an entry of this level is applied. Earlier versions of Holdfast apply the same
+    /// entries, but store no row for their level, and all nodes must have the same rows. So a level
+    /// is only stored if those versions can't read its entries.
     mutating func reach(_ new: FeatureLevel) {
         guard new > level else { return }
         digest &-= RowHash.level(level)
@@ -262,7 +269,8 @@ struct SystemShard: Sendable {
         if level.isStored { changes.level = level }
     }
 
-    /// Left out of the digest, because members with an earlier version don't have it.
+    /// Records a history that a restore has ended. It is left out of the digest, because members
+    /// with an earlier version don't have it.
     mutating func keep(_ row: FormerHistory) {
         formerHistories.append(row)
         excludedDigest &+= RowHash.formerHistory(row)
@@ -279,10 +287,10 @@ struct SystemShard: Sendable {
 
     private mutating func keep(_ row: WebhookRow) {
         if webhooks.count >= WebhookLimits.countMax { forgetWebhooks(oldest: 1) }
-        let place = webhooks.partitionIndex {
+        let index = webhooks.partitionIndex {
             ($0.receivedAt, $0.content.bodyHash) > (row.receivedAt, row.content.bodyHash)
         }
-        webhooks.insert(row, at: place)
+        webhooks.insert(row, at: index)
         webhookHashes.insert(row.content.bodyHash)
         excludedDigest &+= RowHash.webhook(row)
         changes.webhooks.append(row)
@@ -304,7 +312,8 @@ struct SystemShard: Sendable {
             remaining -= 1
             imports.removeAll { $0.venue == pending.venue }
             excludedDigest &-= pending.hash
-            // A delta's deletions are carried out before its new rows are written.
+            // A write deletes rows before it adds new ones, so unwritten parts must be dropped
+            // here.
             changes.venueParts.removeAll { $0.venue == pending.venue }
             changes.forgottenVenueParts.append(pending.venue)
         }

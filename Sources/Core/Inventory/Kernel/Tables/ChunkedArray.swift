@@ -4,7 +4,7 @@ import Primitives
 struct ChunkedArray<Index: TableIndex, Element> {
     private static var chunkBits: Int { 10 }
     fileprivate static var chunkSize: Int { 1 << chunkBits }
-    /// All chunks are full except the last, unless somebody empties one.
+    /// All chunks are full except the last, and those that `RecordTable` has emptied.
     fileprivate var chunks: [[Element]] = []
     fileprivate(set) var count = 0
     var endIndex: Index { Index(position: count) }
@@ -25,11 +25,11 @@ struct ChunkedArray<Index: TableIndex, Element> {
     /// would copy the whole record to read one field, and an event has hundreds of bytes.
     @inline(__always) func address(of index: Index) -> UnsafePointer<Element> {
         chunks[Self.chunk(of: index)].withUnsafeBufferPointer { chunk in
-            let place = index.position & (Self.chunkSize - 1)
-            guard place < chunk.count, let start = chunk.baseAddress else {
+            let offset = index.position & (Self.chunkSize - 1)
+            guard offset < chunk.count, let start = chunk.baseAddress else {
                 invariantFailure("there is no record at \(index.position)")
             }
-            return start + place
+            return start + offset
         }
     }
 
@@ -37,8 +37,8 @@ struct ChunkedArray<Index: TableIndex, Element> {
         Array(repeating: element, count: chunkSize)
     }
 
-    /// If all elements in the index's chunk are like those of `chunk`, frees the chunk's memory
-    /// until one of them changes.
+    /// If all elements in the index's chunk satisfy `isAlike`, replaces it with the shared `chunk`.
+    /// That frees its memory until one of its elements changes.
     mutating func share(_ chunk: [Element], at index: Index, if isAlike: (Element) -> Bool) {
         let own = chunks[Self.chunk(of: index)]
         guard own.count == chunk.count, isAlike(own[own.count - 1]), own.allSatisfy(isAlike) else {
@@ -59,8 +59,8 @@ protocol Removable {
 }
 
 /// Records whose positions never change and are never reused. Memory is freed one chunk at a time,
-/// so the position of a removed record can't be read. Use `places` to go through the records that
-/// are left.
+/// so the position of a removed record can't be read. Use `presentIndices` to go through the
+/// records that are left.
 struct RecordTable<Index: TableIndex, Record: Removable> {
     private typealias Records = ChunkedArray<Index, Record>
     private var records = Records()
@@ -79,37 +79,37 @@ struct RecordTable<Index: TableIndex, Record: Removable> {
     }
 
     /// Whether the position has a record that was not removed.
-    func contains(_ place: Index) -> Bool {
-        guard 0..<count ~= place.position, !records.chunks[Records.chunk(of: place)].isEmpty
+    func contains(_ index: Index) -> Bool {
+        guard 0..<count ~= index.position, !records.chunks[Records.chunk(of: index)].isEmpty
         else { return false }
-        return !records[place].isVacant
+        return !records[index].isVacant
     }
 
     /// The position must have a record.
-    subscript(place: Index) -> Record {
+    subscript(index: Index) -> Record {
         @inline(__always) unsafeAddress {
-            expectRecord(at: place)
-            return records.address(of: place)
+            expectRecord(at: index)
+            return records.address(of: index)
         }
         _modify {
-            expectRecord(at: place)
-            yield &records[place]
+            expectRecord(at: index)
+            yield &records[index]
         }
     }
 
     /// Only debug builds check this, because holds come here very often. Without the check, access
     /// fails only if the whole chunk is gone, and tests seldom remove a thousand records.
-    private func expectRecord(at place: Index) {
+    private func expectRecord(at index: Index) {
         #if DEBUG
-            invariant(contains(place), "there is no record at \(place.position)")
+            invariant(contains(index), "there is no record at \(index.position)")
         #endif
     }
 
     mutating func append(_ record: consuming Record) { records.append(record) }
 
-    mutating func remove(at place: Index) {
-        records[place] = .vacant
-        let chunk = Records.chunk(of: place)
+    mutating func remove(at index: Index) {
+        records[index] = .vacant
+        let chunk = Records.chunk(of: index)
         let size = Records.chunkSize
         // Records usually leave in order, so one of the chunk's ends stays until last.
         guard records.chunks[chunk].count == size, records.chunks[chunk][0].isVacant,
@@ -118,11 +118,11 @@ struct RecordTable<Index: TableIndex, Record: Removable> {
         records.chunks[chunk] = []
     }
 
-    /// Continues at `place`, as if all earlier positions had records that were removed.
-    mutating func skip(to place: Int) {
+    /// Continues at this position, as if all earlier positions had records that were removed.
+    mutating func skip(to index: Int) {
         let size = Records.chunkSize
-        while count < place {
-            if count % size == 0, place - count >= size {
+        while count < index {
+            if count % size == 0, index - count >= size {
                 records.chunks.append([])
                 records.count += size
             } else {

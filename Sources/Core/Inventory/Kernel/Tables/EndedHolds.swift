@@ -1,14 +1,15 @@
 import Primitives
 
-/// Holds that have ended without an order. They never change, and a busy hour leaves millions. So
-/// they are packed one after the other, in the order in which they ended. They are stored in
-/// pieces, and a piece is freed once all of its holds are forgotten.
+/// Holds that have ended without an order. They are kept for a while, so that a repeated request
+/// gets the same answer. They never change, and a busy hour leaves millions. So they are packed one
+/// after the other, in the order in which they ended. They are stored in pieces, and a piece is
+/// freed once all of its holds are forgotten.
 struct EndedHolds: Sendable {
-    /// Their positions begin after those of slots, so that one table finds both. The last position
-    /// stays free.
+    /// The position of the first packed hold. Positions below it are the slots of `HoldSlab`, so
+    /// one index can find both kinds of holds. The highest position is never used.
     static let firstPlace = 1 << 31
 
-    // A position counts words of four bytes, in a ring of pieces.
+    // A position counts units of four bytes, in a ring of pieces.
     private static let wordBytes = 4
     private static let pieceWords = 1 << 14
     private static let pieceCountMax = firstPlace / pieceWords
@@ -51,20 +52,20 @@ struct EndedHolds: Sendable {
                 + offset / Self.wordBytes)
     }
 
-    subscript(place: HoldSlot) -> HoldRow {
-        read(place) { reader throws(ByteReaderError) in try reader.hold() }
+    subscript(slot: HoldSlot) -> HoldRow {
+        read(slot) { reader throws(ByteReaderError) in try reader.hold() }
     }
 
-    /// The own bits of the hold's id.
-    func idBits(at place: HoldSlot) -> UInt128 {
-        read(place) { reader throws(ByteReaderError) in try reader.u128() }
+    /// The bits of the hold's id, without its group and shard.
+    func idBits(at slot: HoldSlot) -> UInt128 {
+        read(slot) { reader throws(ByteReaderError) in try reader.u128() }
     }
 
     /// Removes and returns the hold that ended first.
-    mutating func popFirst() -> (place: HoldSlot, hold: HoldRow)? {
+    mutating func popFirst() -> (slot: HoldSlot, hold: HoldRow)? {
         guard oldestEnd != nil else { return nil }
-        let place = place(piece: oldestPiece, start)
-        let (hold, end) = read(place) { reader throws(ByteReaderError) in
+        let slot = place(piece: oldestPiece, start)
+        let (hold, end) = read(slot) { reader throws(ByteReaderError) in
             (try reader.hold(), reader.offset)
         }
         start = (end + Self.wordBytes - 1) / Self.wordBytes * Self.wordBytes
@@ -82,13 +83,13 @@ struct EndedHolds: Sendable {
                 reader throws(ByteReaderError) in try reader.holdEnd()
             }
         }
-        return (place, hold)
+        return (slot, hold)
     }
 
     private func read<Value>(
-        _ place: HoldSlot, _ body: (inout ByteReader) throws(ByteReaderError) -> Value
+        _ slot: HoldSlot, _ body: (inout ByteReader) throws(ByteReaderError) -> Value
     ) -> Value {
-        let (piece, word) = (place.position - Self.firstPlace).quotientAndRemainder(
+        let (piece, word) = (slot.position - Self.firstPlace).quotientAndRemainder(
             dividingBy: Self.pieceWords)
         let position = (piece - oldestPiece + Self.pieceCountMax) % Self.pieceCountMax
         let bytes = position < full.count ? full[position] : newest.bytes
@@ -96,7 +97,7 @@ struct EndedHolds: Sendable {
         do throws(ByteReaderError) {
             return try body(&reader)
         } catch {
-            invariantFailure("INV-48: no ended hold at place \(place): \(error)")
+            invariantFailure("INV-48: no ended hold at place \(slot): \(error)")
         }
     }
 }

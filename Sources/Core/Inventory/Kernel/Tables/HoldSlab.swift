@@ -34,25 +34,26 @@ struct HoldSlab: Sendable {
     // MARK: finding
 
     func place(ofID id: HoldID) -> HoldSlot? {
-        byID.place(of: id.bits) { place in
-            place.position < EndedHolds.firstPlace
-                ? records[place].row.id.bits : ended.idBits(at: place)
+        byID.place(of: id.bits) { slot in
+            slot.position < EndedHolds.firstPlace
+                ? records[slot].row.id.bits : ended.idBits(at: slot)
         }
     }
 
     func place(ofKey key: UInt128) -> HoldSlot? {
-        byKey.place(of: key) { place in
-            place.position < EndedHolds.firstPlace
-                ? KeyHash.of(records[place].row) : KeyHash.of(ended[place])
+        byKey.place(of: key) { slot in
+            slot.position < EndedHolds.firstPlace
+                ? KeyHash.of(records[slot].row) : KeyHash.of(ended[slot])
         }
     }
 
+    /// Brings the index entries for this id and key into the processor's cache.
     @inline(__always) func touch(id: UInt128, key: UInt128) -> UInt32 {
         byID.touch(id) ^ byKey.touch(key)
     }
 
-    func row(at place: HoldSlot) -> HoldRow {
-        place.position < EndedHolds.firstPlace ? records[place].row : ended[place]
+    func row(at slot: HoldSlot) -> HoldRow {
+        slot.position < EndedHolds.firstPlace ? records[slot].row : ended[slot]
     }
 
     // MARK: changing
@@ -78,24 +79,24 @@ struct HoldSlab: Sendable {
         name(row, key, at: ended.append(row))
     }
 
-    private mutating func name(_ row: HoldRow, _ key: UInt128, at place: HoldSlot) {
-        byID.insert(row.id.bits, at: place)
-        byKey.insert(key, at: place)
+    private mutating func name(_ row: HoldRow, _ key: UInt128, at slot: HoldSlot) {
+        byID.insert(row.id.bits, at: slot)
+        byKey.insert(key, at: slot)
         lastNumber = max(lastNumber, row.number)
     }
 
-    /// Numbers up to this one belonged to holds that are now archived.
+    /// Makes new holds get higher numbers than this one, which a removed hold has had.
     mutating func skip(to number: UInt64) { lastNumber = max(lastNumber, number) }
 
     /// Packs a hold that has just ended without an order.
     /// - Returns: its new position.
     mutating func pack(_ slot: HoldSlot) -> HoldSlot {
         let row = records[slot].row
-        let place = ended.append(row)
-        byID.move(row.id.bits, from: slot, to: place)
-        byKey.move(KeyHash.of(row), from: slot, to: place)
+        let storedAt = ended.append(row)
+        byID.move(row.id.bits, from: slot, to: storedAt)
+        byKey.move(KeyHash.of(row), from: slot, to: storedAt)
         vacate(slot)
-        return place
+        return storedAt
     }
 
     private mutating func vacate(_ slot: HoldSlot) {
@@ -112,9 +113,9 @@ struct HoldSlab: Sendable {
     private static let vacantChunk = ChunkedArray<HoldSlot, _>.chunk(
         repeating: HoldRecord(row: .vacant))
 
-    private mutating func unname(_ row: HoldRow, at place: HoldSlot) {
-        byID.remove(row.id.bits, at: place)
-        byKey.remove(KeyHash.of(row), at: place)
+    private mutating func unname(_ row: HoldRow, at slot: HoldSlot) {
+        byID.remove(row.id.bits, at: slot)
+        byKey.remove(KeyHash.of(row), at: slot)
     }
 
     /// When the oldest packed hold ended.
@@ -122,8 +123,8 @@ struct HoldSlab: Sendable {
 
     /// Removes the packed hold that ended first.
     mutating func removeOldest() -> HoldRow? {
-        guard let (place, row) = ended.popFirst() else { return nil }
-        unname(row, at: place)
+        guard let (index, row) = ended.popFirst() else { return nil }
+        unname(row, at: index)
         return row
     }
 }
@@ -136,3 +137,36 @@ extension HoldRow {
         createdAt: .zero, expiresAt: .zero, endedAt: nil, extensions: 0, amount: 0,
         orderNumber: nil, amendments: [])
 }
+
+extension Inventory {
+    /// The most holds to prefetch. The processor's L1 cache keeps this many holds' entries until
+    /// they are applied.
+    private static var prefetchedMax: Int { 128 }
+
+    /// Brings the table entries that these commands' holds will look up into the processor's cache.
+    /// Each lookup would otherwise wait for memory by itself. Swift has no prefetch instruction,
+    /// but the waits of independent reads in a short loop overlap too. Changes nothing, and is only
+    /// `mutating` because Swift would otherwise copy the shards.
+    package mutating func prefetch(for commands: [Command]) {
+        var holds: [(shard: Int, id: UInt128, key: UInt128)] = []
+        holds.reserveCapacity(min(commands.count, Self.prefetchedMax))
+        for case .shard(let shard, .hold(let hold)) in commands.prefix(Self.prefetchedMax) {
+            let shardNumber = Int(shard.rawValue)
+            guard shardNumber < shardCount,
+                let event = eventShards[shardNumber].place(ofEvent: hold.event)
+            else { continue }
+            let key = KeyHash.of(hold.details, eventNumber: event.number)
+            holds.append((shardNumber, hold.hold.bits, key))
+        }
+        var read: UInt32 = 0
+        for (shard, id, key) in holds { read ^= eventShards[shard].holds.touch(id: id, key: key) }
+        keep(read)
+    }
+}
+
+extension EventShard {
+    fileprivate mutating func place(ofEvent id: EventID) -> EventIndex? { eventIndex(id) }
+}
+
+/// Keeps the optimiser from dropping the reads that gave this value.
+@inline(never) @_optimize(none) private func keep(_: UInt32) {}

@@ -23,26 +23,26 @@ struct IDTable<Index: TableIndex>: Sendable {
     }
 
     /// The key must not be in the table.
-    mutating func insert(_ key: UInt128, at place: Index) {
+    mutating func insert(_ key: UInt128, at index: Index) {
         let hash = Self.hash(key)
-        segments[Self.segment(hash)].insert(Segment.Entry(hash, place.position))
+        segments[Self.segment(hash)].insert(Segment.Entry(hash, index.position))
     }
 
     /// Updates the position of the key's record. The table must have the key with the first
     /// position.
-    mutating func move(_ key: UInt128, from place: Index, to newPlace: Index) {
+    mutating func move(_ key: UInt128, from index: Index, to newPlace: Index) {
         let hash = Self.hash(key)
         segments[Self.segment(hash)].replace(
-            Segment.Entry(hash, place.position), by: Segment.Entry(hash, newPlace.position))
+            Segment.Entry(hash, index.position), by: Segment.Entry(hash, newPlace.position))
     }
 
     /// Does nothing if the table doesn't have the key with this position.
-    mutating func remove(_ key: UInt128, at place: Index) {
+    mutating func remove(_ key: UInt128, at index: Index) {
         let hash = Self.hash(key)
-        segments[Self.segment(hash)].remove(Segment.Entry(hash, place.position))
+        segments[Self.segment(hash)].remove(Segment.Entry(hash, index.position))
     }
 
-    /// Folding is enough, because keys are already random or digests.
+    /// Only combines the key's halves and multiplies, because keys are already random or digests.
     private static func hash(_ key: UInt128) -> UInt64 {
         let folded = UInt64(truncatingIfNeeded: key) ^ UInt64(truncatingIfNeeded: key >> 64)
         return folded &* 0x9E37_79B9_7F4A_7C15
@@ -53,6 +53,7 @@ struct IDTable<Index: TableIndex>: Sendable {
     }
 }
 
+/// One part of an `IDTable`, which is a hash table of its own.
 private struct Segment: Sendable {
     struct Entry: Equatable, Sendable {
         /// The bits of the hash that were not used to choose the segment.
@@ -65,9 +66,9 @@ private struct Segment: Sendable {
             self.number = number
         }
 
-        init(_ hash: UInt64, _ place: Int) {
-            self.init(hash: Self.part(of: hash), number: UInt32(place))
-            invariant(self != .vacant, "place \(place) marks a vacant entry")
+        init(_ hash: UInt64, _ position: Int) {
+            self.init(hash: Self.part(of: hash), number: UInt32(position))
+            invariant(self != .vacant, "place \(position) marks a vacant entry")
         }
 
         var place: Int { Int(number) }

@@ -1,9 +1,10 @@
 import Primitives
 
-/// 128-bit hashes that find clients' strings in tables in memory. They cover a domain, an event's
-/// number if the text belongs to one, and up to two strings, the first with its length. The key is
-/// a secret of this process, so nobody can send two strings with the same hash. For the same
-/// reason, these hashes must never be in a file, entry or answer. Use `KeyDigest` there.
+/// 128-bit hashes for finding clients' strings, such as user ids and idempotency keys, in tables in
+/// memory. A hash covers a domain, an event's number if the text belongs to one, and up to two
+/// strings, the first with its length. It is keyed with a secret of this process, so nobody can
+/// send two strings with the same hash. The hashes therefore differ between nodes, and must never
+/// be in a file, a log entry or an answer. Use `KeyDigest` there.
 enum KeyHash {
     /// Separates the tables, so that a key for one kind of thing never finds another.
     enum Domain: UInt8 {
@@ -54,9 +55,9 @@ enum KeyHash {
 
     /// `Hasher` has a random seed in each process.
     private static let secret = SipHash.Key(
-        (0..<16).map { place in
+        (0..<16).map { index in
             var hash = Hasher()
-            hash.combine(place)
+            hash.combine(index)
             return UInt8(truncatingIfNeeded: hash.finalize())
         })
 }

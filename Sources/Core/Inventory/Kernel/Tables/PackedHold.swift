@@ -1,7 +1,7 @@
 import Primitives
 
-// An ended hold in as few bytes as possible for typical fields: 84 for two seats, a UUID as its key
-// and a user of 16 characters.
+// The encoding in which `EndedHolds` keeps a hold in memory. It is never written to a file. A
+// typical hold takes 84 bytes, with two seats, a UUID as its key and a user of 16 characters.
 
 extension ByteWriter {
     /// A hold that has ended without an order.
@@ -41,7 +41,7 @@ extension ByteWriter {
         }
     }
 
-    /// Most clients use UUIDs.
+    /// Writes an idempotency key. Most clients use UUIDs, which take only 16 bytes this way.
     private mutating func key(_ text: UnsafeRawBufferPointer) {
         if let number = UInt128(uuid: text) {
             u8(1)

@@ -1,37 +1,44 @@
 import Primitives
 
+// A table for orders, payments and refunds, of which only some are in memory. It stores each run of
+// 64 positions as a bitmap and an array of the records that are present. For example, if only
+// positions 1 and 5 have records, bits 1 and 5 are set, and position 5 is at offset 1.
+
 /// The records at 64 neighbouring positions. Only a position's lowest six bits count.
 struct SparseChunk<Record> {
     /// A bit for each position that has a record.
     private(set) var present: UInt64 = 0
     var records: [Record] = []
 
-    func contains(_ place: Int) -> Bool { present & Self.bit(place) != 0 }
+    func contains(_ position: Int) -> Bool { present & Self.bit(position) != 0 }
 
     /// The number of records before the position.
-    func offset(of place: Int) -> Int { (present & (Self.bit(place) &- 1)).nonzeroBitCount }
+    func offset(of position: Int) -> Int { (present & (Self.bit(position) &- 1)).nonzeroBitCount }
 
-    mutating func set(_ record: consuming Record, at place: Int) {
-        if contains(place) {
-            records[offset(of: place)] = record
+    mutating func set(_ record: consuming Record, at position: Int) {
+        if contains(position) {
+            records[offset(of: position)] = record
         } else {
-            records.insert(record, at: offset(of: place))
-            present |= Self.bit(place)
+            records.insert(record, at: offset(of: position))
+            present |= Self.bit(position)
         }
     }
 
-    mutating func remove(at place: Int) {
-        invariant(contains(place), "there is no record at \(place)")
-        records.remove(at: offset(of: place))
-        present &= ~Self.bit(place)
+    mutating func remove(at position: Int) {
+        invariant(contains(position), "there is no record at \(position)")
+        records.remove(at: offset(of: position))
+        present &= ~Self.bit(position)
         if records.count <= records.capacity / 4 { records = records.map(\.self) }
     }
 
-    private static func bit(_ place: Int) -> UInt64 { 1 &<< UInt64(truncatingIfNeeded: place) }
+    private static func bit(_ position: Int) -> UInt64 {
+        1 &<< UInt64(truncatingIfNeeded: position)
+    }
 }
 
 /// Records whose positions never change and are never reused, and of which any may be missing. A
-/// missing record takes two bits, because orders of past events lie between those of live ones.
+/// missing record takes only two bits. That matters because the evicted orders of archived events
+/// lie between those of live ones.
 struct SparseTable<Index: TableIndex, Record> {
     private typealias Chunk = SparseChunk<Record>
 
@@ -50,8 +57,9 @@ struct SparseTable<Index: TableIndex, Record> {
     }
 
     func contains(_ index: Index) -> Bool {
-        let place = index.position
-        return place >= 0 && place >> 6 < chunks.count && chunks[place >> 6].contains(place)
+        let position = index.position
+        return position >= 0 && position >> 6 < chunks.count
+            && chunks[position >> 6].contains(position)
     }
 
     /// The position must have a record. A getter would copy all of it to read one field.
@@ -72,11 +80,11 @@ struct SparseTable<Index: TableIndex, Record> {
 
     /// The position must not have a record.
     mutating func insert(_ record: consuming Record, at index: Index) {
-        let place = index.position
-        invariant(!contains(index), "there is a record at \(place)")
-        while chunks.count <= place >> 6 { chunks.append(Chunk()) }
-        chunks[place >> 6].set(record, at: place)
-        skip(to: place + 1)
+        let position = index.position
+        invariant(!contains(index), "there is a record at \(position)")
+        while chunks.count <= position >> 6 { chunks.append(Chunk()) }
+        chunks[position >> 6].set(record, at: position)
+        skip(to: position + 1)
         presentCount += 1
     }
 
@@ -86,7 +94,7 @@ struct SparseTable<Index: TableIndex, Record> {
     }
 
     /// Makes sure that there are this many positions.
-    mutating func skip(to place: Int) { count = max(count, place) }
+    mutating func skip(to position: Int) { count = max(count, position) }
 }
 
 extension SparseChunk: Sendable where Record: Sendable {}

@@ -14,7 +14,7 @@ private func layout(_ rows: [(id: String, labels: [String])], section: String = 
 }
 
 /// People type `Süd1` for `Süd 1`, because the two look the same.
-@Suite struct SeatLookTests {
+@Suite struct LookalikeTests {
     @Test func looseSeatNameIsFoundInALongRow() {
         let hall = layout([("A", (0..<500).map { "Süd - \($0)" })])
         for seat in 0..<500 {

@@ -1,32 +1,35 @@
 package import Primitives
 
-// For people who type ids, ids that look the same are the same. A request may spell an id
-// differently from the layout in ways that nobody can see. A new layout can't have two ids that
-// differ only in this way, but a layout stored by an earlier version can.
+// Finds seats, rows and sections by ids that only look the same as the layout's. People type ids,
+// so a request may differ from the layout in ways that nobody can see, such as another encoding of
+// `ü`, or a blank beside a dash. An id's *appearance* is its bytes without such differences.
+//
+// A new layout can't have two ids with the same appearance, but a layout that an earlier version
+// has stored can.
 
 extension String {
-    /// The form in which ids are compared. Parts of a seat's name may have had blanks at their
-    /// ends.
+    /// The form in which ids are compared: normalized, and without blanks beside dashes, because
+    /// the parts of a seat's name may have had blanks at their ends.
     var look: [UInt8] {
         if isPlain { return Array(utf8) }
-        var look: [UInt8] = []
+        var bytes: [UInt8] = []
         for byte in normalized.utf8 {
-            if byte == UInt8(ascii: "-"), look.last == UInt8(ascii: " ") { look.removeLast() }
-            if byte == UInt8(ascii: " "), look.last == UInt8(ascii: "-") { continue }
-            look.append(byte)
+            if byte == UInt8(ascii: "-"), bytes.last == UInt8(ascii: " ") { bytes.removeLast() }
+            if byte == UInt8(ascii: " "), bytes.last == UInt8(ascii: "-") { continue }
+            bytes.append(byte)
         }
-        return look
+        return bytes
     }
 
     /// The same, if it differs from the text's bytes. Nil for nearly every text.
     var appearanceIfDifferent: [UInt8]? {
         if isPlain { return nil }
-        let look = look
-        return utf8.elementsEqual(look) ? nil : look
+        let bytes = look
+        return utf8.elementsEqual(bytes) ? nil : bytes
     }
 
-    /// Whether the text's bytes are the same as its look. This can be seen quickly if it has only
-    /// Latin letters and ASCII, with nothing to tidy up.
+    /// A quick test for texts that equal their appearance. It is true if the text has only ASCII
+    /// and Latin letters, and no blank that would be removed.
     private var isPlain: Bool {
         var last = UInt8(ascii: "-")
         for byte in utf8 {
@@ -64,11 +67,12 @@ extension RowSeats {
 extension Layout {
     /// The one seat whose name looks like this one. Nil if there is none, or more than one.
     package func seat(lookingLike name: String) -> SeatIndex? {
-        let look = name.look
+        let appearance = name.look
         var found: SeatIndex?
-        for dash in prefixLengths where dash < look.count && look[dash] == UInt8(ascii: "-") {
-            let label = Array(look[(dash + 1)...])
-            for row in rows(lookingLike: Array(look[..<dash])) {
+        for dash in prefixLengths
+        where dash < appearance.count && appearance[dash] == UInt8(ascii: "-") {
+            let label = Array(appearance[(dash + 1)...])
+            for row in rows(lookingLike: Array(appearance[..<dash])) {
                 let positions = positions(lookingLike: label, inRow: row)
                 guard let position = positions.first else { continue }
                 guard positions.count == 1, found == nil else { return nil }
@@ -103,15 +107,15 @@ extension Layout {
     fileprivate func spelling(ofPriced id: String) -> String? {
         let bytes = Array(id.utf8)
         guard !isPriced(asSection: bytes), rows(withPrefix: bytes).isEmpty else { return nil }
-        let look = id.look
+        let appearance = id.look
         let sections =
-            (sectionsByAppearance[SeatPrefix(bytes: look)] ?? []).prefix(2).map {
+            (sectionsByAppearance[SeatPrefix(bytes: appearance)] ?? []).prefix(2).map {
                 self.sections[$0].id
             }
-            + (look == PriceList.all ? [String(decoding: look, as: UTF8.self)] : [])
+            + (appearance == PriceList.all ? [String(decoding: appearance, as: UTF8.self)] : [])
         let alike =
             sections.isEmpty
-            ? rows(lookingLike: look).map { String(decoding: rows[$0].prefix, as: UTF8.self) }
+            ? rows(lookingLike: appearance).map { String(decoding: rows[$0].prefix, as: UTF8.self) }
             : sections
         return alike.count == 1 ? alike[0] : nil
     }

@@ -1,9 +1,14 @@
 import Primitives
 
-// Shelved orders enter and leave memory. Neither changes the state.
+// Loads cold orders into memory, and evicts them again. A *cold order* is an order of an archived
+// event that the shard's file can give back. Neither loading nor evicting changes the replicated
+// state. `ColdOrderCache.swift` has an example.
+//
+// An event's *list* has the numbers of its orders. It is loaded and evicted separately from the
+// orders, because a page of orders needs the whole list but only a few orders.
 extension Inventory {
-    /// Takes a file's answer. Nothing may have been evicted since the query was made, or the answer
-    /// could be older than what was evicted.
+    /// Adds the orders in a file's answer to memory. Nothing may have been evicted since the query
+    /// was made, or the answer could be older than what was evicted.
     package mutating func load(_ answer: PastAnswer) {
         eventShards[shardIndex(answer.query.shard)].load(answer)
     }
@@ -13,22 +18,23 @@ extension Inventory {
         eventShards.indices.reduce(0) { $0 + eventShards[$1].shelf.cachedBytes }
     }
 
-    /// Removes the shelved orders from memory that have been there longest, in one shard.
+    /// Evicts the cold orders that have been in memory longest, from the shard whose cache is
+    /// largest.
     package mutating func evict(atMost limit: Int) {
         let sizes = eventShards.indices.map { eventShards[$0].shelf.cachedBytes }
-        guard let place = sizes.indices.max(by: { sizes[$0] < sizes[$1] }) else { return }
-        eventShards[place].evict(atMost: limit)
+        guard let shardNumber = sizes.indices.max(by: { sizes[$0] < sizes[$1] }) else { return }
+        eventShards[shardNumber].evict(atMost: limit)
     }
 }
 
 extension EventShard {
-    /// The file lags behind memory. So it may have an order that was purged, or an older version of
-    /// an order that is in memory.
+    /// Adds only the orders that are missing. The file lags behind memory, so it may still have an
+    /// order that was purged, or an older version of an order that is in memory.
     fileprivate mutating func load(_ answer: PastAnswer) {
         var loaded: [OrderIndex] = []
-        for past in answer.orders where isAbsent(past.order.number, of: past.order.eventNumber) {
-            load(past)
-            loaded.append(OrderIndex(number: past.order.number))
+        for cold in answer.orders where isAbsent(cold.order.number, of: cold.order.eventNumber) {
+            load(cold)
+            loaded.append(OrderIndex(number: cold.order.number))
         }
         cache(loaded)
         switch answer.query.subject {
@@ -45,22 +51,22 @@ extension EventShard {
             && !orders.contains(OrderIndex(number: order))
     }
 
-    private mutating func load(_ past: PastOrder) {
-        let (index, hold) = (OrderIndex(number: past.order.number), past.order.holdNumber)
-        insert(past.order, holdSlot: nil)
-        for row in past.payments { insert(row, keyHash: purchaseKey(past.order, row)) }
-        for row in past.refunds { insert(row) }
+    private mutating func load(_ cold: PastOrder) {
+        let (index, hold) = (OrderIndex(number: cold.order.number), cold.order.holdNumber)
+        insert(cold.order, holdSlot: nil)
+        for row in cold.payments { insert(row, keyHash: purchaseKey(cold.order, row)) }
+        for row in cold.refunds { insert(row) }
         for payment in orders[index].payments {
             fileMovements(ofPayment: payment) { $0.insert($1) }
         }
-        if let row = past.terms { noteTerms(row, nil) }
-        if let row = past.prices { holdPrices[hold] = row }
+        if let row = cold.terms { noteTerms(row, nil) }
+        if let row = cold.prices { holdPrices[hold] = row }
         noteSuccessor(index)
         noteLink(ofOrder: index)
         shelf.copies[hold] = Shelf.Copy(order: index, isWritten: true)
-        changeList(ofEvent: past.order.eventIndex) { list in
-            let place = list.partitionIndex { $0 >= index }
-            if place == list.count || list[place] != index { list.insert(index, at: place) }
+        changeList(ofEvent: cold.order.eventIndex) { list in
+            let offset = list.partitionIndex { $0 >= index }
+            if offset == list.count || list[offset] != index { list.insert(index, at: offset) }
         }
     }
 
@@ -85,8 +91,8 @@ extension EventShard {
         change(&events[index].orders)
         events[index].archivedOrderCount = events[index].orders.count
         events[index].unlistedOrderCount = count - events[index].orders.count
-        if let place = cancellations.firstIndex(where: { $0.event == index }) {
-            cancellations[place].orders.goBack(to: 0)
+        if let cancellation = cancellations.firstIndex(where: { $0.event == index }) {
+            cancellations[cancellation].orders.goBack(to: 0)
         }
     }
 
@@ -98,7 +104,8 @@ extension EventShard {
             + holdTerms.bytes(ofHold: orders[index].row.holdNumber)
     }
 
-    /// The orders leave memory first, and then their numbers leave their events' lists.
+    /// Makes the orders evictable. Their events' lists are added after them, because a number can
+    /// only leave a list once its order has left memory.
     mutating func cache(_ indices: [OrderIndex]) {
         for index in indices { shelf.addCached(.order(index), bytes: bytes(ofOrder: index)) }
         for event in Set(indices.map { orders[$0].row.eventIndex }).sorted() {
@@ -107,7 +114,7 @@ extension EventShard {
     }
 
     fileprivate mutating func evict(atMost limit: Int) {
-        if !Mutant.evictedOrderUnknown.isPlanted { shelf.answered = [:] }
+        forgetCompletedSearches()
         var left = limit
         while left > 0, let cached = shelf.takeOldestCached() {
             left -= 1
@@ -127,10 +134,17 @@ extension EventShard {
         shelf.copies.shrinkIfSparse()
     }
 
+    /// A search only counts as complete while all of its orders are in memory.
+    private mutating func forgetCompletedSearches() {
+        if Mutant.evictedOrderUnknown.isPlanted { return }
+        shelf.answered = [:]
+    }
+
     /// Going through this many numbers takes as long as evicting an order.
     private static let numbersPerOrder = 256
 
-    /// Any step of expiry may purge orders of a forgotten event, so they would come back at once.
+    /// Whether the event's orders may leave memory. Those of a forgotten event stay, because any
+    /// `ExpireDue` step may purge them, and would have to load them again.
     private func mayEvict(_ event: EventIndex) -> Bool {
         events.contains(event) && !events[event].row.isForgotten
     }

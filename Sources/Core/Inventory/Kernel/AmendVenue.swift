@@ -1,5 +1,7 @@
 import Primitives
 
+// Changes to a published venue, and the reads that show venues to clients.
+
 /// Changes a venue's name, time zone or address. Its layout never changes.
 package struct AmendVenue: Hashable, Sendable {
     package var venue: VenueID
@@ -45,7 +47,8 @@ package struct VenuePlace: Hashable, Sendable {
 }
 
 extension Inventory {
-    /// The place is only shown, and no rule depends on it. So event shards don't know it.
+    /// Adds the venue's time zone and address to the event's view. No rule depends on them, so
+    /// event shards don't store them.
     func withPlace(_ event: EventView) -> EventView {
         var event = event
         if let venue = system.venues[event.content.event.venue]?.row.content,
@@ -72,6 +75,6 @@ extension Inventory {
         return (found, next < system.venueOrder.count ? next : nil)
     }
 
-    /// Most venues may belong to other organizations.
+    /// The most venues that one page examines, because most may belong to other organizations.
     private static let venuesScannedMax = 10_000
 }

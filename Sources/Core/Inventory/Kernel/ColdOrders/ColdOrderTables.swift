@@ -1,6 +1,9 @@
 import Primitives
 
-/// The shelf of a file that only exists as a value.
+// How a file answers queries for *cold orders*, which are orders of archived events that a node
+// loads only when they are needed. `ColdOrderFile` is what a file must provide.
+
+/// The cold orders of a file that is only simulated in memory.
 struct PastTables: Sendable {
     /// By number.
     private(set) var orders: [UInt64: PastOrder] = [:]
@@ -9,15 +12,16 @@ struct PastTables: Sendable {
     mutating func applyPastChanges(_ changes: RowChanges) {
         for change in changes.past.orders {
             switch change {
-            case .shelve(let past): orders[past.order.number] = past
-            case .unshelve(let past): orders[past.order.number] = nil
+            case .shelve(let cold): orders[cold.order.number] = cold
+            case .unshelve(let cold): orders[cold.order.number] = nil
             }
         }
         for row in changes.past.events { events[row.number] = row }
         for number in changes.forgottenEvents { events[number] = nil }
     }
 
-    /// Replaces the image's shelved rows with their sums.
+    /// Removes the cold orders' rows from the image, and adds their events' totals, as a real file
+    /// does at startup.
     func leaveOut(of image: inout ShardImage) {
         let holds = Set(orders.values.map(\.order.holdNumber))
         let refunds = Set(orders.values.flatMap(\.refunds).map(\.number))
@@ -31,18 +35,19 @@ struct PastTables: Sendable {
     }
 }
 
-/// A file's index and rows of shelved orders.
+/// A file's index and rows of cold orders.
 package protocol PastFile {
     associatedtype Fault: Error
     /// The positions of the orders that are found, rising.
     func cursors(_ search: PastSearch) throws(Fault) -> [PastCursor]
-    /// The numbers of the event's shelved orders, rising.
+    /// The numbers of the event's cold orders, rising.
     func numbers(ofEvent event: UInt32) throws(Fault) -> [UInt64]
-    /// - Parameter numbers: of shelved orders, rising.
+    /// - Parameter numbers: of cold orders, rising.
     func orders(_ numbers: [UInt64]) throws(Fault) -> [PastOrder]
 }
 
 extension PastFile {
+    /// Finds the orders that the query asks for, and all orders that exchanges link them with.
     package func answer(_ query: PastQuery) throws(Fault) -> PastAnswer {
         var answer = PastAnswer(query)
         var wanted: Set<UInt64> = []
@@ -51,6 +56,7 @@ extension PastFile {
         case .orders(let numbers): wanted = Set(numbers)
         case .search(var search):
             let count = search.count
+            // Asks for one more, to learn where the next search begins.
             search.count += 1
             let found = try cursors(search)
             wanted = Set(found.prefix(count).map(\.order))
@@ -70,11 +76,11 @@ extension PastFile {
 
 extension PastTables: PastFile {
     func cursors(_ search: PastSearch) -> [PastCursor] {
-        let all = orders.flatMap { number, past in
+        let all = orders.flatMap { number, cold in
             let ranks =
                 search.key == .movements
-                ? past.movementTimes.map(\.rawValue)
-                : past.keys.filter { $0.key == search.key }.map(\.rank)
+                ? cold.movementTimes.map(\.rawValue)
+                : cold.keys.filter { $0.key == search.key }.map(\.rank)
             return ranks.map { PastCursor(rank: $0, order: number) }
         }
         return Array(all.filter { $0 >= search.first }.sorted().prefix(search.count))
@@ -86,10 +92,10 @@ extension PastTables: PastFile {
 
     func orders(_ numbers: [UInt64]) -> [PastOrder] {
         numbers.map { number in
-            guard let past = orders[number] else {
+            guard let cold = orders[number] else {
                 invariantFailure("order \(number) isn't shelved")
             }
-            return past
+            return cold
         }
     }
 }

@@ -1,7 +1,10 @@
 package import Primitives
 
-// What a shard's file keeps about shelved orders. None of it is part of the state, so it differs
-// between nodes. README.md describes the design.
+// The records that pass between a shard and its file for *cold orders*. These are orders of
+// archived events that a node keeps in the file, and loads only when they are needed. The file
+// indexes them by keys such as their ids and their holder, and stores totals for each event. None
+// of this is part of the replicated state, so it differs between nodes. `ColdOrderCache.swift` has
+// an example.
 
 /// An order of an archived event, with all rows that belong to it.
 package struct PastOrder: Sendable {
@@ -10,8 +13,8 @@ package struct PastOrder: Sendable {
     package var refunds: [RefundRow] = []
     package var terms: HoldTermsRow?
     package var prices: HoldPricesRow?
-    /// The orders whose seats it has replaced, or that have replaced its seats. The rules go from
-    /// one to the other, so they leave and enter memory together.
+    /// The numbers of the orders whose seats it has replaced, or that have replaced its seats. The
+    /// rules follow these links, so linked orders leave and enter memory together.
     package var linked: [UInt64] = []
     package init(_ order: OrderRow) { self.order = order }
 
@@ -33,14 +36,15 @@ package struct PastOrder: Sendable {
         return hash.value
     }
 
-    /// Hashes only cover the own bits of ids, so the rest must be checked separately.
+    /// Whether all ids name this shard and group. The checksum doesn't cover those parts of an id.
     package func isOf(_ shard: ShardID, in group: GroupID) -> Bool {
         order.id.isOf(shard, in: group) && order.hold.isOf(shard, in: group)
             && payments.allSatisfy { $0.id.isOf(shard, in: group) }
             && refunds.allSatisfy { $0.id.isOf(shard, in: group) }
     }
 
-    /// The keys that find the order, each with the order's rank among those that have the key.
+    /// The keys that find the order. Each comes with a *rank*, which sorts the orders that share
+    /// the key.
     package var keys: [(key: PastKey, rank: Int64)] {
         let ids =
             [PastKey(order.id), PastKey(order.hold), PastKey(event: order.eventNumber)]
@@ -57,7 +61,7 @@ package struct PastOrder: Sendable {
     }
 }
 
-/// A key of the index of shelved orders.
+/// A key of the index of cold orders.
 package struct PastKey: Hashable, Sendable {
     /// Raw values are those in the database column.
     package enum Kind: UInt8, Sendable {
@@ -93,13 +97,14 @@ package struct PastKey: Hashable, Sendable {
     }
 }
 
-/// The sums of an event's shelved orders. A start reads these instead of the orders.
+/// The totals of an event's cold orders. At startup, a node reads these instead of the orders.
 package struct PastEvent: Hashable, Sendable {
     package var number: UInt32
     package var orderCount = 0
     package var digest: UInt64 = 0
     var money = EventMoney()
-    /// The highest numbers that were ever shelved, so that a start doesn't assign them again.
+    /// The highest numbers that any of the event's cold rows has had, so that a restarted node
+    /// doesn't assign them again.
     var lastOrder: UInt64 = 0
     var lastPayment: UInt64 = 0
     var lastRefund: UInt64 = 0
@@ -136,19 +141,22 @@ package struct PastEvent: Hashable, Sendable {
     }
 }
 
-/// Changes to what is shelved. They are written after the rows of the same delta.
+/// The orders that have become cold or hot since the last write. The file applies these changes
+/// after the rows of the same write.
 package struct PastChanges: Sendable {
     package enum Change: Sendable {
         case shelve(PastOrder)
-        /// With the rows as they were shelved.
+        /// The order is an ordinary one again. The payload has the rows as they were when it became
+        /// cold.
         case unshelve(PastOrder)
     }
 
     package var orders: [Change] = []
     package var events: [PastEvent] = []
-    /// Whether the node waits for `Inventory.noteShelved`.
+    /// Whether some orders become cold, so that the node must call `Inventory.didWriteColdOrders`
+    /// after the write.
     package var shelves = false
-    /// Whether the file should index its shelved orders by time, which older programs can't read.
+    /// Whether the file should index its cold orders by time, which earlier versions can't read.
     package var needsTimes = false
     package init() {}
 
@@ -180,9 +188,9 @@ package struct PastSearch: Hashable, Sendable {
 package struct PastQuery: Hashable, Sendable {
     package enum Subject: Hashable, Sendable {
         case search(PastSearch)
-        /// These orders, which must be shelved.
+        /// These orders, which must be cold.
         case orders([UInt64])
-        /// The numbers of the event's shelved orders.
+        /// The numbers of the event's cold orders.
         case list(event: UInt32)
     }
 

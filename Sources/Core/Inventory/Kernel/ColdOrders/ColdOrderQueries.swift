@@ -1,8 +1,13 @@
 package import Primitives
 
-// What must be in memory before a read or a command gives the answer that it would give with all
-// orders in memory. Each function returns the next queries, and none once everything is there.
-// Answers may lead to further queries.
+// Says which cold orders a node must load before a read or a command. A *cold order* is an order of
+// an archived event that may only be in its shard's file. The rules don't know about that, so they
+// only give the right answer if every order that they need is in memory.
+//
+// Each function returns queries for the files. The caller loads the answers and asks again, until
+// there are no more queries. For example, a cancellation names order 7, which isn't in memory. The
+// first call returns a search for that id. Once its answer is loaded, the second call returns
+// nothing, and the command can be applied.
 extension Inventory {
     package func queries(for id: OrderID) -> [PastQuery] {
         queries(in: id.shard) { $0.place(of: id) == nil ? $0.query(PastKey(id)) : nil }
@@ -26,8 +31,8 @@ extension Inventory {
     /// For the hold, and the order in another event whose seats it replaces.
     package func queries(forChanging id: HoldID) -> [PastQuery] {
         let source = read(id.shard) { shard -> OrderID? in
-            guard !shard.holdTerms.isEmpty, let place = shard.holdPlace(id) else { return nil }
-            return shard.moveSource(ofHold: shard.holds.row(at: place).number)?.order.id
+            guard !shard.holdTerms.isEmpty, let slot = shard.holdPlace(id) else { return nil }
+            return shard.moveSource(ofHold: shard.holds.row(at: slot).number)?.order.id
         }
         return source.map { queries(for: $0) } ?? queries(for: id)
     }
@@ -60,7 +65,7 @@ extension Inventory {
     /// For a page of the event's orders, which ends at the `limit`th that matches.
     /// - Parameters:
     ///   - status: nil if every order matches.
-    ///   - mayEndEarly: whether the page also ends at `pastBytesScannedMax`.
+    ///   - mayEndEarly: whether the page also ends at `coldBytesScannedMax`.
     package func queries(
         forOrdersOf id: EventID, skipping skipped: Int, status: OrderStatus? = nil, limit: Int,
         mayEndEarly: Bool = true
@@ -92,10 +97,12 @@ extension Inventory {
     ) -> [PastQuery] {
         var absent = [Set<UInt64>](repeating: [], count: shardCount)
         var ofCreditors: [PastQuery] = []
-        _ = walkFeed(after: position, limit: limit, in: organization) { place, change, at in
+        _ = walkFeed(after: position, limit: limit, in: organization) { shardNumber, change, at in
             let order = change.row.orderNumber
-            if !change.row.kind.isOfEvent, eventShards[place].isAbsent(order, of: change.event) {
-                absent[place].insert(order)
+            if !change.row.kind.isOfEvent,
+                eventShards[shardNumber].isAbsent(order, of: change.event)
+            {
+                absent[shardNumber].insert(order)
             } else if [.refundDue, .refundSucceeded, .refundFailed].contains(change.row.kind) {
                 let refund = RefundIndex(number: change.row.subjectNumber)
                 ofCreditors += queries(forCreditorOf: refund, in: at.shard)
@@ -103,9 +110,9 @@ extension Inventory {
             return 0
         }
         return ofCreditors
-            + absent.indices.filter { !absent[$0].isEmpty }.map { place in
-                let numbers = absent[place].sorted().prefix(PastQuery.ordersMax)
-                return PastQuery(eventShards[place].id, .orders(Array(numbers)))
+            + absent.indices.filter { !absent[$0].isEmpty }.map { shardNumber in
+                let numbers = absent[shardNumber].sorted().prefix(PastQuery.ordersMax)
+                return PastQuery(eventShards[shardNumber].id, .orders(Array(numbers)))
             }
     }
 
@@ -143,8 +150,8 @@ extension Inventory {
         return true
     }
 
-    /// New ids are random or derived from those of the same order, so no command needs the file to
-    /// tell that an id is unused.
+    /// The queries for the rows that one command names. No command needs the file to tell that a
+    /// new id is unused, because new ids are random, or derived from those of the same order.
     private func queries(
         for command: ShardCommand, in id: ShardID, among commands: [Command]
     ) -> [PastQuery] {
@@ -195,7 +202,8 @@ extension Inventory {
 }
 
 extension Command {
-    /// A shortcut for holds, which come by the thousand.
+    /// False for a new hold, which never needs a cold order. Holds come by the thousand, so they
+    /// skip the other checks.
     @inline(__always) package var mayNeedPast: Bool {
         if case .shard(_, .hold) = self { false } else { true }
     }
@@ -218,6 +226,8 @@ extension [Command] {
 }
 
 extension EventShard {
+    /// The next search for orders with this key. Nil if earlier searches have loaded all of them,
+    /// or enough.
     /// - Parameter isEnough: whether the orders below a rank suffice. They are all in memory.
     fileprivate func query(
         _ key: PastKey, in organization: String? = nil, from rank: Int64 = .min,
@@ -243,20 +253,20 @@ extension EventShard {
         }
     }
 
-    /// A purge removes the newest orders first.
+    /// The query for the event's newest `reach` orders, which a purge removes first.
     fileprivate func query(purging event: EventIndex, reach: Int) -> PastQuery.Subject? {
         let count = events[event].orderCount
         return query(ofEvent: event, max(0, count - reach)..<count, status: nil, limit: reach)
     }
 
     fileprivate func query(
-        ofEvent event: EventIndex, _ places: Range<Int>, status: OrderStatus?, limit: Int,
+        ofEvent event: EventIndex, _ positions: Range<Int>, status: OrderStatus?, limit: Int,
         bytesMax: Int = .max
     ) -> PastQuery.Subject? {
         guard shelf.events[event.number] != nil else { return nil }
         guard events[event].unlistedOrderCount == 0 else { return .list(event: event.number) }
         var (left, bytesLeft, absent) = (limit, bytesMax, [UInt64]())
-        for order in events[event].orders[places] {
+        for order in events[event].orders[positions] {
             guard left > 0, bytesLeft > 0, absent.count < PastQuery.ordersMax else { break }
             let isPresent = orders.contains(order)
             if !isPresent { absent.append(order.number) }

@@ -1,8 +1,26 @@
 import Primitives
 
+// A *dispute*, or chargeback, is a buyer's demand that their bank take a payment back. The shop
+// wins or loses it. This file has the provider's report about one, and its rules.
+
+/// A provider's report about a dispute over a payment.
+package struct ObserveDispute: Hashable, Sendable {
+    package var payment: PaymentID
+    package var dispute: Dispute
+    package init(payment: PaymentID, dispute: Dispute) {
+        self.payment = payment
+        self.dispute = dispute
+    }
+}
+
 /// Disputes, in which a bank takes money back. A dispute doesn't change the sale: the order keeps
 /// its seats and its price until somebody cancels it. The feed reports the dispute, and its readers
 /// decide what to do.
+///
+/// A lost dispute does *cover* refunds, because the buyer already has that money. For example, a
+/// buyer gets 100 EUR back through a dispute, and the order is then cancelled. Its refund is
+/// confirmed without any money moving. If the shop wins the dispute after all, the refund is
+/// *renewed*: a new refund owes the 100 EUR again.
 extension EventShard {
     struct DisputePlan {
         var payment: PaymentIndex
@@ -19,20 +37,20 @@ extension EventShard {
         else { return .refuse(.notFound(.payment)) }
         let disputes = payments[index].row.disputes
         let known = disputes.firstIndex { $0.reference == command.dispute.reference }
-        guard let place = known else {
+        guard let disputeIndex = known else {
             return disputes.count < Dispute.countMax
                 ? .perform(DisputePlan(payment: index, place: disputes.count))
                 : .refuse(.limitExceeded(.disputes(max: UInt32(Dispute.countMax))))
         }
-        let isNews =
-            switch disputes[place].status {
+        let movesForward =
+            switch disputes[disputeIndex].status {
             case .open: command.dispute.status != .open
             case .lost: command.dispute.status == .won && level.reversesDisputes
             case .won: false
             }
-        if isNews { return .perform(DisputePlan(payment: index, place: place)) }
+        if movesForward { return .perform(DisputePlan(payment: index, place: disputeIndex)) }
         if Mutant.earlyNoticeDropped.isPlanted { return .answer(.done) }
-        let isKnown = command.dispute.status == .open || command.dispute == disputes[place]
+        let isKnown = command.dispute.status == .open || command.dispute == disputes[disputeIndex]
         return isKnown ? .answer(.done) : .refuse(.idempotencyKeyReused)
     }
 
@@ -70,8 +88,8 @@ extension EventShard {
         return .done
     }
 
-    /// The parts of the payment's refunds that lost disputes stand for, oldest first. A part is
-    /// negative if the buyer has got that refund twice.
+    /// For each of the payment's refunds, oldest first, the part that lost disputes cover. A part
+    /// is negative if the buyer has got that refund twice.
     private func coveredRefunds(ofPayment index: PaymentIndex) -> [(RefundIndex, Int64)] {
         let movements = movements(ofPayment: index)
         return payments[index].refunds.map { refund in
@@ -82,8 +100,9 @@ extension EventShard {
         }
     }
 
-    /// Owes the covered parts again, as far as other lost disputes don't cover them. The provider
-    /// may have refused the old ids for good, so each part becomes a new refund.
+    /// Renews the covered parts after a dispute was won, as far as other lost disputes don't cover
+    /// them. Each part becomes a new refund, because the provider may have refused the old ids for
+    /// good.
     private mutating func renew(
         _ covered: [(RefundIndex, Int64)], upTo regained: Int64, ofPayment payment: PaymentIndex,
         at now: WallTime
@@ -107,10 +126,10 @@ extension EventShard {
                 paymentNumber: payment.number, amount: amount, status: .due, reason: old.reason,
                 createdAt: now, settledAt: nil, reference: "")
             (row.beneficiary, row.original) = (order.number, old.original ?? old.number)
-            if let place = orders[order].row.terms?.passedRefunds
+            if let passed = orders[order].row.terms?.passedRefunds
                 .firstIndex(where: { $0.refunds.contains(old.number) })
             {
-                updateOrder(order) { $0.terms?.passedRefunds[place].refunds.append(row.number) }
+                updateOrder(order) { $0.terms?.passedRefunds[passed].refunds.append(row.number) }
             }
             owe(row, at: now)
             furtherRefunds.append(row.id)

@@ -1,8 +1,17 @@
 package import Primitives
 
-/// Which of a shard's orders are shelved, and which of those are in memory.
+// Moves the orders of archived events out of memory. Such an order becomes *cold* once nothing
+// about it is pending: its shard's file then indexes it, so the node can evict it, and load it
+// again when it is needed. A cold order that changes becomes *hot*, which means ordinary, until it
+// is made cold again. Each node does this by itself, and the replicated state doesn't change.
+//
+// For example, last month's show is archived, and its order 7 is made cold. Once the file is
+// written, order 7 may be evicted. Later, a cancellation loads it and makes it hot. It stays hot
+// while its refund is due, and then becomes cold again.
+
+/// Which of a shard's orders are cold, and which of those are in memory.
 struct Shelf: Sendable {
-    /// A shelved order that is in memory.
+    /// A cold order that is in memory.
     struct Copy: Sendable {
         var order: OrderIndex
         /// Until the file has the order's keys, it can't give the order back.
@@ -20,16 +29,16 @@ struct Shelf: Sendable {
     var events: [UInt32: PastEvent] = [:]
     /// By the number of the order's hold.
     var copies: [UInt64: Copy] = [:]
-    /// Indices of orders that may be ready to be shelved.
+    /// Indices of orders that may be ready to become cold.
     var candidates = Ring<OrderIndex>()
-    /// Holds' numbers of the orders that wait for `noteShelved`.
+    /// Holds' numbers of the orders that wait for `didWriteColdOrders`.
     var unwritten: [UInt64] = []
     /// Oldest first.
     private var cache = Ring<(cached: Cached, bytes: Int)>()
     private var bytesInCache = 0
     /// Searches whose orders are all in memory, and where the remaining orders begin.
     var answered: [PastSearch: PastCursor?] = [:]
-    /// For archived orders in memory, the orders that have replaced some of their seats.
+    /// For each archived order in memory, the orders that have replaced some of its seats.
     var laterOrders: [OrderIndex: [OrderIndex]] = [:]
 
     var cachedBytes: Int { bytesInCache + answered.count * PastOrder.bytesMin }
@@ -48,48 +57,50 @@ struct Shelf: Sendable {
 }
 
 extension Inventory {
-    /// Shelves some orders of the shard's archived events. Call `noteShelved` once the next delta
-    /// is in the file. All shards must be at the same entry.
+    /// Makes some orders of the shard's archived events cold. Call `didWriteColdOrders` once the
+    /// shard's next batch of changes is in the file. All shards must be at the same entry.
     /// - Returns: whether there is anything to write.
     package mutating func shelve(in shard: ShardID, atMost limit: Int) -> Bool {
-        let place = shardIndex(shard)
-        // Only one delta that shelves is under way, so that `noteShelved` knows what it was.
-        guard !eventShards[place].shelf.candidates.isEmpty, appliedLevel.shelvesOrders,
-            eventShards[place].shelf.unwritten.isEmpty
-                || eventShards[place].journal.changes.past.shelves
+        let shardNumber = shardIndex(shard)
+        // Only one write with new cold orders may be in flight, so that `didWriteColdOrders` knows
+        // which orders were written.
+        guard !eventShards[shardNumber].shelf.candidates.isEmpty, appliedLevel.shelvesOrders,
+            eventShards[shardNumber].shelf.unwritten.isEmpty
+                || eventShards[shardNumber].journal.changes.past.shelves
         else { return false }
-        let (pledgedTo, before) = (holdsWithPledges, eventShards[place].journal.count)
-        eventShards[place].shelve(atMost: limit, keeping: pledgedTo)
-        let hasShelved = eventShards[place].journal.count > before
+        let (pledgedTo, before) = (holdsWithPledges, eventShards[shardNumber].journal.count)
+        eventShards[shardNumber].shelve(atMost: limit, keeping: pledgedTo)
+        let hasShelved = eventShards[shardNumber].journal.count > before
         if hasShelved { hasPast = true }
         return hasShelved
     }
 
-    /// The leader ends a pledge by looking at the hold's order, without asking a file.
+    /// The holds that seats of other events are pledged to. Their orders must stay hot, because the
+    /// leader reads them to end the pledges, and doesn't ask a file for that.
     private var holdsWithPledges: Set<HoldID> {
         var holds: Set<HoldID> = []
-        for place in eventShards.indices {
-            for order in eventShards[place].pledgedOrders.numbers {
-                let moves = eventShards[place].orders[order].row.moves
+        for shardNumber in eventShards.indices {
+            for order in eventShards[shardNumber].pledgedOrders.numbers {
+                let moves = eventShards[shardNumber].orders[order].row.moves
                 holds.formUnion(moves.lazy.filter(\.isPledge).map(\.hold.id))
             }
         }
         return holds
     }
 
-    /// Called when a delta that `shelves` is in the file.
+    /// Called when a write that `addsColdOrders` is in the file.
     package mutating func noteShelved(in shard: ShardID) {
         eventShards[shardIndex(shard)].noteShelved()
     }
 
-    /// Orders that are shelved in this node's files.
+    /// Orders that are cold in this node's files.
     package var shelvedOrderCount: Int {
-        eventShards.indices.reduce(0) { count, place in
-            eventShards[place].shelf.events.values.reduce(count) { $0 + $1.orderCount }
+        eventShards.indices.reduce(0) { count, shardNumber in
+            eventShards[shardNumber].shelf.events.values.reduce(count) { $0 + $1.orderCount }
         }
     }
 
-    /// Orders in memory, whether or not they are shelved.
+    /// Orders in memory, whether or not they are cold.
     package var orderCountInMemory: Int {
         eventShards.indices.reduce(0) { $0 + eventShards[$1].orders.presentCount }
     }
@@ -115,11 +126,10 @@ extension EventShard {
         if shelf.candidates.last != index { shelf.candidates.append(index) }
     }
 
-    /// Makes the hold's order an ordinary one again, if it is shelved.
+    /// Makes the hold's order an ordinary one again, if it is cold.
     mutating func unshelve(hold number: UInt64) {
-        guard !shelf.copies.isEmpty, let copy = shelf.copies[number],
-            !Mutant.changedOrderEvicted.isPlanted
-        else { return }
+        guard !shelf.copies.isEmpty, let copy = shelf.copies[number] else { return }
+        if Mutant.changedOrderEvicted.isPlanted { return }
         for index in withLinked(copy.order) {
             shelf.copies[orders[index].row.holdNumber] = nil
             shelf.candidates.append(index)
@@ -149,8 +159,9 @@ extension EventShard {
         if shelf.candidates.isEmpty { shelf.candidates = Ring() }
     }
 
-    /// Whether only a command that names the order, its user or its event can concern it. If not,
-    /// the order will change, and then becomes a candidate again.
+    /// Whether nothing about the order is pending, so that only a command that names the order, its
+    /// user or its event can concern it. An order that isn't at rest will change again, which makes
+    /// it a candidate again.
     private func isAtRest(_ index: OrderIndex) -> Bool {
         let event = orders[index].row.eventIndex
         guard stage(ofEvent: event) == .archived, !events[event].row.isForgotten,
@@ -182,43 +193,44 @@ extension EventShard {
     }
 
     private func pastOrder(_ index: OrderIndex) -> PastOrder {
-        var past = PastOrder(orders[index].row)
+        var cold = PastOrder(orders[index].row)
         for payment in orders[index].payments {
-            past.payments.append(payments[payment].row)
-            past.refunds += payments[payment].refunds.map { refunds[$0].row }
+            cold.payments.append(payments[payment].row)
+            cold.refunds += payments[payment].refunds.map { refunds[$0].row }
         }
-        past.terms = holdTerms[past.order.holdNumber]
-        past.prices = holdPrices[past.order.holdNumber]
-        past.linked = linked(to: index).map(\.number)
-        return past
+        cold.terms = holdTerms[cold.order.holdNumber]
+        cold.prices = holdPrices[cold.order.holdNumber]
+        cold.linked = linked(to: index).map(\.number)
+        return cold
     }
 
     /// Updates the sums of the order's event, and the journal.
     private mutating func record(_ change: PastChanges.Change, ofOrder index: OrderIndex) {
         let number = orders[index].row.eventNumber
-        var sums = shelf.events[number] ?? PastEvent(number: number)
+        var totals = shelf.events[number] ?? PastEvent(number: number)
         switch change {
-        case .shelve(let past):
-            sums.orderCount += 1
-            sums.digest &+= past.digest
-            sums.money += money(ofOrder: index)
-            sums.lastOrder = max(sums.lastOrder, past.order.number)
-            for row in past.payments { sums.lastPayment = max(sums.lastPayment, row.number) }
-            for row in past.refunds { sums.lastRefund = max(sums.lastRefund, row.number) }
-        case .unshelve(let past):
-            sums.orderCount -= 1
-            sums.digest &-= past.digest
-            sums.money -= money(ofOrder: index)
+        case .shelve(let cold):
+            totals.orderCount += 1
+            totals.digest &+= cold.digest
+            totals.money += money(ofOrder: index)
+            totals.lastOrder = max(totals.lastOrder, cold.order.number)
+            for row in cold.payments { totals.lastPayment = max(totals.lastPayment, row.number) }
+            for row in cold.refunds { totals.lastRefund = max(totals.lastRefund, row.number) }
+        case .unshelve(let cold):
+            totals.orderCount -= 1
+            totals.digest &-= cold.digest
+            totals.money -= money(ofOrder: index)
         }
-        shelf.events[number] = sums
+        shelf.events[number] = totals
         if journal.changes.past.events.last?.number == number {
             journal.changes.past.events.removeLast()
         }
-        journal.changes.past.events.append(sums)
+        journal.changes.past.events.append(totals)
         journal.changes.past.orders.append(change)
     }
 
-    /// Orders that have changed meanwhile are no longer among the copies.
+    /// Makes the written orders evictable. Orders that have changed since are hot again, so they
+    /// are no longer among the `copies`.
     fileprivate mutating func noteShelved() {
         let written = shelf.unwritten.compactMap { hold in
             shelf.copies[hold]?.isWritten = true
@@ -228,7 +240,7 @@ extension EventShard {
         cache(written)
     }
 
-    /// Takes the events' sums at a start.
+    /// Adds the totals of the events' cold orders at startup.
     mutating func loadPast(_ rows: [PastEvent]) throws(InventoryRestoreError) {
         for row in rows {
             let index = EventIndex(number: row.number)

@@ -1,5 +1,12 @@
 package import Primitives
 
+// A *fare* is one seat's price and ticket type in a hold. The price is that of the ticket type, or
+// else the event's, as it was when the hold was created. A seller may set another price.
+//
+// For example, seats cost 50 EUR, and the type `child` costs 20 EUR. A hold has as
+// `child`, for 70 EUR. If the organizer then raises the prices, cancelling A-2 still refunds 20
+// EUR.
+
 /// The terms on which a hold has one seat.
 package struct Fare: Hashable, Sendable {
     package var seat: SeatIndex
@@ -75,9 +82,9 @@ struct InheritedTypes {
         var left = types.indices.filter { $0 >= seats.count || !held.contains(seats[$0]) }
         for fare in known where held.contains(fare.seat) && !seats.contains(fare.seat) {
             guard
-                let place = left.firstIndex(where: { types[$0] == fare.type }) ?? left.indices.first
+                let index = left.firstIndex(where: { types[$0] == fare.type }) ?? left.indices.first
             else { break }
-            left.remove(at: place)
+            left.remove(at: index)
         }
         return left.first.map { types[$0] }
     }
@@ -89,15 +96,17 @@ extension EventShard {
     func fares(of seats: [SeatIndex], ofHold number: UInt64, event index: EventIndex) -> [Fare] {
         guard let content = events[index].content else { return [] }
         let own = ownFares(ofHold: number)
-        let listed = Mutant.newPriceForOldHold.isPlanted ? .max : number
-        return seats.map { content.fare(of: $0, atHold: listed, own: own) }
+        var pricedAtHold = number
+        plant(.newPriceForOldHold) { pricedAtHold = .max }
+        return seats.map { content.fare(of: $0, atHold: pricedAtHold, own: own) }
     }
 
     /// What some of a hold's seats are worth: their price, less the money given back for them.
     func price(of seats: [SeatIndex], ofHold number: UInt64, event index: EventIndex) -> Int64 {
         let own = ownFares(ofHold: number)
-        let listed = Mutant.newPriceForOldHold.isPlanted ? .max : number
-        return (events[index].content?.price(of: seats, atHold: listed, own: own) ?? 0)
+        var pricedAtHold = number
+        plant(.newPriceForOldHold) { pricedAtHold = .max }
+        return (events[index].content?.price(of: seats, atHold: pricedAtHold, own: own) ?? 0)
             - rebate(on: seats, ofHold: number)
     }
 
@@ -128,7 +137,8 @@ extension EventShard {
         return fares.fieldsDigest == stored.fieldsDigest ? nil : fares
     }
 
-    /// Whether older members made the hold from this request, and left out its ticket types.
+    /// Whether members of an earlier version made the hold from this request, and left out its
+    /// ticket types.
     func hasIgnoredFares(_ hold: HoldRow, of command: HoldSeats) -> Bool {
         var options = command.options
         options?.fares = []
@@ -161,8 +171,8 @@ extension EventContent {
         var fares = fares(of: plan.seats, held: plan.seats, kept, inherited, atHold: .max)
         // `amounts` has a price for every seat. If there are choices, they have the seller's own.
         if let amounts = command.amounts, choices.isEmpty {
-            for (place, amount) in zip(fares.indices, amounts) {
-                (fares[place].amount, fares[place].isSetBySeller) = (amount, true)
+            for (index, amount) in zip(fares.indices, amounts) {
+                (fares[index].amount, fares[index].isSetBySeller) = (amount, true)
             }
         }
         try choose(choices, in: &fares, held: plan.seats, atHold: .max)
@@ -179,16 +189,17 @@ extension EventContent {
         return seats.map { seat in
             if let fare = known.first(where: { $0.seat == seat }) { return fare }
             let id = inherited.types.isEmpty ? nil : inherited.type(for: seat, among: held, known)
-            let place = ticketTypes.firstIndex { $0.id == id } ?? ticketTypes.indices.first
+            let index = ticketTypes.firstIndex { $0.id == id } ?? ticketTypes.indices.first
             let fare = Fare(
-                seat: seat, amount: price(of: seat, asType: place, atHold: number),
-                type: place.map { ticketTypes[$0].id })
+                seat: seat, amount: price(of: seat, asType: index, atHold: number),
+                type: index.map { ticketTypes[$0].id })
             known.append(fare)
             return fare
         }
     }
 
-    /// A seat that gets another type costs that type's price.
+    /// Applies the requested ticket types and prices. A seat that gets another type costs that
+    /// type's price, unless a seller has set its price.
     fileprivate func choose(
         _ choices: [FareChoice], in fares: inout [Fare], held: [SeatIndex], atHold number: UInt64
     ) throws(Refusal) {
@@ -196,22 +207,22 @@ extension EventContent {
             guard choice.seat.rawValue < layout.seatCount else { throw .unknownSeat(choice.seat) }
             let name = layout.seatName(choice.seat)
             guard held.contains(choice.seat),
-                let place = fares.firstIndex(where: { $0.seat == choice.seat })
+                let index = fares.firstIndex(where: { $0.seat == choice.seat })
             else { throw .fareInvalid(.seatNotHeld(seat: name, hasType: choice.type != nil)) }
-            if let id = choice.type, fares[place].type?.hasSameUTF8(as: id) != true {
+            if let id = choice.type, fares[index].type?.hasSameUTF8(as: id) != true {
                 guard let type = ticketTypes.firstIndex(where: { $0.id.hasSameUTF8(as: id) }) else {
                     throw .fareInvalid(.unknownType(seat: name, known: ticketTypes.map(\.id)))
                 }
-                fares[place].type = id
-                if !fares[place].isSetBySeller {
-                    fares[place].amount = price(of: choice.seat, asType: type, atHold: number)
+                fares[index].type = id
+                if !fares[index].isSetBySeller {
+                    fares[index].amount = price(of: choice.seat, asType: type, atHold: number)
                 }
             }
             guard let amount = choice.amount else { continue }
             guard 0...SectionPrice.amountMax ~= amount else {
                 throw .pricesInvalid(.outOfRange(section: "*"))
             }
-            (fares[place].amount, fares[place].isSetBySeller) = (amount, true)
+            (fares[index].amount, fares[index].isSetBySeller) = (amount, true)
         }
     }
 

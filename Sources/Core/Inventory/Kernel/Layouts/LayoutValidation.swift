@@ -1,5 +1,7 @@
 import Primitives
 
+// Validates the seating layout in a request to create a venue, and has the limits on its size.
+
 /// An error in a request's layout. `field` is the path of the part at fault, such as
 /// `sections[3].rows[2].seats[1]`.
 package struct LayoutFault: Error, Hashable, Sendable {
