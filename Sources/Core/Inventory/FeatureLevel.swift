@@ -13,21 +13,21 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     package var rawValue: UInt16
     package init(rawValue: UInt16) { self.rawValue = rawValue }
 
-    package static let first = FeatureLevel(rawValue: 1)
-    package static let second = FeatureLevel(rawValue: 2)
-    package static let third = FeatureLevel(rawValue: 3)
-    package static let fourth = FeatureLevel(rawValue: 4)
-    package static let fifth = FeatureLevel(rawValue: 5)
-    package static let sixth = FeatureLevel(rawValue: 6)
-    package static let seventh = FeatureLevel(rawValue: 7)
-    package static let eighth = FeatureLevel(rawValue: 8)
-    package static let ninth = FeatureLevel(rawValue: 9)
-    package static let tenth = FeatureLevel(rawValue: 10)
-    package static let eleventh = FeatureLevel(rawValue: 11)
-    package static let twelfth = FeatureLevel(rawValue: 12)
-    package static let thirteenth = FeatureLevel(rawValue: 13)
+    package static let v1 = FeatureLevel(rawValue: 1)
+    package static let v2 = FeatureLevel(rawValue: 2)
+    package static let v3 = FeatureLevel(rawValue: 3)
+    package static let v4 = FeatureLevel(rawValue: 4)
+    package static let v5 = FeatureLevel(rawValue: 5)
+    package static let v6 = FeatureLevel(rawValue: 6)
+    package static let v7 = FeatureLevel(rawValue: 7)
+    package static let v8 = FeatureLevel(rawValue: 8)
+    package static let v9 = FeatureLevel(rawValue: 9)
+    package static let v10 = FeatureLevel(rawValue: 10)
+    package static let v11 = FeatureLevel(rawValue: 11)
+    package static let v12 = FeatureLevel(rawValue: 12)
+    package static let v13 = FeatureLevel(rawValue: 13)
     /// The level of this program. Releases have levels 3 and 8 to 12, whose rules never change.
-    package static let current = thirteenth
+    package static let current = v13
 
     package static func < (a: FeatureLevel, b: FeatureLevel) -> Bool { a.rawValue < b.rawValue }
 }
@@ -37,143 +37,143 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
 extension FeatureLevel {
     /// Whether a payment that succeeds after its hold has ended counts against the event's
     /// `maxSeatsPerUser`.
-    var limitsLatePayments: Bool { self >= .fourth }
+    var limitsLatePayments: Bool { self >= .v4 }
     /// Whether a hold can still use its one extension after an attempt that added no time.
-    var keepsIdleExtensions: Bool { self >= .fourth }
+    var keepsIdleExtensions: Bool { self >= .v4 }
     /// Whether a payment's token is forgotten once the provider has answered.
-    var forgetsTokens: Bool { self >= .fourth }
+    var forgetsTokens: Bool { self >= .v4 }
     /// Whether orders that cost nothing are booked without a provider.
-    var booksFreeOrders: Bool { self >= .fifth }
+    var booksFreeOrders: Bool { self >= .v5 }
     /// Whether changes of orders are kept for readers of the feed.
-    package var keepsFeed: Bool { self >= .fifth }
+    package var keepsFeed: Bool { self >= .v5 }
     /// Whether a row may have a price of its own.
-    var pricesRows: Bool { self >= .seventh }
+    var pricesRows: Bool { self >= .v7 }
     /// Whether a refund's id is derived from what is refunded, whatever its command says.
-    var derivesRefundIDs: Bool { self >= .ninth }
+    var derivesRefundIDs: Bool { self >= .v9 }
     /// Whether an order remembers when it lost seats, and who had it before.
-    var retainsOrderHistory: Bool { self >= .ninth }
+    var retainsOrderHistory: Bool { self >= .v9 }
     /// Whether everything that the feed mentions stays as long as the feed does.
-    var retainsFeedReferences: Bool { self >= .ninth }
+    var retainsFeedReferences: Bool { self >= .v9 }
     /// Whether turns in a waiting room end by a `TurnClock`, which stops while the sale is closed.
     /// From this level on, adding seats to a hold needs a turn too.
-    var keepsTurns: Bool { self >= .ninth }
+    var hasTurnClock: Bool { self >= .v9 }
     /// Whether a new waiting room gives users who missed their turn another place.
-    var offersRejoin: Bool { self >= .ninth }
+    var offersRejoin: Bool { self >= .v9 }
     /// Whether a new draw also depends on the list of participants.
-    var drawsEntries: Bool { self >= .ninth }
+    var drawsEntries: Bool { self >= .v9 }
     /// Whether the limit of a step that ends holds counts seats instead of holds.
-    var countsEndedSeats: Bool { self >= .ninth }
+    var countsEndedSeats: Bool { self >= .v9 }
     /// Whether a seller's money is due back if the seats that it was meant to exchange are gone.
-    var owesSellersMoney: Bool { self >= .ninth }
+    var owesSellersMoney: Bool { self >= .v9 }
     /// Whether the files record that entries of this level were applied.
-    package var isStored: Bool { self >= .ninth }
+    package var isStored: Bool { self >= .v9 }
     /// Whether holds and orders remember all the seats that they had, and holds remember many
     /// changes.
-    var remembersSeats: Bool { self >= .ninth }
+    var remembersSeats: Bool { self >= .v9 }
     /// Whether seats that are given back are set off against the seats that replace them.
-    var countsExchanges: Bool { self >= .ninth }
+    var countsExchanges: Bool { self >= .v9 }
     /// Whether only an organizer can exchange one user's seats for another user's.
-    package var keepsHolders: Bool { self >= .ninth }
+    package var keepsHolders: Bool { self >= .v9 }
     /// Whether a text can replace another one that looks the same but has other bytes.
-    var storesLookalikes: Bool { self >= .ninth }
+    var storesLookalikes: Bool { self >= .v9 }
     /// Whether an allotment's code matches regardless of case, spaces and hyphens.
-    var matchesTypedCodes: Bool { self >= .ninth }
+    var matchesTypedCodes: Bool { self >= .v9 }
     /// Whether the cluster, when it chooses seats, takes those beside free accessible seats last.
-    var sparesCompanionSeats: Bool { self >= .ninth }
+    var sparesCompanionSeats: Bool { self >= .v9 }
     /// Whether `offSaleAt` only ends the sale to the public, and may be after the show's start.
-    var keepsTillsOpen: Bool { self >= .ninth }
+    var keepsTillsOpen: Bool { self >= .v9 }
     /// Whether orders of archived events may leave memory. Every member can then read such files.
-    var shelvesOrders: Bool { self >= .tenth }
+    var allowsColdOrders: Bool { self >= .v10 }
     /// Whether an expiry step deletes the rows of forgotten events only if it also trims the feed.
-    var purgesOnlyWithFeed: Bool { self >= .tenth }
+    var purgesOnlyWithFeed: Bool { self >= .v10 }
     /// Whether an exchange may keep a seat, by naming it on both sides.
-    var keepsSeatsInExchanges: Bool { self >= .tenth }
+    var keepsSeatsInExchanges: Bool { self >= .v10 }
     /// Whether an order remembers which payments hold its fees, and which refunds it has made for
     /// other events.
-    var tracesMoney: Bool { self >= .tenth }
+    var tracesMoney: Bool { self >= .v10 }
     /// Whether a hold keeps its prices for ticket types when the organizer changes the event's
     /// prices.
-    var keepsTypePrices: Bool { self >= .tenth }
+    var keepsTypePrices: Bool { self >= .v10 }
     /// Whether a lobby counts as closed from the sale's opening time, even if the entry that closes
     /// it comes later, and a ballot's free seats are recorded at the closing. An empty waiting room
     /// and a draft event keep their lobbies open.
-    var fixesDraws: Bool { self >= .tenth }
+    var fixesDraws: Bool { self >= .v10 }
     /// Whether wishes have these limits: an offer ends with its show, a wish ends with its sale, a
     /// wish must ask for seats that the venue has, and it can't overtake the buyers in a waiting
     /// room.
-    var boundsWishes: Bool { self >= .tenth }
+    var boundsWishes: Bool { self >= .v10 }
     /// Whether later changes leave an issued certificate as it is, and an offer keeps its
     /// `AdmissionBasis` when seats are added.
-    var sealsCertificates: Bool { self >= .tenth }
+    var sealsCertificates: Bool { self >= .v10 }
     /// Whether the door remembers every conflict, and an exit whose entry isn't reported yet.
-    var keepsDoorRecords: Bool { self >= .tenth }
+    var keepsDoorRecords: Bool { self >= .v10 }
     /// Whether a payment that succeeds after its hold has ended can still finish a move.
-    var pledgesForLatePayments: Bool { self >= .tenth }
+    var pledgesForLatePayments: Bool { self >= .v10 }
     /// Whether the feed reports the former start of a show that has moved.
-    var reportsFormerStarts: Bool { self >= .tenth }
+    var reportsFormerStarts: Bool { self >= .v10 }
     /// Whether an event's log says who settled a seller's payment.
-    var logsSettlements: Bool { self >= .tenth }
+    var logsSettlements: Bool { self >= .v10 }
     /// Whether the feed says that an order's tickets must be sent to their holder again.
-    var marksChangedTickets: Bool { self >= .tenth }
+    var marksChangedTickets: Bool { self >= .v10 }
     /// Whether the new seats of an exchange get the ticket types of the old ones.
-    package var inheritsTicketTypes: Bool { self >= .tenth }
+    package var inheritsTicketTypes: Bool { self >= .v10 }
     /// Whether a change of an event stores its `DateHistory`.
-    var storesDateHistory: Bool { self >= .eleventh }
+    var storesDateHistory: Bool { self >= .v11 }
     /// Whether movements of money never change, and a lost dispute settles the refunds it covers.
-    package var keepsLedger: Bool { self >= .eleventh }
+    package var keepsLedger: Bool { self >= .v11 }
     /// Whether an order remembers that its holder was erased.
-    var marksErasedHolders: Bool { self >= .eleventh }
+    var marksErasedHolders: Bool { self >= .v11 }
     /// Whether an order can give back the fees of the orders that it has replaced.
-    var inheritsFees: Bool { self >= .eleventh }
+    var inheritsFees: Bool { self >= .v11 }
     /// Whether an exchange for seats of another event needs no turn in the waiting room, like an
     /// exchange within one event.
-    var promisesMovedSeats: Bool { self >= .eleventh }
+    var promisesMovedSeats: Bool { self >= .v11 }
     /// Whether every cancellation at an archived event makes its latest certificate out of date.
-    var outdatesCertificates: Bool { self >= .eleventh }
+    var outdatesCertificates: Bool { self >= .v11 }
     /// Whether a commit without a provider is refused if its hold costs money.
-    var refusesWithoutProvider: Bool { self >= .twelfth }
+    var refusesWithoutProvider: Bool { self >= .v12 }
     /// Whether a change of an event stores its `EndedPause`.
-    var keepsShowsAfterPauses: Bool { self >= .twelfth }
+    var keepsShowsAfterPauses: Bool { self >= .v12 }
     /// Whether sellers can change a pay-later order, the feed reports it, and nobody can pay for it
     /// once its show is cancelled.
-    package var managesPayLaterOrders: Bool { self >= .twelfth }
+    package var managesPayLaterOrders: Bool { self >= .v12 }
     /// Whether an order remembers the former holders that its refunds belong to, and learns that
     /// another event's refund for it has bounced.
-    package var keepsCreditors: Bool { self >= .twelfth }
+    package var keepsCreditors: Bool { self >= .v12 }
     /// Whether refunds still go to the latest payment first after an exchange.
-    package var keepsRefundOrder: Bool { self >= .twelfth }
+    package var keepsRefundOrder: Bool { self >= .v12 }
     /// Whether a second person's report that they have paid out the same refund is refused.
-    var refusesSecondPayouts: Bool { self >= .twelfth }
+    var refusesSecondPayouts: Bool { self >= .v12 }
     /// Whether a lost dispute can still be won.
-    var reversesDisputes: Bool { self >= .twelfth }
+    var reversesDisputes: Bool { self >= .v12 }
     /// Whether an exchange gets the corrections that its old order has had since the hold.
-    var followsCorrections: Bool { self >= .twelfth }
+    var followsCorrections: Bool { self >= .v12 }
     /// Whether a seller's report that they have the money gets the same answer each time.
-    var hasFinalReports: Bool { self >= .thirteenth }
+    var hasFinalReports: Bool { self >= .v13 }
     /// Whether the feed reports a show's new end, and a change of its venue.
-    var reportsEndsAndVenues: Bool { self >= .thirteenth }
+    var reportsEndsAndVenues: Bool { self >= .v13 }
     /// Whether each seat that a hold takes follows the hours of its own allotment, or the public's.
-    var appliesHoursBySeat: Bool { self >= .thirteenth }
+    var appliesHoursBySeat: Bool { self >= .v13 }
     /// Whether a new unmatched webhook replaces the oldest one once their limit is reached.
-    var evictsWebhooks: Bool { self >= .thirteenth }
+    var evictsWebhooks: Bool { self >= .v13 }
     /// Whether a refund that succeeds late also settles the later refunds that owe the same money.
-    var confirmsRenewals: Bool { self >= .thirteenth }
+    var confirmsRenewals: Bool { self >= .v13 }
 }
 
 // Features that a leader doesn't use until every member supports them.
 extension FeatureLevel {
-    package var hasArchiving: Bool { self >= .second }
-    package var hasFailedRefunds: Bool { self >= .fifth }
-    package var hasTrackedPayments: Bool { self >= .fifth }
-    package var hasWaitingRooms: Bool { self >= .sixth }
-    package var hasCertificates: Bool { self >= .ninth }
-    package var hasAnnotations: Bool { self >= .ninth }
-    package var hasDrawings: Bool { self >= .ninth }
-    package var hasSignedCommands: Bool { self >= .ninth }
-    package var hasMoves: Bool { self >= .ninth }
-    package var hasSellerExemptions: Bool { self >= .ninth }
-    package var hasFares: Bool { self >= .ninth }
-    package var hasHistoriesInTags: Bool { self >= .ninth }
-    package var hasDisputes: Bool { self >= .ninth }
-    package var hasLanguages: Bool { self >= .tenth }
+    package var hasArchiving: Bool { self >= .v2 }
+    package var hasFailedRefunds: Bool { self >= .v5 }
+    package var hasTrackedPayments: Bool { self >= .v5 }
+    package var hasWaitingRooms: Bool { self >= .v6 }
+    package var hasCertificates: Bool { self >= .v9 }
+    package var hasAnnotations: Bool { self >= .v9 }
+    package var hasDrawings: Bool { self >= .v9 }
+    package var hasAttributedCommands: Bool { self >= .v9 }
+    package var hasMoves: Bool { self >= .v9 }
+    package var hasSellerExemptions: Bool { self >= .v9 }
+    package var hasFares: Bool { self >= .v9 }
+    package var hasHistoriesInTags: Bool { self >= .v9 }
+    package var hasDisputes: Bool { self >= .v9 }
+    package var hasLanguages: Bool { self >= .v10 }
 }

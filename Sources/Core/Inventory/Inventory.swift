@@ -39,10 +39,10 @@ package struct Inventory: Sendable {
     private var lastIndex = LogIndex.zero
     /// A feature level that the cluster must have reached, judging by the restored rows. It is
     /// needed because earlier versions didn't store the level.
-    private(set) var levelOfRows = FeatureLevel.first
+    private(set) var levelOfRows = FeatureLevel.v1
     /// Whether some orders may be *cold*: only in the files, and loaded on demand. If not, no read
     /// or command has to wait for a query.
-    package internal(set) var hasPast = false
+    package internal(set) var hasColdOrders = false
 
     private struct OpenEntry: Sendable {
         var index: LogIndex
@@ -69,7 +69,7 @@ package struct Inventory: Sendable {
         invariant(entry == nil, "INV-44: entry \(index) begins inside another")
         invariant(index > lastIndex, "INV-44: entry \(index) after \(lastIndex)")
         entry = OpenEntry(index: index, stamp: stamp, level: level)
-        if system.appliedIndex < index { system.reach(level) }
+        if system.appliedIndex < index { system.raiseLevel(level) }
     }
 
     /// Applies the next command of the entry. If the shard is already past the entry, the answer is
@@ -83,7 +83,7 @@ package struct Inventory: Sendable {
             let outcome = system.apply(command, at: now, index: entry.index)
             if case .venue(_, .first) = outcome { attachLayouts() }
             return outcome
-        case .signed(let owner, let shard, let command):
+        case .attributed(let owner, let shard, let command):
             return apply(command, to: shard, by: owner, at: entry.stamp)
         case .shard(let shard, let command):
             let index = shardIndex(shard)
@@ -107,10 +107,10 @@ package struct Inventory: Sendable {
                 catalog.insert(event.content.event)
             }
             if case .event(let event, let replay) = outcome {
-                return .event(withPlace(event), replay)
+                return .event(withVenueLocation(event), replay)
             }
             if case .purgeEvent(let step) = command,
-                eventShards[index].place(of: step.event) == nil
+                eventShards[index].rawIndex(of: step.event) == nil
             {
                 catalog.remove(step.event)
             }
@@ -139,7 +139,7 @@ package struct Inventory: Sendable {
     package mutating func applyMembers(
         _ bytes: [UInt8], at index: LogIndex, after former: HistoryID? = nil
     ) {
-        beginEntry(index, stamp: .zero, level: .first)
+        beginEntry(index, stamp: .zero, level: .v1)
         if system.appliedIndex < index {
             system.keep(members: bytes)
             if let former { system.keep(FormerHistory(former, lastIndex: index.previous)) }
@@ -152,7 +152,7 @@ package struct Inventory: Sendable {
 
     /// Applies an entry without commands, such as a term's first. Only the indexes change.
     package mutating func passEntry(_ index: LogIndex) {
-        beginEntry(index, stamp: .zero, level: .first)
+        beginEntry(index, stamp: .zero, level: .v1)
         endEntry()
     }
 
@@ -160,26 +160,26 @@ package struct Inventory: Sendable {
     /// "nothing to do". Nil if it would have an effect, and so must be proposed. Uses the same
     /// rules as `apply`. Changes nothing, and is only `mutating` because Swift would otherwise copy
     /// the shard for the call.
-    package mutating func judge(
+    package mutating func dryRun(
         _ command: Command, at now: WallTime, by level: FeatureLevel
     ) -> Outcome? {
         switch command {
         case .system(let command):
-            return system.judge(command, at: max(system.clock, now))
-        case .signed(let owner, let shard, _):
+            return system.dryRun(command, at: max(system.clock, now))
+        case .attributed(let owner, let shard, _):
             let index = shardIndex(shard)
-            eventShards[index].signer = owner
-            defer { eventShards[index].signer = nil }
-            return judge(command.unsigned, at: now, by: level)
+            eventShards[index].requestingKey = owner
+            defer { eventShards[index].requestingKey = nil }
+            return dryRun(command.unattributed, at: now, by: level)
         case .shard(let shard, let command):
             let index = shardIndex(shard)
             let scope = EntryScope(
                 index: lastIndex.next, level: level, venues: system.venues)
-            let outcome = eventShards[index].ask(by: level) {
-                $0.judge(command, at: max($0.clock, now), scope)
+            let outcome = eventShards[index].withLevel(level) {
+                $0.dryRun(command, at: max($0.clock, now), scope)
             }
             guard case .event(let event, let replay)? = outcome else { return outcome }
-            return .event(withPlace(event), replay)
+            return .event(withVenueLocation(event), replay)
         }
     }
 
@@ -215,14 +215,14 @@ package struct Inventory: Sendable {
         eventShards[index] = shard
         catalog.replaceAll(
             of: eventShards[index].id,
-            by: eventShards[index].events.places.compactMap {
+            by: eventShards[index].events.presentIndices.compactMap {
                 let row = eventShards[index].events[$0].row
                 return row.isForgotten ? nil : row.content
             })
         if !system.level.isStored {
             levelOfRows = max(levelOfRows, eventShards[index].levelOfRows)
         }
-        if !eventShards[index].shelf.events.isEmpty { hasPast = true }
+        if !eventShards[index].coldOrders.events.isEmpty { hasColdOrders = true }
         eventShards[index].history = history
         eventShards[index].attachLayouts(system.venues)
     }
@@ -252,7 +252,7 @@ package struct Inventory: Sendable {
 
     /// Whether every event has its venue's layout. Files from different times may lack a venue.
     package var knowsAllVenues: Bool {
-        eventShards.indices.allSatisfy { eventShards[$0].unnamedEventCount == 0 }
+        eventShards.indices.allSatisfy { eventShards[$0].eventsWithoutLayoutCount == 0 }
     }
 
     // MARK: writing behind
@@ -296,8 +296,9 @@ package struct Inventory: Sendable {
             system.changes = RowChanges()
         } else {
             changes = eventShards[shardIndex(shard)].takeChanges()
-            changes.past.needsTimes =
-                !eventShards[shardIndex(shard)].shelf.events.isEmpty && appliedLevel.keepsLedger
+            changes.coldOrders.needsTimeIndex =
+                !eventShards[shardIndex(shard)].coldOrders.events.isEmpty
+                && appliedLevel.keepsLedger
         }
         guard changes.count > 0 || idle == .writePosition else { return nil }
         let position = position(of: shard)
@@ -321,7 +322,7 @@ package struct Inventory: Sendable {
         _ shard: ShardID, for step: ExpireDue, by level: FeatureLevel
     ) -> WallTime? {
         if shard.isSystem { return system.nextDue() }
-        return eventShards[shardIndex(shard)].ask(by: level) { $0.nextDue(for: step) }
+        return eventShards[shardIndex(shard)].withLevel(level) { $0.nextDue(for: step) }
     }
 
     /// The shard's position in `eventShards`. The id must belong to an event shard of this cluster.

@@ -24,7 +24,7 @@ extension Inventory {
     /// - Parameter files: asked for the cold orders that the entry needs, which are orders of
     ///   archived events that have left memory. If they return nil, the entry is not applied.
     package mutating func replay(
-        _ entry: Entry, asking files: (PastQuery) -> PastAnswer? = { _ in nil }
+        _ entry: Entry, asking files: (ColdOrderQuery) -> ColdOrderAnswer? = { _ in nil }
     ) throws(CommandCodecError) {
         switch entry.kind {
         case .noop:
@@ -33,7 +33,9 @@ extension Inventory {
             applyMembership(entry)
         case .commands:
             let batch = try CommandBatch(decoding: entry.data)
-            guard loadPast(for: batch.commands, at: entry.index, asking: files) else { return }
+            guard loadColdOrders(for: batch.commands, at: entry.index, asking: files) else {
+                return
+            }
             beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
             for command in batch.commands { _ = apply(command) }
             endEntry()
@@ -52,7 +54,7 @@ extension NodeCore {
     /// leader has usually loaded them before it proposed.
     var mustPauseApplying: Bool {
         !isLeading && writeBehind.backlogRows > configuration.writeBehindRowsMax
-            || !past.entryQueries.isEmpty
+            || !coldOrders.entryQueries.isEmpty
     }
 
     mutating func applyCommitted(_ effects: inout Effects) {
@@ -64,9 +66,9 @@ extension NodeCore {
             invariant(
                 entry.index == appliedIndex.next,
                 "INV-31: entry \(entry.index) follows \(appliedIndex) at apply")
-            note(applying: (entry.index, 0))
+            record(applying: (entry.index, 0))
             let isApplied = apply(entry, &effects)
-            note(applying: nil)
+            record(applying: nil)
             guard isApplied else { break }
             appliedIndex = entry.index
             health.digests.record(entry.index, digest: inventory.digest)
@@ -79,7 +81,7 @@ extension NodeCore {
 
     /// Records which command is being applied, for the report after a crash. If this were inlined,
     /// the optimiser would drop the store, because no code seems to read it.
-    @inline(never) private mutating func note(applying: (LogIndex, Int)?) {
+    @inline(never) private mutating func record(applying: (LogIndex, Int)?) {
         self.applying = applying
     }
 
@@ -119,7 +121,7 @@ extension NodeCore {
             halt(.unreadableEntry(entry.index, reason: reason), &effects)
             return false
         }
-        if inventory.hasPast, entryAwaitsPast(batch.commands) { return false }
+        if inventory.hasColdOrders, entryAwaitsColdOrders(batch.commands) { return false }
         let waiters = takeWaiters(for: entry, &effects)
         invariant(
             waiters.map { $0.count == batch.commands.count } ?? true,
@@ -130,7 +132,7 @@ extension NodeCore {
         // A leader has just looked up the same rows in its dry runs, so only other nodes prefetch.
         if !isOwn, batch.commands.count > 1 { inventory.prefetch(for: batch.commands) }
         for (offset, command) in batch.commands.enumerated() {
-            note(applying: (entry.index, offset))
+            record(applying: (entry.index, offset))
             let isKnown = isKnown(command)
             let outcome = applyToInventory(command)
             if !isKnown { follow(command, outcome, isOwn: isOwn, &effects) }
@@ -155,10 +157,10 @@ extension NodeCore {
     /// Whether the command repeats what is already known about a refund. It then has no effect, but
     /// its outcome doesn't show that. A confirmed refund can still fail days later.
     private func isKnown(_ command: Command) -> Bool {
-        guard case .shard(_, .observeRefund(let observation)) = command.unsigned,
+        guard case .shard(_, .observeRefund(let observation)) = command.unattributed,
             let refund = inventory.refund(observation.refund)
         else { return false }
-        return observation.word == .failed ? refund.failedAt != nil : refund.status == .confirmed
+        return observation.status == .failed ? refund.failedAt != nil : refund.status == .confirmed
     }
 
     /// Answers the request that waits for a command's outcome. If the command started a payment,

@@ -45,8 +45,8 @@ package struct NodeCore: Sendable {
     var calls = RecentCalls()
     var payments = PaymentDriver()
     var paymentWaiters = PaymentWaiters()
-    var past = PastRounds()
-    var repair = PastRepair()
+    var coldOrders = ColdOrderLoader()
+    var repair = ColdOrderRepair()
 
     // This node's relation to the others.
     var clocks: Clocks
@@ -142,12 +142,12 @@ package struct NodeCore: Sendable {
             receiveGossip(gossip, from: peer, clock)
             deliverWithheldMessage(&effects)
         case .connected(let peer, let bootstrapNode):
-            raft.noteConnection(with: peer, bootstrapNode: bootstrapNode)
+            raft.recordHandshake(with: peer, bootstrapNode: bootstrapNode)
         case .linkOpened(let peer):
-            raft.noteLink(to: peer, effects: &raftEffects)
+            raft.peerDidConnect(peer, effects: &raftEffects)
             gossipSoon()
         case .disconnected(let peer):
-            raft.noteDisconnection(from: peer)
+            raft.peerDidDisconnect(peer)
         case .request(let request):
             submit(request, &effects)
         case .durable(let report):
@@ -159,25 +159,25 @@ package struct NodeCore: Sendable {
             receiveProviderResult(result, of: call, &effects)
         case .writeBehindBacklog(let rows):
             writeBehind.rowsBeingWritten = rows
-        case .shelved(let shard):
-            noteShelved(in: shard)
-        case .past(let answers, let failed):
-            receivePast(answers, failed: failed)
-        case .pastDamaged:
+        case .coldOrdersWritten(let shard):
+            didWriteColdOrders(in: shard)
+        case .coldOrdersLoaded(let answers, let failed):
+            receiveColdOrders(answers, failed: failed)
+        case .coldOrdersDamaged:
             repair.isDamaged = true
         case .freeSpace(let bytes):
-            noteFreeSpace(bytes: bytes, &effects)
+            recordFreeSpace(bytes: bytes, &effects)
         case .memory(let use):
-            noteMemory(use, &effects)
+            recordMemoryUse(use, &effects)
         case .impaired(let impairments):
             hostImpairments = impairments
         case .flushed(let request):
             answer(request, .outcome(.done), &effects)
         case .checkpointed(let index, let snapshot):
-            effects.logCut = retention.cut(
+            effects.logCompaction = retention.compaction(
                 safeThrough: index, snapshot: snapshot, at: now.monotonic)
-        case .logCut(let base):
-            raft.cut(to: base)
+        case .logCompacted(let base):
+            raft.compact(to: base)
         case .snapshotArrived(let position):
             install(position, &effects)
         case .iteration:
@@ -190,7 +190,7 @@ package struct NodeCore: Sendable {
     /// Whether there is work that needs no further input. If so, send another `.iteration` without
     /// waiting.
     package var hasWorkLeft: Bool {
-        (appliedIndex < raft.commitIndex && !mustPauseApplying || past.needsIteration)
+        (appliedIndex < raft.commitIndex && !mustPauseApplying || coldOrders.needsIteration)
             && halted == nil
     }
 
@@ -210,11 +210,11 @@ package struct NodeCore: Sendable {
     }
 
     /// Requests that have arrived and are not answered yet.
-    package var requestsUnderWay: Int { queueDepth + paymentWaiters.count }
+    package var requestsInFlight: Int { queueDepth + paymentWaiters.count }
 
     /// The requests that count as load. Purchases that wait for a bank take nothing but memory.
     package var queueDepth: Int {
-        proposals.count + reads.count + members.requestedChanges.count + past.count
+        proposals.count + reads.count + members.requestedChanges.count + coldOrders.count
     }
 
     /// How far a quorum's clocks were ahead of this node's at the last tick. Nil if too few were
@@ -298,7 +298,7 @@ extension NodeCore {
         watchState(&effects)
         watchSpace(&effects)
         watchMemory()
-        repairPast(&effects)
+        repairColdOrders(&effects)
         updateEligibility()
         for _ in 0..<min(Int(ticks), Self.ticksPerIterationMax) { raft.tick(effects: &raftEffects) }
         // Everything below depends on the node's role after the ticks.
@@ -308,9 +308,9 @@ extension NodeCore {
         calls.forgetOldAnswers(at: now.monotonic)
         // Requests that have waited too long make space before the node proposes work of its own.
         expireReads(&effects)
-        expireTimeouts(&effects)
+        expirePurchases(&effects)
         expireProposals(&effects)
-        watchPast(&effects)
+        watchColdOrders(&effects)
         proposeExpiries(&effects)
         proposeRetirement(&effects)
         proposeWorkOfFeatures(&effects)
@@ -339,7 +339,7 @@ extension NodeCore {
     /// for them.
     private mutating func endIteration(_ effects: inout Effects) {
         guard halted == nil else { return }
-        if past.needsIteration { beginPastRound(&effects) }
+        if coldOrders.needsIteration { beginColdOrderRound(&effects) }
         if !buggify.takes(.proposeLater) { propose() }
         emitRaftEffects(&effects)
         if buggify.takes(.takeRowsEarly) { writeBehind.scheduleImmediately() }
@@ -347,7 +347,7 @@ extension NodeCore {
         if let index = writeBehind.handOver(durableIndex: raft.durableIndex, &effects) {
             effects.snapshot = raft.term(at: index).map { LogPosition(term: $0, index: index) }
         }
-        retention.note(appliedIndex, at: now.monotonic)
+        retention.record(appliedIndex, at: now.monotonic)
     }
 
     private mutating func emitRaftEffects(_ effects: inout Effects) {

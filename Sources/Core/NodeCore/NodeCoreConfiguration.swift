@@ -85,9 +85,9 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     /// The command that this node proposes for whatever is due, while it leads.
     package var expiryStep = ExpireDue(limit: 1_024)
     /// When past events are removed, and in steps of which size.
-    package var retirement = Retirement(
+    package var retirement = RetentionPolicy(
         archiveAge: .seconds(30 * 86_400), purgeAge: .seconds(400 * 86_400), stepMax: 256)
-    package var past = PastLimits()
+    package var coldOrders = ColdOrderLimits()
     /// Hashes of the settings that all members should share. Peers compare them with their own.
     package var settingDigests: [UInt64] = []
 

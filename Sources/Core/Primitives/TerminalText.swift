@@ -4,12 +4,12 @@
 extension String {
     /// The text made safe to print in a terminal. Characters that would control the terminal become
     /// `?`. Line breaks stay.
-    package var forTerminal: String { harmless { $0 == "\n" } }
+    package var forTerminal: String { replacingControls { $0 == "\n" } }
 
     /// The same in one line, for example for a table's cell.
-    package var lineForTerminal: String { harmless { _ in false } }
+    package var lineForTerminal: String { replacingControls { _ in false } }
 
-    private func harmless(_ isKept: (Unicode.Scalar) -> Bool) -> String {
+    private func replacingControls(_ isKept: (Unicode.Scalar) -> Bool) -> String {
         guard unicodeScalars.contains(where: { $0.isTerminalControl && !isKept($0) }) else {
             return self
         }

@@ -15,9 +15,9 @@ extension Raft {
     ) {
         let sender = instance.node
         guard sender != id, !isAlone else { return }
-        noteInstance(instance)
-        let isMember = membership.names(instance)
-        guard isMember || !message.isCounted else { return }
+        recordIncarnation(instance)
+        let isMember = membership.hasMember(instance)
+        guard isMember || !message.countsTowardQuorum else { return }
         defer { issueWrite(&effects) }
         adoptTerm(of: message, effects: &effects)
         if isMember, role == .leader, message.term == term {
@@ -41,7 +41,7 @@ extension Raft {
     /// through an entry in this node's log, so any other node that sends it messages has the log of
     /// another cluster.
     private var isAlone: Bool {
-        guard membership.members.count == 1, membership.names(configuration.instance) else {
+        guard membership.members.count == 1, membership.hasMember(configuration.instance) else {
             return false
         }
         if case .follower(leader: .some) = role { return false }
@@ -56,7 +56,7 @@ extension Raft {
         switch message {
         case .voteRequest(let request):
             // A pre-vote names a term that no node has started yet.
-            guard request.kind != .preVote, !hasLeader(against: request.kind) else { return }
+            guard request.kind != .preVote, !sticksToLeader(against: request.kind) else { return }
         case .voteResponse(let response):
             // A granted pre-vote echoes that term, so it doesn't count either.
             guard response.kind != .preVote || response.verdict == .rejected else { return }
@@ -91,7 +91,7 @@ extension Raft {
 
 extension Message {
     /// Whether such messages count towards a quorum.
-    fileprivate var isCounted: Bool {
+    fileprivate var countsTowardQuorum: Bool {
         switch self {
         case .voteResponse, .appendResponse, .heartbeatResponse: true
         case .voteRequest, .appendRequest, .heartbeat, .readRequest, .readResponse, .timeoutNow,

@@ -47,7 +47,7 @@ package struct Raft: Sendable {
     var memberships: MembershipHistory
     /// Members last heard from in an incarnation that the membership doesn't list. Until the
     /// cluster is bootstrapped, that is all of them. Afterwards, it is those that were wiped.
-    var unnamed: [UnnamedInstance] = []
+    var unknownIncarnations: [UnknownIncarnation] = []
     /// Nil unless the log may have lost entries that this node had acknowledged.
     var doubt: LogDoubt?
     /// Elections whose winner may have lacked committed entries (`LogDoubt.swift`), oldest first.
@@ -75,8 +75,8 @@ package struct Raft: Sendable {
         commitIndex = restored.committed
         log = LogView(restored)
         memberships = MembershipHistory(
-            restored.membership.map { PlacedMembership(index: restored.committed, membership: $0) }
-                ?? PlacedMembership(index: .zero, membership: configuration.bootstrap))
+            restored.membership.map { IndexedMembership(index: restored.committed, membership: $0) }
+                ?? IndexedMembership(index: .zero, membership: configuration.bootstrap))
         doubt = restored.marks.isEndInDoubt ? LogDoubt(configuration) : nil
         forcedElections = restored.marks.forcedElections
         writeTracker = WriteTracker(durableIndex: restored.last.index)
@@ -107,7 +107,7 @@ extension Raft {
     /// The index of the entry that set this membership, or of a later one.
     package var membershipIndex: LogIndex { memberships.newest.index }
     /// The newest membership that is committed, and so stays in the log.
-    package var committedMembership: PlacedMembership { memberships.committed }
+    package var committedMembership: IndexedMembership { memberships.committed }
     /// `ClusterMembership.bootstrapNode`, once the entry that names it is committed.
     package var bootstrapNode: NodeInstance? { memberships.committed.membership.bootstrapNode }
     /// Rises whenever the membership changes.
@@ -138,7 +138,7 @@ extension Raft {
     /// everything that is committed.
     package var hasCommittedInTerm: Bool {
         guard role == .leader, case .leader(let leader) = state else { return false }
-        return commitIndex >= leader.opening
+        return commitIndex >= leader.termStartIndex
     }
 
     /// The term of the entry at `index`. Nil if the log doesn't reach it or no longer has it.
@@ -161,7 +161,7 @@ extension Raft {
         guard case .leader(let leader) = state else { return [] }
         return leader.peers.map {
             PeerStatus(
-                id: $0.id, match: $0.match,
+                id: $0.id, matchIndex: $0.matchIndex,
                 health: $0.silentTicks <= configuration.electionTicksMin ? .healthy : .silent)
         }
     }
@@ -193,11 +193,11 @@ extension Raft {
 
     /// Log compaction: tells Raft that the log's files now begin after `base`. Every part of this
     /// node must have applied that entry. Members that need older entries are offered a snapshot.
-    package mutating func cut(to base: LogPosition) {
+    package mutating func compact(to base: LogPosition) {
         invariant(
             base.index <= commitIndex && log.matches(base) || base.index < log.base.index,
             "INV-14: cut to \(base), committed \(commitIndex), log \(log.base)...\(log.last)")
-        log.cut(to: base)
+        log.compact(to: base)
     }
 
     /// The log reports that writes are on disk. Messages that waited for them are sent, and this
@@ -227,7 +227,7 @@ extension Raft {
         if mayLeave(message) {
             effects.messages.append(outbound)
         } else {
-            awaitingSync.append(outbound, until: writeTracker.horizon)
+            awaitingSync.append(outbound, until: writeTracker.lastRequestedWrite)
         }
     }
 

@@ -29,7 +29,7 @@ extension String {
 
     /// The text in lower case, without blanks and full stops, which people overlook. If two ids
     /// have the same loose form, such as `Block A.` and `block a`, they are probably the same.
-    var look: String { lowercased().filter { !$0.isWhitespace && $0 != "." } }
+    var looseForm: String { lowercased().filter { !$0.isWhitespace && $0 != "." } }
 
     /// The words in lower case and without accents, also those of `camelCase`.
     var plainWords: [String] {
@@ -43,7 +43,7 @@ extension String {
 
     /// A message that says how a spreadsheet or another program has damaged the text, so that it
     /// can't be an id. Nil if the text is intact.
-    var damage: String? {
+    var damageMessage: String? {
         if hasPrefix("#"), hasSuffix("!") || hasSuffix("?") || hasSuffix("/A") || hasPrefix("##") {
             return "is a spreadsheet error; fix it there and save the file again"
         }
@@ -70,7 +70,7 @@ extension String {
     var isOmission: Bool { omissions.contains(lowercased()) }
 
     /// Whether the text begins a line of totals.
-    var isSum: Bool {
+    var isTotalLabel: Bool {
         sums.contains(lowercased().filter { !":=".contains($0) }.normalized)
     }
 

@@ -95,13 +95,13 @@ enum Column: String, CaseIterable {
         /// knows.
         case key
         /// One of `ambiguousNames`, such as `level`.
-        case lesser
+        case ambiguous
         /// A database's code that may mean something else, such as `zone_code` or `seat_code`.
-        case lesserCode
+        case ambiguousCode
         /// A database's key that may mean something else, such as `level_id` or `seat_id`.
-        case lesserKey
+        case ambiguousKey
 
-        var isFromDatabase: Bool { [.derived, .key, .lesserCode, .lesserKey].contains(self) }
+        var isFromDatabase: Bool { [.derived, .key, .ambiguousCode, .ambiguousKey].contains(self) }
     }
 
     private static let byName: [String: (column: Column, rank: Rank)] = {
@@ -113,7 +113,7 @@ enum Column: String, CaseIterable {
                 all[name] = (column, .other)
             }
             for name in column.ambiguousNames.split(separator: " ") {
-                all[String(name)] = (column, .lesser)
+                all[String(name)] = (column, .ambiguous)
             }
             for name in column.databaseNames.split(separator: " ") {
                 all[String(name)] = (column, .derived)
@@ -140,15 +140,15 @@ enum Column: String, CaseIterable {
             guard let (column, rank) = byName[stem], [.section, .row, .seat].contains(column)
             else { continue }
             // `id_number` names no seat, but `seats.number` does.
-            if column == .seat, rank == .lesser, !name.hasPrefix("seat") { continue }
+            if column == .seat, rank == .ambiguous, !name.hasPrefix("seat") { continue }
             // A `seat_category` or a `ticket_tier` is a price, or a kind of seat.
             if ["categ", "kateg", "tier"].contains(where: stem.hasPrefix) { continue }
-            let lesser: Rank = isKey ? .lesserKey : .lesserCode
+            let lesser: Rank = isKey ? .ambiguousKey : .ambiguousCode
             // A `zone_id` may be a price too, so any other name of a section is better.
             if stem == "zone" { return (column, lesser) }
             // A `seat_code` often repeats the section and the row.
             let isCode = isKey || name.contains("code") || name.contains("slug")
-            if rank == .lesser || isCode && column == .seat { return (column, lesser) }
+            if rank == .ambiguous || isCode && column == .seat { return (column, lesser) }
             return (column, isKey ? .key : .derived)
         }
         return nil

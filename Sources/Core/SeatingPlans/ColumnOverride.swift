@@ -14,21 +14,21 @@ package struct ColumnOverride: Sendable {
     var index: Int? { name.isDigits ? Int(name).map { $0 - 1 } : nil }
 
     /// Parses texts of the form `NAME=ROLE`.
-    package static func parse(_ texts: [String]) throws(PlanFaults) -> [ColumnOverride] {
+    package static func parse(_ texts: [String]) throws(PlanErrors) -> [ColumnOverride] {
         var overrides: [ColumnOverride] = []
         for text in texts {
             // A name may contain an equals sign, but a role can't.
             guard let equals = text.lastIndex(of: "=") else {
-                throw PlanFaults("must be NAME=ROLE, such as Level=section", value: text)
+                throw PlanErrors("must be NAME=ROLE, such as Level=section", value: text)
             }
             let role = String(text[equals...].dropFirst())
             let column = Column.named(by: role).flatMap { $0.rank == .usual ? $0.column : nil }
-            guard column != nil || role.look == "ignore" else {
-                throw PlanFaults(
+            guard column != nil || role.looseForm == "ignore" else {
+                throw PlanErrors(
                     "has an unknown role; use one of \(roles.joined(separator: ", "))", value: text)
             }
             if let column, let first = overrides.first(where: { $0.column == column }) {
-                throw PlanFaults(
+                throw PlanErrors(
                     "the role \(column.rawValue) is already given to \"\(first.name.excerpt)\"; "
                         + "only one column can have it", value: text)
             }
@@ -41,8 +41,8 @@ package struct ColumnOverride: Sendable {
     func matches(in cells: [String]) -> [Int] {
         if let index, cells.indices.contains(index) { return [index] }
         let exact = cells.indices.filter { cells[$0] == name }
-        let looseName = name.look
-        return exact.isEmpty ? cells.indices.filter { cells[$0].look == looseName } : exact
+        let looseName = name.looseForm
+        return exact.isEmpty ? cells.indices.filter { cells[$0].looseForm == looseName } : exact
     }
 }
 

@@ -83,7 +83,7 @@ extension TableHeader {
     private func value(of column: Column, in record: DelimitedText.Record) -> String? {
         guard let index = columns[column], index < record.cells.count else { return nil }
         let text = record.cells[index].cellText
-        return text.isEmpty || text == "\\N" || text.damage != nil ? nil : text
+        return text.isEmpty || text == "\\N" || text.damageMessage != nil ? nil : text
     }
 }
 

@@ -8,7 +8,7 @@ package struct DelimitedText {
         /// The cells' text, without the quotes around them.
         package var cells: [String]
         /// Whether a cell has an opening quote but no closing one.
-        package var isOpen = false
+        package var hasUnclosedQuote = false
     }
 
     private let text: [UInt8]
@@ -29,7 +29,7 @@ package struct DelimitedText {
         guard position < text.count else { return nil }
         var record = Record(line: line, cells: [])
         while true {
-            record.cells.append(cell(&record.isOpen))
+            record.cells.append(cell(&record.hasUnclosedQuote))
             guard position < text.count, text[position] == separator else { break }
             position += 1
         }

@@ -54,7 +54,7 @@ private struct DescribingColumn {
     private var notes: [String] = []
     let index: Int
     /// The trait that the column's name mentions. See `SeatTrait.mentioned`.
-    private let subject: (trait: SeatTrait, isPlain: Bool)?
+    private let traitOfName: (trait: SeatTrait, isPlain: Bool)?
     /// The losses that already have a note.
     private var losses: Set<String> = []
     /// The first value in each section, and in each row.
@@ -71,7 +71,7 @@ private struct DescribingColumn {
     init(at index: Int, named name: String) {
         self.index = index
         self.name = name.isEmpty ? "column \(index + 1)" : name
-        subject = SeatTrait.mentioned(in: name)
+        traitOfName = SeatTrait.mentioned(in: name)
         varying = VaryingColumn(named: name)
     }
 
@@ -84,11 +84,13 @@ private struct DescribingColumn {
             return false
         }
         // The column `Accessible` takes priority.
-        if trait == .wheelchair, AccessibleWords.answer(line[.accessible]) != false { return false }
+        if trait == .wheelchair, AccessibleWords.yesOrNo(line[.accessible]) != false {
+            return false
+        }
         // Beside several seats, a remark or a number may mean only some of them.
-        let meansAll = seats == 1 || subject != nil && !value.isDigits
+        let meansAll = seats == 1 || traitOfName != nil && !value.isDigits
         guard trait == .wheelchair, isPlain, meansAll, line[.accessible].isEmpty else {
-            note(trait.loss, line)
+            recordLoss(trait.loss, line)
             return false
         }
         if !hasMarked { notes.append("read as a wheelchair place: \(quote(line)), and the like") }
@@ -97,13 +99,13 @@ private struct DescribingColumn {
     }
 
     mutating func readHall(of line: TableLine) {
-        if varying.namesHalls { varying.read(cell(of: line).look, section: "", row: "") }
+        if varying.namesHalls { varying.read(cell(of: line).looseForm, section: "", row: "") }
     }
 
     /// The trait that a value stands for: one that it mentions itself, or else that of the column's
     /// name.
     private mutating func meaning(of value: String) -> (trait: SeatTrait, isPlain: Bool)? {
-        guard !value.isEmpty, !Self.onSale.contains(value.look) else { return nil }
+        guard !value.isEmpty, !Self.onSale.contains(value.looseForm) else { return nil }
         // Ids and coordinates differ in every line, but only in their digits. So replace those, and
         // the cache stays small.
         let shape = String(value.excerpt.map { $0.isNumber ? "0" : $0 })
@@ -111,20 +113,20 @@ private struct DescribingColumn {
             mentions[shape] = .some(SeatTrait.mentioned(in: shape))
         }
         if case let own?? = mentions[shape], own.trait != .price { return own }
-        guard let subject, subject.trait != .price else { return nil }
-        let answer = AccessibleWords.answer(value)
-        guard answer != false || subject.trait == .availability else { return nil }
-        return (subject.trait, subject.isPlain && answer == true)
+        guard let traitOfName, traitOfName.trait != .price else { return nil }
+        let answer = AccessibleWords.yesOrNo(value)
+        guard answer != false || traitOfName.trait == .availability else { return nil }
+        return (traitOfName.trait, traitOfName.isPlain && answer == true)
     }
 
     /// Adds a note if prices or marks differ between seats that will be sold alike.
     private mutating func compare(_ line: TableLine, section: String, rows: [String]) {
-        let value = cell(of: line).look
-        guard subject?.trait == .price else {
+        let value = cell(of: line).looseForm
+        guard traitOfName?.trait == .price else {
             varying.read(value, section: section, row: rows.first ?? "")
             // A lone letter or digit may be part of a numbering.
-            if value.count > 1, AccessibleWords.answer(value) == true {
-                note("these seats are sold like the others; a section sets them apart", line)
+            if value.count > 1, AccessibleWords.yesOrNo(value) == true {
+                recordLoss("these seats are sold like the others; a section sets them apart", line)
             }
             return
         }
@@ -134,13 +136,14 @@ private struct DescribingColumn {
             return false
         }
         if differs(in: [section] + rows.prefix(1)) {
-            note(SeatTrait.price.loss, line)
+            recordLoss(SeatTrait.price.loss, line)
         } else if differs(in: [section]) {
-            note("the section's rows cost the same; give them their own prices in the event", line)
+            recordLoss(
+                "the section's rows cost the same; give them their own prices in the event", line)
         }
     }
 
-    private mutating func note(_ loss: String, _ line: TableLine) {
+    private mutating func recordLoss(_ loss: String, _ line: TableLine) {
         if losses.insert(loss).inserted { notes.append("\(quote(line)) isn't read, so \(loss)") }
     }
 

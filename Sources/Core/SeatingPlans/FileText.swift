@@ -8,14 +8,14 @@ struct FileText {
     /// A note for the user on how the file was decoded, if the encoding was uncertain.
     let note: String?
 
-    init(_ file: [UInt8]) throws(PlanFaults) {
+    init(_ file: [UInt8]) throws(PlanErrors) {
         guard file.count <= PlanLimits.fileBytes else {
-            throw PlanFaults("the file is larger than \(PlanLimits.fileBytes >> 20) MiB")
+            throw PlanErrors("the file is larger than \(PlanLimits.fileBytes >> 20) MiB")
         }
         try ForeignFormat.refuse(bySignature: file)
         if let text = file.decodedText {
             guard !String(decoding: text, as: UTF8.self).hasTooManyMarks else {
-                throw PlanFaults("the file has too many accents on one letter, or flags in a row")
+                throw PlanErrors("the file has too many accents on one letter, or flags in a row")
             }
             (bytes, note) = (text, nil)
         } else {
@@ -28,7 +28,7 @@ struct FileText {
                 "read as Windows-1252 because the file is not UTF-8\(advice ?? "")".lineForTerminal
         }
         blankFences()
-        guard bytes.contains(where: { $0 > 0x20 }) else { throw PlanFaults("the file is empty") }
+        guard bytes.contains(where: { $0 > 0x20 }) else { throw PlanErrors("the file is empty") }
     }
 
     /// Whether the file is JSON and not a table. JSON may begin with a comment.
@@ -59,7 +59,7 @@ struct FileText {
     ]
 
     /// Decodes the file as Windows-1252. A byte without a character becomes a control character.
-    private static func windows1252(_ file: [UInt8]) throws(PlanFaults) -> String {
+    private static func windows1252(_ file: [UInt8]) throws(PlanErrors) -> String {
         var text = String.UnicodeScalarView()
         for (offset, byte) in file.enumerated() {
             let code = 0x80...0x9F ~= byte ? letters[Int(byte) - 0x80] : 0
@@ -68,7 +68,7 @@ struct FileText {
                 byte == 0xC3 && file.dropFirst(offset + 1).first.map { 0x80...0xBF ~= $0 } == true
             guard !isUTF8, let scalar = Unicode.Scalar(code == 0 ? UInt16(byte) : code) else {
                 let line = file[..<offset].count { $0 == UInt8(ascii: "\n") } + 1
-                throw PlanFaults(
+                throw PlanErrors(
                     "the file mixes encodings; save it as UTF-8",
                     at: .init(line: line))
             }
@@ -79,7 +79,7 @@ struct FileText {
 
     /// The first word that would read differently in Windows-1250. Throws if a word shows that the
     /// text isn't Windows-1252.
-    private static func uncertainWord(in text: String) throws(PlanFaults) -> String? {
+    private static func uncertainWord(in text: String) throws(PlanErrors) -> String? {
         var uncertain: String?
         var seen: Set<Substring> = []
         let lines = text.split(omittingEmptySubsequences: false) { $0.isASCII && $0.isNewline }
@@ -87,7 +87,7 @@ struct FileText {
             for word in line.split(whereSeparator: " \t,;|\"".contains)
             where !word.allSatisfy(\.isASCII) && seen.insert(word).inserted {
                 guard WesternText.isPlausible(String(word)) else {
-                    throw PlanFaults(
+                    throw PlanErrors(
                         "the file seems to be neither UTF-8 nor Windows-1252, but in an encoding "
                             + "such as Windows-1250 or ISO 8859-2; save it as UTF-8 (\"CSV UTF-8\" "
                             + "in Excel)", value: String(word), at: .init(line: index + 1))

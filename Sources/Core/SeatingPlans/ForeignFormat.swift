@@ -19,19 +19,19 @@ enum ForeignFormat {
     ]
 
     /// Throws if the file begins like one of these formats.
-    static func refuse(bySignature file: [UInt8]) throws(PlanFaults) {
+    static func refuse(bySignature file: [UInt8]) throws(PlanErrors) {
         for (name, bytes, texts) in signatures
         where bytes.map(file.starts) == true
             || texts.contains(where: { file.starts(with: $0.utf8) })
         {
             let isSpreadsheet = name.contains("spreadsheet")
-            throw PlanFaults(
+            throw PlanErrors(
                 "this is \(name); \(isSpreadsheet ? "save it as CSV and use that file" : advice)")
         }
     }
 
     /// The refusal for a text that can't be read as a table, if it has a known format.
-    static func refusal(ofText text: [UInt8]) -> PlanFaults? {
+    static func refusal(ofText text: [UInt8]) -> PlanErrors? {
         let start = String(decoding: text.prefix(4_096).filter { $0 > 0x20 }, as: UTF8.self)
             .lowercased()
         let name: String
@@ -45,11 +45,11 @@ enum ForeignFormat {
         } else {
             return nil
         }
-        return PlanFaults("this is \(name); \(advice)")
+        return PlanErrors("this is \(name); \(advice)")
     }
 
     /// The refusal for JSON that is neither a pretix plan nor a venue.
-    static func refusal(of document: JSONValue) -> PlanFaults {
+    static func refusal(of document: JSONValue) -> PlanErrors {
         // A report is a list of objects, or has such a list for each label or category
         // (docs.seats.io/docs/api/chart-reports/detail).
         var entry = document[0]
@@ -69,6 +69,6 @@ enum ForeignFormat {
             } else {
                 "JSON, but not a seating plan with \"zones\" or \"sections\""
             }
-        return PlanFaults("this is \(name); \(advice)")
+        return PlanErrors("this is \(name); \(advice)")
     }
 }

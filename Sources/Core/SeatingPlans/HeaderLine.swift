@@ -18,7 +18,7 @@ struct HeaderLine {
     /// The most columns, which is as many as a spreadsheet has.
     private static let columnsMax = 16_384
 
-    init(in text: [UInt8], overrides: [ColumnOverride]) throws(PlanFaults) {
+    init(in text: [UInt8], overrides: [ColumnOverride]) throws(PlanErrors) {
         let seatsIndex = [Column.seat, .standing, .quantity].lazy.compactMap { column in
             overrides.first { $0.column == column }
         }.first?.index
@@ -28,7 +28,7 @@ struct HeaderLine {
                 ?? seatsIndex.flatMap({ Self.byPosition(in: text, ofSeats: $0) })
         else {
             let names = overrides.filter { $0.index == nil }.map { "\"\($0.name.excerpt)\"" }
-            throw PlanFaults(
+            throw PlanErrors(
                 "no line names the columns with \(names.first ?? "known words") and commas between "
                     + "them; begin the table with a line such as Section,Row,Seat")
         }
@@ -36,13 +36,15 @@ struct HeaderLine {
         number = record.line
         cells = record.cells.prefix(Self.columnsMax).map(\.cellText)
         guard record.cells.count <= Self.columnsMax else {
-            throw PlanFaults(
-                "has \(record.cells.count) columns; the limit is \(Self.columnsMax)", at: place)
+            throw PlanErrors(
+                "has \(record.cells.count) columns; the limit is \(Self.columnsMax)", at: location)
         }
         for override in overrides { try apply(override) }
     }
 
-    var place: PlanFault.Place { number == 0 ? .init() : .init(line: number, field: "header") }
+    var location: PlanError.Location {
+        number == 0 ? .init() : .init(line: number, field: "header")
+    }
 
     func isOverridden(_ index: Int) -> Bool {
         ignored.contains(index) || chosen.values.contains(index)
@@ -85,10 +87,10 @@ struct HeaderLine {
         return remarks.sorted()
     }
 
-    private mutating func apply(_ override: ColumnOverride) throws(PlanFaults) {
+    private mutating func apply(_ override: ColumnOverride) throws(PlanErrors) {
         let indexes = override.matches(in: cells)
-        func makeError(_ message: String) -> PlanFaults {
-            PlanFaults(message, value: override.name, at: place)
+        func makeError(_ message: String) -> PlanErrors {
+            PlanErrors(message, value: override.name, at: location)
         }
         guard let index = indexes.first else {
             let names = cells.filter { !$0.isEmpty }.joined(separator: ", ").excerpt
@@ -123,7 +125,7 @@ struct HeaderLine {
                 let names = cells.filter { !$0.hasNumberInName }.compactMap(Column.named)
                 let given = named.filter { !$0.matches(in: cells).isEmpty }
                 let count = Set(names.map(\.column) + given.compactMap(\.column)).count
-                guard !given.isEmpty || names.contains(where: { $0.rank < .lesser }) else {
+                guard !given.isEmpty || names.contains(where: { $0.rank < .ambiguous }) else {
                     continue
                 }
                 // `A,1,wheelchair` is a seat too, if the user has said which column has the seats.

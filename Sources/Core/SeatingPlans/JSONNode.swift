@@ -12,7 +12,7 @@ struct JSONNode {
         self.path = path
     }
 
-    var place: PlanFault.Place { PlanFault.Place(field: path.isEmpty ? nil : path) }
+    var location: PlanError.Location { PlanError.Location(field: path.isEmpty ? nil : path) }
 
     /// The member. Nil if there is none, or if it is null.
     subscript(key: String) -> JSONNode? {
@@ -71,14 +71,14 @@ extension PlanBuilder {
     /// The array. If there is none, an error is recorded.
     mutating func elements(_ key: String, of node: JSONNode) -> JSONNode.Elements {
         if let elements = node.elements(key) { return elements }
-        complain("must have an array \"\(key)\"", at: node.place)
+        recordError("must have an array \"\(key)\"", at: node.location)
         return JSONNode.Elements()
     }
 
     /// The text. If there is none, an error is recorded.
     mutating func label(_ key: String, of node: JSONNode) -> String? {
         if let label = node[key]?.label { return label }
-        complain("must have a string \"\(key)\"", at: node.place)
+        recordError("must have a string \"\(key)\"", at: node.location)
         return nil
     }
 }

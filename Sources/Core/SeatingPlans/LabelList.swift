@@ -13,7 +13,7 @@ enum LabelList {
     }
 
     /// The list's entries, with the dots replaced by what they stand for.
-    static func continued(_ entries: [String]) throws(SeatCell.Fault) -> [Entry] {
+    static func expand(_ entries: [String]) throws(SeatCell.ParseError) -> [Entry] {
         guard entries.count > 1 else { return entries.map { .text($0) } }
         let tokens = tokens(of: entries)
         var labels: [Entry] = []
@@ -23,14 +23,15 @@ enum LabelList {
         while let token = rest.popFirst() {
             guard token == dots else {
                 guard !mayKeepStep(token, of: run) else {
-                    throw SeatCell.Fault("may count in ones or in twos; write 5-11 or 1-11 odd")
+                    throw SeatCell.ParseError(
+                        "may count in ones or in twos; write 5-11 or 1-11 odd")
                 }
                 labels.append(.text(token))
                 if let number = single(token) { run.append(number) } else { run = [] }
                 continue
             }
             guard let from = run.last, let last = rest.popFirst().flatMap(single) else {
-                throw SeatCell.Fault(
+                throw SeatCell.ParseError(
                     "has entries that are left out; list them, or write the first numbers and the "
                         + "last, such as 1, 3, ..., 11")
             }
@@ -39,9 +40,9 @@ enum LabelList {
             // `1, ..., 12` counts in ones. In a longer list, one number doesn't determine the step.
             let step = tokens.count == 3 ? distance.signum() : steps.first ?? 0
             guard steps.count <= 1, step != 0, distance.isMultiple(of: step), distance / step > 0,
-                run.allSatisfy({ $0.word == last.word })
+                run.allSatisfy({ $0.stem == last.stem })
             else {
-                throw SeatCell.Fault(
+                throw SeatCell.ParseError(
                     "doesn't reach its last number in equal steps; write 1-12 or 1-11 odd")
             }
             let end = try from.value + from.distance(to: last)
@@ -79,6 +80,6 @@ enum LabelList {
 
     /// The entry's number. Nil for a range or a word.
     private static func single(_ entry: String) -> SeatNumber? {
-        SeatNumber(entry).flatMap { $0.word.contains(where: \.isNumber) ? nil : $0 }
+        SeatNumber(entry).flatMap { $0.stem.contains(where: \.isNumber) ? nil : $0 }
     }
 }

@@ -8,30 +8,30 @@ struct LabelRange {
     let lonePrefix: String
 
     /// The error for a range of letters, which is refused because many halls have no row I or O.
-    static let letters = SeatCell.Fault("may skip some letters; write A,B,C")
+    static let letterRangeError = SeatCell.ParseError("may skip some letters; write A,B,C")
 
     /// Nil if the text is a label and not a range, such as `L-12`. Throws if the range's labels
     /// can't be determined.
-    init?(_ text: String) throws(SeatCell.Fault) {
+    init?(_ text: String) throws(SeatCell.ParseError) {
         let (ends, remainder) = Self.split(text)
-        guard !Self.isOfLetters(ends) else { throw Self.letters }
+        guard !Self.isOfLetters(ends) else { throw Self.letterRangeError }
         guard ends.count(where: { $0.contains(where: \.isNumber) }) > 1 else { return nil }
         guard ends.count == 2, let first = SeatNumber(ends[0]), let last = SeatNumber(ends[1]),
-            first.word == last.word || last.word.isEmpty && first.word.first?.isNumber != true
+            first.stem == last.stem || last.stem.isEmpty && first.stem.first?.isNumber != true
         else {
             throw ends.dropFirst().contains(where: SeatLabel.hasRemark)
-                ? SeatLabel.remark : SeatLabel.unknownRange
+                ? SeatLabel.remarkError : SeatLabel.unknownRangeError
         }
         let distance = try first.distance(to: last)
         let direction = distance < 0 ? -1 : 1
         let skipsFirst = remainder.map { $0 != first.value % 2 } ?? false
         guard !skipsFirst || distance != 0 else {
-            throw SeatCell.Fault("has no seats; correct its ends")
+            throw SeatCell.ParseError("has no seats; correct its ends")
         }
         labels = first.run(
             from: first.value + (skipsFirst ? direction : 0), to: last.value,
             step: remainder == nil ? direction : 2 * direction)
-        lonePrefix = last.word.isEmpty ? String(first.word) : ""
+        lonePrefix = last.stem.isEmpty ? String(first.stem) : ""
     }
 
     /// Whether the text is a range such as `A to F`.

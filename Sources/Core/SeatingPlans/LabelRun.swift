@@ -3,7 +3,7 @@
 /// million labels, so they are spelled out only for a plan that is accepted.
 struct LabelRun: RandomAccessCollection {
     /// The text before the number, or the whole label if it has no number.
-    let word: String
+    let stem: String
     /// The first label's number. Nil if it has none.
     private let start: Int?
     let step: Int
@@ -15,7 +15,7 @@ struct LabelRun: RandomAccessCollection {
 
     init(_ label: String) {
         let number = SeatNumber(label)
-        word = number.map { String($0.word) } ?? label
+        stem = number.map { String($0.stem) } ?? label
         start = number?.value
         step = 1
         // `0` has no leading zero.
@@ -24,9 +24,9 @@ struct LabelRun: RandomAccessCollection {
     }
 
     /// - Parameter count: at least 1.
-    init(word: String = "", width: Int = 0, from start: Int, step: Int = 1, count: Int) {
+    init(stem: String = "", width: Int = 0, from start: Int, step: Int = 1, count: Int) {
         let lowest = Swift.min(start, start + (count - 1) * step)
-        self.word = word
+        self.stem = stem
         self.start = start
         self.step = count > 1 ? step : 1
         self.width = width > 1 && width > String(lowest).utf8.count ? width : 0
@@ -34,7 +34,7 @@ struct LabelRun: RandomAccessCollection {
     }
 
     subscript(index: Int) -> String {
-        number(at: index).map { SeatNumber.label(word, $0, width: width) } ?? word
+        number(at: index).map { SeatNumber.label(stem, $0, width: width) } ?? stem
     }
 
     /// Nil for a label without a number.
@@ -42,7 +42,7 @@ struct LabelRun: RandomAccessCollection {
 
     /// The labels as a range, if they are consecutive plain numbers.
     var range: Range<Int>? {
-        guard let start, word.isEmpty, width == 0, step == 1 else { return nil }
+        guard let start, stem.isEmpty, width == 0, step == 1 else { return nil }
         return start..<start + count
     }
 
@@ -53,7 +53,7 @@ struct LabelRun: RandomAccessCollection {
     func part(_ indices: Range<Int>) -> LabelRun {
         guard let start else { return self }
         return LabelRun(
-            word: word, width: width, from: start + indices.lowerBound * step, step: step,
+            stem: stem, width: width, from: start + indices.lowerBound * step, step: step,
             count: indices.count)
     }
 
@@ -68,7 +68,7 @@ struct LabelRun: RandomAccessCollection {
 
 /// A label that ends in a number, split into that number and the text before it: `12`, `A12`, `07`.
 struct SeatNumber {
-    let word: Substring
+    let stem: Substring
     let value: Int
     /// The number of digits if there are leading zeros, otherwise 0.
     let width: Int
@@ -77,13 +77,13 @@ struct SeatNumber {
     init?(_ text: String) {
         let digits = text.suffix(text.reversed().prefix { $0.isASCII && $0.isNumber }.count)
         guard digits.count <= 18, let value = Int(digits) else { return nil }
-        word = text.dropLast(digits.count)
+        stem = text.dropLast(digits.count)
         self.value = value
         width = digits.first == "0" ? digits.count : 0
     }
 
     /// Another number, written like this one.
-    func label(_ number: Int) -> String { Self.label(word, number, width: width) }
+    func label(_ number: Int) -> String { Self.label(stem, number, width: width) }
 
     static func label(_ stem: some StringProtocol, _ number: Int, width: Int) -> String {
         let text = String(number)
@@ -94,14 +94,14 @@ struct SeatNumber {
     /// Labels like this one, with the numbers from `first` up or down to `last`.
     func run(from first: Int, to last: Int, step: Int) -> LabelRun {
         LabelRun(
-            word: String(word), width: width, from: first, step: step,
+            stem: String(stem), width: width, from: first, step: step,
             count: (last - first) / step + 1)
     }
 
     /// How far another number is above this one, if both can be the ends of a range.
-    func distance(to last: SeatNumber) throws(SeatCell.Fault) -> Int {
+    func distance(to last: SeatNumber) throws(SeatCell.ParseError) -> Int {
         guard abs(last.value - value) < PlanLimits.seats else {
-            throw SeatCell.Fault(
+            throw SeatCell.ParseError(
                 "is a range of more than \(PlanLimits.seats) numbers; correct its ends")
         }
         return last.value - value

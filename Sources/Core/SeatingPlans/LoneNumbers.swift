@@ -23,15 +23,15 @@ struct LoneNumbers {
     private var rows: [[String]: Row] = [:]
     private var hasLineOfSeveralSeats = false
     /// Whether the column's name, such as `seat_number`, rules counts out.
-    private let isOfLabels: Bool
+    private let columnHasLabels: Bool
 
     init(of header: TableHeader) {
         let name = header.columns[.seat].map { Column.letters(of: header.cells[$0]) } ?? ""
-        isOfLabels = ["number", "nummer", "no", "nr", "num", "nbr", "label", "id", "code"].contains
-        {
-            name.hasSuffix($0) && Column.isName("\(name.dropLast($0.count))", of: .seat)
-                && !name.hasPrefix("seats")
-        }
+        columnHasLabels = ["number", "nummer", "no", "nr", "num", "nbr", "label", "id", "code"]
+            .contains {
+                name.hasSuffix($0) && Column.isName("\(name.dropLast($0.count))", of: .seat)
+                    && !name.hasPrefix("seats")
+            }
     }
 
     /// - Parameter seats: nil if the line has an error.
@@ -54,14 +54,14 @@ struct LoneNumbers {
     ///
     /// If the rows' votes tie, no number may be higher than the count of all numbers, as in `A,1`,
     /// `A,2`, `B,3`. The numbers are also seats if the hall is numbered straight through.
-    private var areSeats: Bool {
+    private var numbersAreSeats: Bool {
         guard !hasLineOfSeveralSeats else { return false }
         let balance = rows.values.map(\.vote).reduce(0, +)
         let numbers = rows.values.flatMap(\.numbers)
         let isNumberedThrough =
             rows.values.contains { $0.numbers.count > 1 }
             && numbers.sorted().elementsEqual(1..<numbers.count + 1)
-        return isOfLabels || isNumberedThrough || balance > 0
+        return columnHasLabels || isNumberedThrough || balance > 0
             || balance == 0 && numbers.allSatisfy { $0 <= numbers.count }
     }
 
@@ -70,16 +70,16 @@ struct LoneNumbers {
         if let first = lines.min() {
             return "rows with a single seat: \(lines.count), from line \(first) on"
         }
-        guard !hasLineOfSeveralSeats, !areSeats else { return nil }
+        guard !hasLineOfSeveralSeats, !numbersAreSeats else { return nil }
         return "each number was read as one seat, not as a count; for 12 seats, write 1-12"
     }
 
     /// An error for each line whose number may be a count.
-    var faults: [TableLine.Fault] {
-        guard !areSeats else { return [] }
+    var errors: [TableLine.LineError] {
+        guard !numbersAreSeats else { return [] }
         return rows.values.compactMap(\.doubtful).sorted { $0.number < $1.number }.map { line in
             let number = line[.seat].idText
-            return line.fault(
+            return line.makeError(
                 .seat,
                 "may be one seat or \(number) seats; write \(number)-\(number) or 1-\(number)")
         }

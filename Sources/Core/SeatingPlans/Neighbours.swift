@@ -111,7 +111,7 @@ extension PlanRow {
             // The even numbers of the hall's other side don't lie between odd ones.
             let step = parityChanges == 0 || inTwos.contains(index) ? 2 : 1
             guard let one = numbers[index - 1], let other = numbers[index],
-                abs(other.value - one.value) > step, one.word == other.word
+                abs(other.value - one.value) > step, one.stem == other.stem
             else { return nil }
             return Gap(
                 index: index, before: one, after: other, step: step,

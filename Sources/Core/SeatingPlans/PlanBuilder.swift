@@ -11,8 +11,8 @@ struct PlanBuilder {
 
     fileprivate struct Section {
         var text: SectionText
-        var place: PlanFault.Place
-        var rows: [(id: String, location: PlanFault.Place, seats: RowDraft)] = []
+        var location: PlanError.Location
+        var rows: [(id: String, location: PlanError.Location, seats: RowDraft)] = []
         var rowIndexes: [String: Int] = [:]
         var standing: Int?
     }
@@ -20,7 +20,7 @@ struct PlanBuilder {
     /// Added to the error for a seat that appears twice.
     var repetitionAdvice = ""
     var ignored = IgnoredMembers(besides: [])
-    private(set) var faults: [PlanFault] = []
+    private(set) var errors: [PlanError] = []
     private var sections: [Section] = []
     private var sectionIndexes: [String: Int] = [:]
     /// The number of seats and standing places so far.
@@ -31,32 +31,37 @@ struct PlanBuilder {
     /// All seats' ids, each tagged with an index in `claims`.
     private var seatIDs = SeatSet()
     /// Where in the file each group of seats was added.
-    private var claims: [PlanFault.Place] = []
+    private var claims: [PlanError.Location] = []
 
-    mutating func complain(_ message: String, value: String? = nil, at location: PlanFault.Place) {
-        guard faults.count < PlanLimits.faultCount else { return }
-        faults.append(PlanFault(place: location, value: value, message: message))
+    mutating func recordError(
+        _ message: String, value: String? = nil, at location: PlanError.Location
+    ) {
+        guard errors.count < PlanLimits.errorCount else { return }
+        errors.append(PlanError(location: location, value: value, message: message))
     }
 
     /// Adds seats at the end of a row. Creates the section and the row if they are new.
     mutating func add(
-        _ places: RowDraft, toRow row: String, of section: SectionText, at location: PlanFault.Place
+        _ places: RowDraft, toRow row: String, of section: SectionText,
+        at location: PlanError.Location
     ) {
-        if let reason = PlanLimits.fault(in: row) {
-            return complain("the row \(reason)", value: row, at: location)
+        if let reason = PlanLimits.invalidReason(in: row) {
+            return recordError("the row \(reason)", value: row, at: location)
         }
-        guard count(places.seatCount, at: location), let index = open(section, at: location) else {
+        guard reserve(places.seatCount, at: location),
+            let index = findOrAddSection(section, at: location)
+        else {
             return
         }
         guard sections[index].standing == nil else {
-            return complain(
+            return recordError(
                 "this section has standing places, so it can't have rows; put the rows in another "
                     + "section", value: section.id, at: location)
         }
         let runs = places.runs.map(\.labels)
         for labels in runs {
-            if let reason = PlanLimits.fault(in: labels) {
-                return complain("the seat \(reason)", value: labels[0], at: location)
+            if let reason = PlanLimits.invalidReason(in: labels) {
+                return recordError("the seat \(reason)", value: labels[0], at: location)
             }
             if labels.range == nil { listedCount += labels.count }
         }
@@ -74,20 +79,22 @@ struct PlanBuilder {
     }
 
     /// Creates a section of standing places.
-    mutating func add(standing count: Int, to section: SectionText, at location: PlanFault.Place) {
+    mutating func add(standing count: Int, to section: SectionText, at location: PlanError.Location)
+    {
         guard 1...PlanLimits.seats ~= count else {
-            return complain(
+            return recordError(
                 "must be from 1 to \(PlanLimits.seats) places", value: "\(count)", at: location)
         }
         guard !section.id.isEmpty else {
-            return complain("standing places need a named section", at: location)
+            return recordError("standing places need a named section", at: location)
         }
-        guard self.count(count, at: location), let index = open(section, at: location) else {
+        guard self.reserve(count, at: location), let index = findOrAddSection(section, at: location)
+        else {
             return
         }
         guard sections[index].rows.isEmpty, sections[index].standing == nil else {
-            return complain(
-                "this section already exists (\(sections[index].place)); put these places in "
+            return recordError(
+                "this section already exists (\(sections[index].location)); put these places in "
                     + "another one", value: section.id, at: location)
         }
         let numbers = LabelRun(from: 1, count: count)
@@ -97,15 +104,15 @@ struct PlanBuilder {
 
     /// Whether the file has more places than a venue can have, or too many errors. Even a short
     /// file may have any number of both, so readers stop then.
-    var isFull: Bool { placeCount > PlanLimits.seats || faults.count >= PlanLimits.faultCount }
+    var isFull: Bool { placeCount > PlanLimits.seats || errors.count >= PlanLimits.errorCount }
 
     /// Adds to the count of places. If that exceeds the limit, it records an error and returns
     /// false.
-    private mutating func count(_ places: Int, at location: PlanFault.Place) -> Bool {
+    private mutating func reserve(_ places: Int, at location: PlanError.Location) -> Bool {
         guard !isFull else { return false }
         placeCount += places
         if isFull {
-            complain(
+            recordError(
                 "these exceed the limit of \(PlanLimits.seats) places in a venue",
                 at: location)
         }
@@ -114,22 +121,24 @@ struct PlanBuilder {
 
     /// Finds or creates the section, and returns its index. If the text can't be a section, it
     /// records an error and returns nil.
-    private mutating func open(_ text: SectionText, at location: PlanFault.Place) -> Int? {
+    private mutating func findOrAddSection(_ text: SectionText, at location: PlanError.Location)
+        -> Int?
+    {
         for part in [text.id.isEmpty ? nil : text.id, text.name, text.color].compactMap(\.self) {
-            guard let reason = PlanLimits.fault(in: part) else { continue }
-            complain("the section \(reason)", value: part, at: location)
+            guard let reason = PlanLimits.invalidReason(in: part) else { continue }
+            recordError("the section \(reason)", value: part, at: location)
             return nil
         }
         guard let index = sectionIndexes[text.id] else {
             sectionIndexes[text.id] = sections.count
-            sections.append(Section(text: text, place: location))
+            sections.append(Section(text: text, location: location))
             return sections.count - 1
         }
         let known = sections[index].text
         for (new, old) in [(text.name, known.name), (text.color, known.color)] {
             if let new, let old, new != old {
-                complain(
-                    "differs from \"\(old)\" for the same section in \(sections[index].place)",
+                recordError(
+                    "differs from \"\(old)\" for the same section in \(sections[index].location)",
                     value: new, at: location)
                 return nil
             }
@@ -141,7 +150,7 @@ struct PlanBuilder {
 
     /// Records the seats' ids. False if some occurred before.
     private mutating func claim(
-        _ runs: [LabelRun], prefix: String, at location: PlanFault.Place
+        _ runs: [LabelRun], prefix: String, at location: PlanError.Location
     ) -> Bool {
         let space = PlanLimits.textBytes - prefix.utf8.count
         var repeated: SeatSet.Repetition?
@@ -149,7 +158,7 @@ struct PlanBuilder {
         claims.append(location)
         for labels in runs {
             if let label = labels.ends.first(where: { $0.utf8.count > space }) {
-                complain(
+                recordError(
                     "section, row and seat together exceed \(PlanLimits.textBytes) bytes",
                     value: prefix + label, at: location)
                 return false
@@ -162,24 +171,24 @@ struct PlanBuilder {
         let others = count > 1 ? ", as do \(count - 1) more of these seats" : ""
         let old = claims[repeated.tag]
         let earlier = old == location ? "appears twice" : "already appears in \(old)"
-        complain("the seat \(repeated.id) \(earlier)\(others)\(repetitionAdvice)", at: location)
+        recordError("the seat \(repeated.id) \(earlier)\(others)\(repetitionAdvice)", at: location)
         return false
     }
 
     /// The plan, if there were no errors. Only then are lists of labels spelled out.
-    func plan(name: String?) throws(PlanFaults) -> SeatingPlan {
-        let more = PlanFault(
-            place: .init(), message: "there may be more errors; correct these first")
-        guard faults.isEmpty else {
-            let sorted = PlanFaults(inOrderOfLines: faults).faults
-            throw PlanFaults(sorted + (faults.count < PlanLimits.faultCount ? [] : [more]))
+    func plan(name: String?) throws(PlanErrors) -> SeatingPlan {
+        let more = PlanError(
+            location: .init(), message: "there may be more errors; correct these first")
+        guard errors.isEmpty else {
+            let sorted = PlanErrors(inOrderOfLines: errors).errors
+            throw PlanErrors(sorted + (errors.count < PlanLimits.errorCount ? [] : [more]))
         }
-        guard !sections.isEmpty else { throw PlanFaults("the file has no seats") }
+        guard !sections.isEmpty else { throw PlanErrors("the file has no seats") }
         let rows = sections.flatMap(\.rows)
-        let limits = PlanLimits.faults(sectionCount: sections.count, rows: rows.map(\.seats))
-        guard limits.isEmpty else { throw PlanFaults(limits) }
+        let limits = PlanLimits.errors(sectionCount: sections.count, rows: rows.map(\.seats))
+        guard limits.isEmpty else { throw PlanErrors(limits) }
         if let row = rows.first(where: { $0.seats.seatCount == 0 }) {
-            throw PlanFaults("the row has no seats", value: row.id, at: row.location)
+            throw PlanErrors("the row has no seats", value: row.id, at: row.location)
         }
         return SeatingPlan(name: name, sections: sections.map(\.section))
     }

@@ -17,7 +17,7 @@ package struct PlanDrawing: Hashable, Sendable {
     package var shapeCount: Int { shapes.count }
 
     /// The body of `PUT /venues/{id}/drawing` for a venue with these sections.
-    package func body(for sections: [PlanSection]) throws(PlanFaults) -> JSONValue {
+    package func body(for sections: [PlanSection]) throws(PlanErrors) -> JSONValue {
         var missing: [Seat] = []
         let seats = sections.compactMap { section -> JSONValue.Member? in
             guard case .rows(let rows) = section.content else { return nil }
@@ -32,7 +32,7 @@ package struct PlanDrawing: Hashable, Sendable {
             let id = [seat.section, seat.row, seat.label].filter { !$0.isEmpty }.joined(
                 separator: "-")
             let others = missing.count > 1 ? ", nor for \(missing.count - 1) more" : ""
-            throw PlanFaults("it has no position for the seat \(id)\(others)")
+            throw PlanErrors("it has no position for the seat \(id)\(others)")
         }
         return .object([
             .init("size", size), .init("seats", .object(seats)), .init("shapes", .array(shapes)),
@@ -47,11 +47,11 @@ extension SeatingPlan {
 
 extension PlanDrawing {
     /// Reads the `"drawing"` of a file in the venue format.
-    init(_ drawing: JSONNode, of sections: [PlanSection]) throws(PlanFaults) {
+    init(_ drawing: JSONNode, of sections: [PlanSection]) throws(PlanErrors) {
         self.init(
             size: drawing["size"]?.value ?? .null, positions: [:],
             shapes: drawing.elements("shapes")?.values ?? [])
-        var errors: [PlanFault] = []
+        var errors: [PlanError] = []
         let seats = drawing["seats"]?.members ?? [:]
         for section in sections {
             guard case .rows(let rows) = section.content else { continue }
@@ -61,7 +61,7 @@ extension PlanDrawing {
                 guard case .array(let points)? = lists[row.id]?.value, points.count == count else {
                     let field = "drawing.seats.\(section.id).\(row.id)"
                     let message = "must have \(count) positions, one for each seat"
-                    errors.append(PlanFault(place: .init(field: field), message: message))
+                    errors.append(PlanError(location: .init(field: field), message: message))
                     continue
                 }
                 for (label, point) in zip(row.labels, points) {
@@ -69,27 +69,27 @@ extension PlanDrawing {
                 }
             }
         }
-        guard errors.isEmpty else { throw PlanFaults(errors) }
+        guard errors.isEmpty else { throw PlanErrors(errors) }
     }
 
     /// Throws if the nodes would refuse the drawing. It is checked beforehand, because the drawing
     /// is sent after the venue was created.
     /// - Parameter refusalReason: returns the nodes' reason to refuse a body, if they have one.
-    func check(as sections: [PlanSection], fault: ([UInt8]) -> String?) throws(PlanFaults) {
-        let location = PlanFault.Place(field: "drawing")
+    func check(as sections: [PlanSection], refusalReason: ([UInt8]) -> String?) throws(PlanErrors) {
+        let location = PlanError.Location(field: "drawing")
         var bytes: [UInt8] = []
         try body(for: sections).appendJSON(to: &bytes)
-        if let reason = fault(bytes) { throw PlanFaults(reason, at: location) }
+        if let reason = refusalReason(bytes) { throw PlanErrors(reason, at: location) }
         let named = shapes.compactMap { JSONNode($0)["section"]?.label }
         let ids = Set(sections.map(\.id))
         if let id = named.first(where: { !ids.contains($0) }) {
-            throw PlanFaults(
+            throw PlanErrors(
                 "a shape names this section, which is missing", value: id, at: location)
         }
         let counts = Dictionary(named.map { ($0, 1) }, uniquingKeysWith: +)
         for section in sections {
             guard case .standing = section.content, counts[section.id] != 1 else { continue }
-            throw PlanFaults(
+            throw PlanErrors(
                 "this standing section needs exactly one shape", value: section.id, at: location)
         }
     }

@@ -2,9 +2,9 @@ import HTTPProtocol
 import Primitives
 
 /// An error in a seating plan's file: where it is, what can't be read, and how to correct it.
-package struct PlanFault: Hashable, Sendable, CustomStringConvertible {
+package struct PlanError: Hashable, Sendable, CustomStringConvertible {
     /// A location in a file.
-    package struct Place: Hashable, Sendable, CustomStringConvertible {
+    package struct Location: Hashable, Sendable, CustomStringConvertible {
         /// The line's number, from 1. Nil in JSON, and for the file as a whole.
         package var line: Int?
         /// The column's name in the header, or the path in JSON: `zones[0].rows[2]`.
@@ -20,30 +20,30 @@ package struct PlanFault: Hashable, Sendable, CustomStringConvertible {
         }
     }
 
-    package var place: Place
+    package var location: Location
     /// The value in the file. Nil if something is missing.
     package var value: String?
     /// What is wrong, and how to correct it.
     package var message: String
 
-    init(place: Place, value: String? = nil, message: String) {
-        self.place = place
+    init(location: Location, value: String? = nil, message: String) {
+        self.location = location
         self.value = value?.excerpt
         self.message = message
     }
 
     package var description: String {
         let value = value.map { "\"\($0)\"" }
-        let head = [place.description, value ?? ""].filter { !$0.isEmpty }.joined(separator: " ")
+        let head = [location.description, value ?? ""].filter { !$0.isEmpty }.joined(separator: " ")
         return (head.isEmpty ? message : "\(head): \(message)").lineForTerminal
     }
 }
 
-extension PlanFault: JSONEncodable {
+extension PlanError: JSONEncodable {
     package func appendJSON(to bytes: inout [UInt8]) {
         bytes.appendJSONObject { object in
-            object.field("line", place.line)
-            object.field("field", place.field)
+            object.field("line", location.line)
+            object.field("field", location.field)
             object.field("value", value)
             object.field("message", message)
         }
@@ -51,26 +51,26 @@ extension PlanFault: JSONEncodable {
 }
 
 /// All errors that prevent a file from being a seating plan.
-package struct PlanFaults: Error, Hashable, Sendable {
+package struct PlanErrors: Error, Hashable, Sendable {
     /// At least one, in the order of the file.
-    package let faults: [PlanFault]
+    package let errors: [PlanError]
     /// How the columns were read. Nil unless the file is a table, and empty without a header.
     package var columns: [ColumnReading]?
 
-    init(_ list: [PlanFault]) { self.faults = list }
+    init(_ list: [PlanError]) { self.errors = list }
 
-    init(inOrderOfLines list: [PlanFault]) {
-        self.faults = list.enumerated().sorted { one, other in
-            (one.element.place.line ?? 0, one.offset)
-                < (other.element.place.line ?? 0, other.offset)
+    init(inOrderOfLines list: [PlanError]) {
+        self.errors = list.enumerated().sorted { one, other in
+            (one.element.location.line ?? 0, one.offset)
+                < (other.element.location.line ?? 0, other.offset)
         }.map(\.element)
     }
 
-    init(_ message: String, value: String? = nil, at location: PlanFault.Place = .init()) {
-        faults = [PlanFault(place: location, value: value, message: message)]
+    init(_ message: String, value: String? = nil, at location: PlanError.Location = .init()) {
+        errors = [PlanError(location: location, value: value, message: message)]
     }
 
-    func with(columns: [ColumnReading]) -> PlanFaults {
+    func with(columns: [ColumnReading]) -> PlanErrors {
         var copy = self
         copy.columns = columns
         return copy

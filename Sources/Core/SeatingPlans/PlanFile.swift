@@ -24,10 +24,10 @@ package struct PlanFile: Sendable {
     package var notes: [String] { readingNotes + [plan.salesOrderNote].compactMap(\.self) }
 
     /// Reads a whole file. If anything can't be read, nothing is accepted.
-    /// - Parameter drawingFault: says why the nodes would refuse a drawing's body, if they would.
+    /// - Parameter drawingError: says why the nodes would refuse a drawing's body, if they would.
     package init(
-        _ bytes: [UInt8], overrides: [ColumnOverride] = [], drawingFault: ([UInt8]) -> String?
-    ) throws(PlanFaults) {
+        _ bytes: [UInt8], overrides: [ColumnOverride] = [], drawingError: ([UInt8]) -> String?
+    ) throws(PlanErrors) {
         let text = try FileText(bytes)
         let encoding = [text.note].compactMap(\.self)
         guard text.isJSON else {
@@ -38,7 +38,7 @@ package struct PlanFile: Sendable {
             return
         }
         guard overrides.isEmpty else {
-            throw PlanFaults("this is JSON, not a table, so it has no columns; remove --column")
+            throw PlanErrors("this is JSON, not a table, so it has no columns; remove --column")
         }
         let document = try Self.json(text.bytes)
         // pretix's API wraps the plan in an object with other data.
@@ -50,7 +50,7 @@ package struct PlanFile: Sendable {
         } else if document["sections"] != nil {
             let read = try VenueReader.read(document)
             (format, plan, readingNotes) = (.venue, read.plan, encoding + read.notes)
-            try plan.drawing?.check(as: plan.sections, fault: drawingFault)
+            try plan.drawing?.check(as: plan.sections, refusalReason: drawingError)
         } else {
             throw ForeignFormat.refusal(of: document)
         }
@@ -58,19 +58,19 @@ package struct PlanFile: Sendable {
 
     /// Moves these sections, given by id or name, to the front, so that "Best available" offers
     /// their seats first.
-    package mutating func sellFirst(_ sections: [String]) throws(PlanFaults) {
+    package mutating func sellFirst(_ sections: [String]) throws(PlanErrors) {
         try plan.sellFirst(sections)
     }
 
     private static func table(
         _ bytes: [UInt8], _ overrides: [ColumnOverride]
-    ) throws(PlanFaults) -> TableReader.Table {
+    ) throws(PlanErrors) -> TableReader.Table {
         do { return try TableReader.read(bytes, overrides: overrides) } catch {
             throw ForeignFormat.refusal(ofText: bytes) ?? error
         }
     }
 
-    private static func json(_ bytes: [UInt8]) throws(PlanFaults) -> JSONValue {
+    private static func json(_ bytes: [UInt8]) throws(PlanErrors) -> JSONValue {
         do {
             return try JSONValue(parsing: bytes, dialect: .configuration)
         } catch {
@@ -79,7 +79,7 @@ package struct PlanFile: Sendable {
             {
                 return document
             }
-            throw PlanFaults("this is not valid JSON: \(error.explanation(in: bytes))")
+            throw PlanErrors("this is not valid JSON: \(error.explanation(in: bytes))")
         }
     }
 }

@@ -18,29 +18,31 @@ package enum PlanLimits {
     /// The largest file, far more than a venue with a million seats needs.
     static let fileBytes = 256 * 1_024 * 1_024
     /// Reading stops after this many errors, because every few bytes of a file may be wrong.
-    static let faultCount = 1_000
+    static let errorCount = 1_000
 
     /// Why a text can't be an id or a name. Nil if it can.
-    static func fault(in text: String) -> String? {
+    static func invalidReason(in text: String) -> String? {
         let count = text.utf8.count
         guard count <= textBytes else { return "has \(count) bytes; the limit is \(textBytes)" }
-        if let reason = text.isEmpty ? "is empty" : controlFault(in: text) { return reason }
+        if let reason = text.isEmpty ? "is empty" : controlCharacterReason(in: text) {
+            return reason
+        }
         // `POST /venues` normalizes the text again, which may remove characters that the first pass
         // left.
         return text.normalized == text ? nil : "contains an invisible character; type it again"
     }
 
-    static func fault(in labels: LabelRun) -> String? {
-        labels.ends.lazy.compactMap { fault(in: $0) }.first
+    static func invalidReason(in labels: LabelRun) -> String? {
+        labels.ends.lazy.compactMap { invalidReason(in: $0) }.first
     }
 
-    static func controlFault(in text: String) -> String? {
+    static func controlCharacterReason(in text: String) -> String? {
         text.unicodeScalars.contains { $0.value < 0x20 || 0x7F...0x9F ~= $0.value }
             ? "contains a control character; type it again" : nil
     }
 
     /// An error for each limit that the plan as a whole exceeds.
-    static func faults(sectionCount: Int, rows drafts: [RowDraft]) -> [PlanFault] {
+    static func errors(sectionCount: Int, rows drafts: [RowDraft]) -> [PlanError] {
         let labelCount = drafts.reduce(0) { $0 + ($1.range == nil ? $1.seatCount : 0) }
         let checks = [
             (sectionCount, sections, "sections"),
@@ -48,8 +50,8 @@ package enum PlanLimits {
             (labelCount, labels, "seats in rows that aren't numbered 1, 2, 3 without a gap"),
         ]
         return checks.filter { $0.0 > $0.1 }.map { count, max, what in
-            PlanFault(
-                place: .init(), value: nil,
+            PlanError(
+                location: .init(), value: nil,
                 message: "the file has \(count) \(what); the limit is \(max)")
         }
     }

@@ -91,7 +91,7 @@ struct PretixArea {
     /// The text on a single line.
     private var text: String? {
         let words = (node["text"]?["text"] ?? node["text"])?.label?.split {
-            $0.isWhitespace || PlanLimits.controlFault(in: String($0)) != nil
+            $0.isWhitespace || PlanLimits.controlCharacterReason(in: String($0)) != nil
         }
         guard let words, !words.isEmpty else { return nil }
         return String(words.joined(separator: " ").unicodeScalars.prefix(PlanLimits.shapeText))

@@ -9,7 +9,7 @@ struct PretixReader {
     private struct Row {
         var section: PlanBuilder.SectionText
         var id: String
-        var place: PlanFault.Place
+        var location: PlanError.Location
         var seats: [PlacedSeat] = []
     }
 
@@ -17,7 +17,7 @@ struct PretixReader {
         var zone: String
         var category: String
         var row: String
-        var rowPlace: PlanFault.Place
+        var rowLocation: PlanError.Location
         var seat: PlacedSeat
     }
 
@@ -32,7 +32,7 @@ struct PretixReader {
 
     static func read(
         _ document: JSONValue
-    ) throws(PlanFaults) -> (plan: SeatingPlan, notes: [String]) {
+    ) throws(PlanErrors) -> (plan: SeatingPlan, notes: [String]) {
         var reader = PretixReader()
         reader.builder.ignored = IgnoredMembers(
             besides: ["seat_guid", "uuid", "seat_number", "category"])
@@ -51,7 +51,7 @@ struct PretixReader {
         for row in rows {
             reader.builder.add(
                 RowDraft(inOrder(row.seats, spacing: spacing)), toRow: row.id, of: row.section,
-                at: row.place)
+                at: row.location)
         }
         var read = try reader.builder.plan(name: plan["name"]?.label)
         read.drawing = reader.drawing(of: rows, size: Position(plan["size"], "width", "height"))
@@ -107,8 +107,8 @@ struct PretixReader {
             guard !builder.isFull else { return }
             let names = [row["row_number"]?.label, row["row_label"]?.label].compactMap(\.self)
             guard let id = names.first(where: { !$0.isEmpty }) else {
-                builder.complain(
-                    "the row has no \"row_number\"; add one in pretix", at: row.place)
+                builder.recordError(
+                    "the row has no \"row_number\"; add one in pretix", at: row.location)
                 continue
             }
             let (first, start) = (seats.count, corner + (Position(row["position"]) ?? .zero))
@@ -118,23 +118,24 @@ struct PretixReader {
             for seat in nodes {
                 guard !builder.isFull else { return }
                 guard let label = seat["seat_number"]?.label, !label.isEmpty else {
-                    builder.complain(
-                        "the seat has no \"seat_number\"; add one in pretix", at: seat.place)
+                    builder.recordError(
+                        "the seat has no \"seat_number\"; add one in pretix", at: seat.location)
                     continue
                 }
                 guard let position = Position(seat["position"]) else {
-                    builder.complain(
+                    builder.recordError(
                         "the seat has no position such as {\"x\": 0, \"y\": 0}", value: label,
-                        at: seat.place)
+                        at: seat.location)
                     continue
                 }
                 builder.ignored.read(seat)
                 let category = seat["category"]?.label ?? ""
                 seats.append(
                     Seat(
-                        zone: name ?? "", category: category, row: id, rowPlace: row.place,
+                        zone: name ?? "", category: category, row: id, rowLocation: row.location,
                         seat: PlacedSeat(
-                            label: label, isAccessible: AccessibleWords.areIn(category),
+                            label: label,
+                            isAccessible: AccessibleWords.isAccessible(category: category),
                             position: start + position)))
             }
             let drawn = spacing(of: seats[first...].map(\.seat))
@@ -145,10 +146,12 @@ struct PretixReader {
     /// Whether a name is short enough. If it isn't, an error is recorded. This can't wait for the
     /// builder, because each seat is looked up by its names.
     private mutating func isShort(_ name: String, _ kind: String, _ row: JSONNode) -> Bool {
-        guard name.utf8.count > PlanLimits.textBytes, let reason = PlanLimits.fault(in: name) else {
+        guard name.utf8.count > PlanLimits.textBytes,
+            let reason = PlanLimits.invalidReason(in: name)
+        else {
             return true
         }
-        builder.complain("the \(kind) \(reason)", value: name, at: row.place)
+        builder.recordError("the \(kind) \(reason)", value: name, at: row.location)
         return false
     }
 
@@ -168,7 +171,7 @@ struct PretixReader {
                 rows.append(
                     Row(
                         section: .init(id: section, color: colors[seat.category]), id: seat.row,
-                        place: seat.rowPlace))
+                        location: seat.rowLocation))
             }
             rows[index].seats.append(seat.seat)
         }

@@ -7,7 +7,7 @@ struct RowCell {
 
     private static let plurals = ["rows", "reihen", "tables", "tische"]
 
-    init(_ cell: String) throws(SeatCell.Fault) {
+    init(_ cell: String) throws(SeatCell.ParseError) {
         let entries = cell.split { ",;".contains($0) }.map { String($0).normalized }
         // If an entry is a word of more than three characters, the cell is no list but a name,
         // which may contain a comma.
@@ -15,11 +15,11 @@ struct RowCell {
             ids = try Self.rows(inWords: cell)
             return
         }
-        for entry in try LabelList.continued(entries) {
+        for entry in try LabelList.expand(entries) {
             switch entry {
             case .continuation(let labels): ids.append(labels)
             case .text(let text):
-                if let damage = text.damage { throw SeatCell.Fault(damage) }
+                if let damage = text.damageMessage { throw SeatCell.ParseError(damage) }
                 ids.append(try LabelRange(text)?.labels ?? LabelRun(text))
             }
         }
@@ -27,14 +27,14 @@ struct RowCell {
 
     /// Parses a cell with words, such as `Rows 1-5` or `Box 1`. Throws if it is unclear whether
     /// that is one row or several.
-    private static func rows(inWords cell: String) throws(SeatCell.Fault) -> [LabelRun] {
-        let ambiguous = SeatCell.Fault(
+    private static func rows(inWords cell: String) throws(SeatCell.ParseError) -> [LabelRun] {
+        let ambiguous = SeatCell.ParseError(
             "may be one row or several; write a range such as 1-5, or give each row its own line")
         let words = cell.split(separator: " ")
         let rest = words.dropFirst().joined(separator: " ")
         let lead = String(words.first ?? "")
         guard !LabelRange.isOfLetters(Column.isName(lead, of: .row) ? rest : cell) else {
-            throw LabelRange.letters
+            throw LabelRange.letterRangeError
         }
         if plurals.contains(lead.lowercased()), let range = try LabelRange(rest) {
             return [range.labels]

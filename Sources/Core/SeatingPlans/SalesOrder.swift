@@ -31,12 +31,12 @@ extension SeatingPlan {
     }
 
     /// Moves sections, given by id or name, to the front.
-    mutating func sellFirst(_ names: [String]) throws(PlanFaults) {
+    mutating func sellFirst(_ names: [String]) throws(PlanErrors) {
         for name in names.reversed().map(\.normalized) {
             let index =
                 sections.firstIndex { $0.id == name }
-                ?? sections.firstIndex { $0.name.look == name.look }
-            guard let index else { throw PlanFaults("the file has no section \"\(name.excerpt)\"") }
+                ?? sections.firstIndex { $0.name.looseForm == name.looseForm }
+            guard let index else { throw PlanErrors("the file has no section \"\(name.excerpt)\"") }
             sections.insert(sections.remove(at: index), at: 0)
         }
     }

@@ -4,14 +4,14 @@ import Primitives
 /// `1,3,5`, `1-6, aisle, 7-12`.
 struct SeatCell {
     /// Why a cell names no seats, and how to correct it.
-    struct Fault: Error {
+    struct ParseError: Error {
         let message: String
         init(_ message: String) { self.message = message }
     }
 
     private(set) var places = RowDraft()
     /// The first label that may also be a remark.
-    private(set) var doubtful: String?
+    private(set) var doubtfulLabel: String?
 
     var firstLabel: String? { places.runs.first?.labels.first }
     var lastLabel: String? { places.runs.last?.labels.last }
@@ -19,16 +19,18 @@ struct SeatCell {
     /// Whether the cell is a single number. In a row's only line, that may be the number of seats.
     let isLoneNumber: Bool
 
-    init(_ cell: String) throws(Fault) {
+    init(_ cell: String) throws(ParseError) {
         // The fast path for a short number, which most lines of most files have.
         if 1...4 ~= cell.utf8.count, cell.isDigits {
             places = RowDraft(LabelRun(cell))
             isLoneNumber = true
             return
         }
-        if let damage = cell.damage { throw Fault("\(damage); seats are 12, 1-24 or 1,3,5") }
+        if let damage = cell.damageMessage {
+            throw ParseError("\(damage); seats are 12, 1-24 or 1,3,5")
+        }
         guard !cell.looksLikeDate else {
-            throw Fault(
+            throw ParseError(
                 "may be a range that a spreadsheet turned into a date; write 1..12 to prevent this"
             )
         }
@@ -41,43 +43,49 @@ struct SeatCell {
             let second = Int(parts[1]),
             second == 0 || parts[1].utf8.count == 3 && second - first >= 100
         {
-            throw Fault("may be one number; write two seats as \(first), \(second)")
+            throw ParseError("may be one number; write two seats as \(first), \(second)")
         }
         isLoneNumber = parts.count == 1 && parts[0].idText.isDigits
-        for entry in try LabelList.continued(parts) where places.seatCount <= PlanLimits.seats {
+        for entry in try LabelList.expand(parts) where places.seatCount <= PlanLimits.seats {
             switch entry {
             case .text(let part): try append(part)
             case .continuation(let labels): try append(labels)
             }
         }
         guard places.seatCount <= PlanLimits.seats else {
-            throw Fault("has more than \(PlanLimits.seats) seats")
+            throw ParseError("has more than \(PlanLimits.seats) seats")
         }
         // `left` is a seat in `left, right`, but not in `1-12, left`.
         if parts.count > 1, cell.contains(where: \.isNumber),
             places.runs.contains(where: { SeatWords.positions.contains($0.labels[0].lowercased()) })
         {
-            throw SeatLabel.remark
+            throw SeatLabel.remarkError
         }
     }
 
-    private mutating func append(_ part: String) throws(Fault) {
-        guard !part.isEmpty else { throw Fault("has an empty entry between two commas") }
+    private mutating func append(_ part: String) throws(ParseError) {
+        guard !part.isEmpty else { throw ParseError("has an empty entry between two commas") }
         if SeatWords.aisle.contains(part.lowercased().filter { !"()".contains($0) }) {
             return places.appendAisle()
         }
-        if let damage = part.damage { throw Fault("has \(part.excerpt), which \(damage)") }
+        if let damage = part.damageMessage {
+            throw ParseError("has \(part.excerpt), which \(damage)")
+        }
         guard !Self.lacksCommas(part) else {
-            throw Fault("needs commas between seats, such as 1,3,5")
+            throw ParseError("needs commas between seats, such as 1,3,5")
         }
         let labels = try LabelRange(part)?.labels ?? LabelRun(part.idText)
         // The labels of a range differ only in their numbers.
-        if try SeatLabel.check(labels[0]) == .doubtful { doubtful = doubtful ?? labels[0] }
+        if try SeatLabel.check(labels[0]) == .doubtful {
+            doubtfulLabel = doubtfulLabel ?? labels[0]
+        }
         try append(labels)
     }
 
-    private mutating func append(_ labels: LabelRun) throws(Fault) {
-        if let reason = PlanLimits.fault(in: labels) { throw Fault("the seat \(reason)") }
+    private mutating func append(_ labels: LabelRun) throws(ParseError) {
+        if let reason = PlanLimits.invalidReason(in: labels) {
+            throw ParseError("the seat \(reason)")
+        }
         places.append(labels)
     }
 
@@ -94,14 +102,14 @@ struct SeatCell {
 extension SeatCell {
     /// Marks seats as accessible, according to the line's cell in the Accessible column: all, none,
     /// or those that the cell lists.
-    mutating func mark(by cell: String, _ budget: inout RangeBudget) throws(Fault) {
+    mutating func markAccessible(by cell: String, _ budget: inout RangeBudget) throws(ParseError) {
         let count = places.seatCount
         // In a line with several seats, a number may be a seat's label or a count.
-        if let answer = AccessibleWords.answer(cell), count == 1 || Int(cell) ?? 0 == 0 {
+        if let answer = AccessibleWords.yesOrNo(cell), count == 1 || Int(cell) ?? 0 == 0 {
             if answer { places.markAllAccessible() }
             return
         }
-        let invalidCell = Fault(
+        let invalidCell = ParseError(
             "must be yes, no or seats of this line such as 1,2; a single seat needs a line of its "
                 + "own")
         guard count > 1, !cell.isDigits, let listed = try? SeatCell(cell).places else {

@@ -2,29 +2,29 @@
 /// shapes such as `12`, `12a`, `12 left`, `K`, `VIP1` and `Box 1`. Other words are doubtful,
 /// because no list of remarks is complete.
 enum SeatLabel {
-    static let remark = SeatCell.Fault(
+    static let remarkError = SeatCell.ParseError(
         "has a remark; write only the seats, such as 1-12, 14, and put remarks in another column")
-    static let unknownRange = SeatCell.Fault(
+    static let unknownRangeError = SeatCell.ParseError(
         "is not a range of numbers such as 1-24; list the seats, such as 2a,2b,2c")
 
     /// `doubtful` labels are accepted, but the user gets a note.
     enum Verdict { case usual, doubtful }
 
     /// Classifies a label. Throws if it is clearly something else, such as a remark or a count.
-    static func check(_ label: String) throws(SeatCell.Fault) -> Verdict {
+    static func check(_ label: String) throws(SeatCell.ParseError) -> Verdict {
         if label.isDigits { return .usual }
         guard label.contains(where: { $0.isLetter || $0.isNumber }) else {
-            throw SeatCell.Fault("is a placeholder; write the seats, or remove it")
+            throw SeatCell.ParseError("is a placeholder; write the seats, or remove it")
         }
         let hasPoint = zip(label, label.dropFirst()).contains { $0.isNumber && "./".contains($1) }
         guard !hasPoint, DecimalNumber(label) == nil else {
-            throw SeatCell.Fault("may be a number or several seats; write 12, 1..12 or 1,12")
+            throw SeatCell.ParseError("may be a number or several seats; write 12, 1..12 or 1,12")
         }
-        guard label.last != "-", !label.hasSuffix("…") else { throw unknownRange }
+        guard label.last != "-", !label.hasSuffix("…") else { throw unknownRangeError }
         let number = label.prefix(while: \.isNumber)
         guard number.isEmpty else { return try check(label[number.endIndex...], after: number) }
         guard !label.contains(where: isStray), let verdict = classify(name: label) else {
-            throw remark
+            throw remarkError
         }
         return verdict
     }
@@ -36,7 +36,8 @@ enum SeatLabel {
     }
 
     /// Classifies a label that begins with a number, by what follows the number.
-    private static func check(_ rest: Substring, after number: Substring) throws(SeatCell.Fault)
+    private static func check(_ rest: Substring, after number: Substring) throws(SeatCell
+        .ParseError)
         -> Verdict
     {
         let suffix = rest.drop { " -_".contains($0) }
@@ -44,12 +45,12 @@ enum SeatLabel {
         // Refuse `2x6`, `1:12` and `1 kuni 12`, but accept `1A2`.
         if suffix.last?.isNumber == true {
             guard isAttached, !suffix.contains(where: { $0.isLowercase || isStray($0) }) else {
-                throw unknownRange
+                throw unknownRangeError
             }
             return .usual
         }
-        guard !suffix.contains(where: isStray) else { throw remark }
-        guard !suffix.contains("-") else { throw unknownRange }
+        guard !suffix.contains(where: isStray) else { throw remarkError }
+        guard !suffix.contains("-") else { throw unknownRangeError }
         let isCapitals = suffix.allSatisfy(\.isUppercase)
         let isShort = suffix.count <= 2 || suffix.count == 3 && isCapitals
         let word = suffix.dropLast(suffix.count > 3 && suffix.last == "." ? 1 : 0)
@@ -57,8 +58,8 @@ enum SeatLabel {
             if isCode(word) || isAttached && isShort { return .usual }
             if isShort, isCapitals { return .doubtful }
         }
-        guard number != "1" else { throw remark }
-        throw SeatCell.Fault(
+        guard number != "1" else { throw remarkError }
+        throw SeatCell.ParseError(
             "may be a number of seats, or a seat with a remark; write 1-\(number) or "
                 + "\(number)-\(number), and put remarks in another column")
     }
@@ -74,7 +75,7 @@ enum SeatLabel {
         if hasNumber, words.count <= 2, first.count == 2, first.allSatisfy(\.isUppercase) {
             return .usual
         }
-        guard !lead.isSum, !SeatWords.remarks.contains(lead) else { return nil }
+        guard !lead.isTotalLabel, !SeatWords.remarks.contains(lead) else { return nil }
         let isLink = SeatWords.from.contains(lead) || SeatWords.to.contains(lead)
         let isNoun =
             first.first?.isLowercase != true || SeatWords.kinds.contains(lead)

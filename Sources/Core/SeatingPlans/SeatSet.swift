@@ -31,7 +31,7 @@ struct SeatSet {
     /// Inserts the ids that consist of the prefix and a label.
     @discardableResult
     mutating func insert(_ labels: LabelRun, prefix: String = "", tag: Int = 0) -> Repetition? {
-        let text = prefix + labels.word
+        let text = prefix + labels.stem
         let stem = stems[text, default: stems.count]
         if stem == stems.count { stems[text] = stem }
         var repetition: Repetition?
@@ -56,7 +56,7 @@ struct SeatSet {
     /// Whether each label is in the set, without a prefix.
     func containsEach(of labels: LabelRun) -> [Bool] {
         var answers: [Bool] = []
-        Self.forEachBlock(of: labels, stem: stems[labels.word] ?? -1) { block, _, indices in
+        Self.forEachBlock(of: labels, stem: stems[labels.stem] ?? -1) { block, _, indices in
             let known = blocks[block]?.reduce(0) { $0 | $1.bits } ?? 0
             answers += indices.lazy.map { known & Self.bit(at: $0, of: labels) != 0 }
         }

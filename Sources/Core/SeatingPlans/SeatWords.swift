@@ -64,13 +64,13 @@ enum AccessibleWords {
 
     /// True for a word such as `yes` or `x`, false for `no` or an empty cell, and nil for other
     /// words.
-    static func answer(_ cell: String) -> Bool? {
+    static func yesOrNo(_ cell: String) -> Bool? {
         let word = cell.lowercased()
         return yes.contains(word) ? true : no.contains(word) ? false : nil
     }
 
     /// Whether a price category's name says that its seats are accessible.
-    static func areIn(_ category: String) -> Bool {
+    static func isAccessible(category: String) -> Bool {
         // Searching characters instead of bytes takes quadratic time in a text of flags.
         let name = Array(category.lowercased().utf8)
         return ["wheelchair", "accessible", "rollstuhl", "rollstühl", "barrierefrei"]

@@ -35,7 +35,7 @@ struct SeparatingColumns {
 
     /// Whether the values are yes and no, or traits, which don't name parts of the hall.
     private static func describeSeats(_ values: [String]) -> Bool {
-        Set(values.map(AccessibleWords.answer)) == [true, false]
+        Set(values.map(AccessibleWords.yesOrNo)) == [true, false]
             || values.contains { SeatTrait.mentioned(in: $0).map { $0.trait != .price } == true }
     }
 
@@ -43,9 +43,9 @@ struct SeparatingColumns {
     /// if it divides a row into groups of seats, and doesn't look like prices or other traits.
     mutating func read(
         _ line: TableLine, section: String, rows: [String], seats: Int
-    ) throws(TableLine.Fault) {
+    ) throws(TableLine.LineError) {
         for (index, namesFloors) in columns where index < line.cells.count {
-            let value = line.cells[index].look
+            let value = line.cells[index].looseForm
             guard !value.isEmpty,
                 namesFloors || value.count == 1 || value.contains(where: \.isLetter)
             else { continue }
@@ -61,8 +61,8 @@ struct SeparatingColumns {
             // One verdict is enough for a column.
             columns.removeAll { $0.index == index }
             if !namesFloors, Self.describeSeats([first, line.cells[index]]) { continue }
-            throw TableLine.Fault(
-                place: .init(line: line.number, field: header.cells[index]),
+            throw TableLine.LineError(
+                location: .init(line: line.number, field: header.cells[index]),
                 value: line.cells[index],
                 message: "tells seats of one section apart, but this column is ignored; make it "
                     + "a part of the section's name, or name the column Remark")

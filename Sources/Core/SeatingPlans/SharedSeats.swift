@@ -22,14 +22,16 @@ struct SharedSeats {
     init(of header: TableHeader) {
         let names = header.cells.map(Column.named)
         func namesPrices(_ index: Int) -> Bool {
-            ["categ", "kateg", "tier"].contains(where: header.cells[index].look.hasPrefix)
+            ["categ", "kateg", "tier"].contains(where: header.cells[index].looseForm.hasPrefix)
                 || SeatTrait.mentioned(in: header.cells[index])?.trait == .price
         }
         let section = header.columns[.section]
         let hasPrices = section.map(namesPrices) ?? false
         // A level or a zone may be a price too, but only a database's key can show that.
         let mayHavePrices =
-            section.map { names[$0]?.rank == .lesser || header.cells[$0].look.hasPrefix("zon") }
+            section.map {
+                names[$0]?.rank == .ambiguous || header.cells[$0].looseForm.hasPrefix("zon")
+            }
             ?? false
         self.hasPrices = hasPrices
         keyIndexes = names.indices.filter { index in
@@ -45,7 +47,7 @@ struct SharedSeats {
         guard !keys.isEmpty else { return }
         for (slot, index) in keyIndexes.enumerated() where index < line.cells.count {
             let key = line.cells[index]
-            if !key.isEmpty, !key.isMissingValue { keys[slot] = key.excerpt.look }
+            if !key.isEmpty, !key.isMissingValue { keys[slot] = key.excerpt.looseForm }
         }
         for row in rows { keysOfRows[[section, row]] = keys }
     }
@@ -59,7 +61,8 @@ struct SharedSeats {
             let area = area(of: section)
             for row in rows {
                 let key =
-                    [area, row.id.look.unpadded] + keysOfRows[[section.id, row.id], default: []]
+                    [area, row.id.looseForm.unpadded]
+                    + keysOfRows[[section.id, row.id], default: []]
                 let index = groupIndexes[key, default: groups.count]
                 groupIndexes[key] = index
                 if index == groups.count { groups.append([]) }
@@ -102,5 +105,5 @@ struct SharedSeats {
 
 extension String {
     /// `A7` for `A07`.
-    fileprivate var unpadded: String { SeatNumber(self).map { "\($0.word)\($0.value)" } ?? self }
+    fileprivate var unpadded: String { SeatNumber(self).map { "\($0.stem)\($0.value)" } ?? self }
 }

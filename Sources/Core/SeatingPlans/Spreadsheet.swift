@@ -20,13 +20,13 @@ package struct Spreadsheet<Role: Hashable> {
     package private(set) var columns: [Role: Int] = [:]
     package private(set) var lines: [Line] = []
     /// An error for each line that is left out of `lines`, because its cells don't fit the header.
-    package private(set) var faults: [PlanFault] = []
+    package private(set) var errors: [PlanError] = []
     package let encodingNote: String?
 
     /// - Parameter meaning: gets a header's cell as lower-case letters, and as it is written.
     package init(
         _ file: [UInt8], meaning: (_ letters: String, _ cell: String) -> Meaning?
-    ) throws(PlanFaults) {
+    ) throws(PlanErrors) {
         let text = try FileText(file)
         encodingNote = text.note
         var best = (
@@ -49,7 +49,7 @@ package struct Spreadsheet<Role: Hashable> {
                 !best.meanings.contains(where: { $0?.role == role && $0?.rank ?? rank < rank })
             else { continue }
             guard let other = columns.updateValue(index, forKey: role) else { continue }
-            throw PlanFaults(
+            throw PlanErrors(
                 "means the same as \"\(header[other])\"; rename or remove one of them",
                 value: header[index], at: .init(line: best.line, field: "header"))
         }
@@ -68,38 +68,39 @@ package struct Spreadsheet<Role: Hashable> {
             return isName ? cell.normalized : cell.cellText
         }
         guard let first = cells.first(where: { !$0.isEmpty }), cells != header else { return }
-        if record.isOpen {
-            faults.append(PlanFault(line: record.line, "has a quote that is never closed"))
+        if record.hasUnclosedQuote {
+            errors.append(PlanError(line: record.line, "has a quote that is never closed"))
         } else if cells.dropFirst(header.count).contains(where: { !$0.isEmpty }) {
-            guard !first.isSum else { return }
+            guard !first.isTotalLabel else { return }
             let advice = "put quotes around a cell that contains the separator"
-            faults.append(PlanFault(line: record.line, "has more cells than the header; \(advice)"))
+            errors.append(PlanError(line: record.line, "has more cells than the header; \(advice)"))
         } else {
             let named = columns.compactMapValues { index -> String? in
                 guard index < cells.count, !cells[index].isBlankCell else { return nil }
                 return cells[index]
             }
-            lines.append(Line(number: record.line, cells: named, beginsLikeTotal: first.isSum))
+            lines.append(
+                Line(number: record.line, cells: named, beginsLikeTotal: first.isTotalLabel))
         }
     }
 
     /// The column's name in the header.
     package func name(of role: Role) -> String? { columns[role].map { header[$0] } }
 
-    package func fault(_ line: Line, _ role: Role, _ message: String) -> PlanFault {
-        let location = PlanFault.Place(line: line.number, field: name(of: role))
-        return PlanFault(place: location, value: line.cells[role], message: message)
+    package func makeError(_ line: Line, _ role: Role, _ message: String) -> PlanError {
+        let location = PlanError.Location(line: line.number, field: name(of: role))
+        return PlanError(location: location, value: line.cells[role], message: message)
     }
 
     /// A cell with an id. Throws if a spreadsheet has damaged it, as in `1.2E+11`.
-    package func id(_ line: Line, _ role: Role) throws(PlanFault) -> String? {
-        if let damage = line.cells[role]?.damage { throw fault(line, role, damage) }
+    package func id(_ line: Line, _ role: Role) throws(PlanError) -> String? {
+        if let damage = line.cells[role]?.damageMessage { throw makeError(line, role, damage) }
         return line.cells[role]?.idText
     }
 
     /// A cell with a serial number, which a spreadsheet may have written as `1,001` or `1 001`. A
     /// point stays, because `26.001` is a common form of such numbers.
-    package func serialNumber(_ line: Line, _ role: Role) throws(PlanFault) -> String? {
+    package func serialNumber(_ line: Line, _ role: Role) throws(PlanError) -> String? {
         guard let id = try id(line, role), let text = line.cells[role] else { return nil }
         let groups = text.split(omittingEmptySubsequences: false, whereSeparator: ",. ".contains)
         guard groups.allSatisfy(\.isDigits), 1...3 ~= groups[0].count,
@@ -110,7 +111,7 @@ package struct Spreadsheet<Role: Hashable> {
 
     /// Gives a header's cell one of these roles if a seating plan would, and the name is certain.
     package static func meaning(of cell: String, section: Role, row: Role, seat: Role) -> Meaning? {
-        guard let name = Column.named(by: cell), name.rank < .lesser else { return nil }
+        guard let name = Column.named(by: cell), name.rank < .ambiguous else { return nil }
         let roles: [Column: Role] = [
             .section: section, .sectionName: section, .row: row, .seat: seat,
         ]
@@ -120,9 +121,9 @@ package struct Spreadsheet<Role: Hashable> {
     }
 }
 
-extension PlanFault: Error {
+extension PlanError: Error {
     package init(line: Int?, _ message: String) {
-        self.init(place: Place(line: line), message: message)
+        self.init(location: Location(line: line), message: message)
     }
 }
 

@@ -66,7 +66,8 @@ struct TableHeader {
     private func ambiguousCell(for column: Column) -> Int? {
         cells.indices.first {
             let name = Column.named(by: cells[$0])
-            return name?.column == column && name?.rank == .lesser && !columns.values.contains($0)
+            return name?.column == column && name?.rank == .ambiguous
+                && !columns.values.contains($0)
                 && !source.isOverridden($0)
         }
     }
@@ -76,7 +77,7 @@ struct TableHeader {
         [(Column.section, "Section"), (.row, "Row"), (.seat, "Seat")].compactMap { column, name in
             guard isDoubtful(column), let cell = columns[column].map({ cells[$0] }),
                 column != .section || columns[.sectionName] == nil,
-                [.key, .lesserCode, .lesserKey].contains(Column.named(by: cell)?.rank)
+                [.key, .ambiguousCode, .ambiguousKey].contains(Column.named(by: cell)?.rank)
             else { return nil }
             return "tickets show \(cell.excerpt) as the \(name.lowercased()); if the signs in the "
                 + "hall differ, add a column named \(name)"
@@ -86,7 +87,7 @@ struct TableHeader {
     /// Whether the rows' column has its Czech or Slovak name. In these languages, "a" means "and".
     let isCzech: Bool
 
-    init(_ source: HeaderLine) throws(PlanFaults) {
+    init(_ source: HeaderLine) throws(PlanErrors) {
         self.source = source
         isCzech = source.cells.contains { ["rada", "rad"].contains(Column.letters(of: $0)) }
         var errors = assignColumns()
@@ -98,7 +99,7 @@ struct TableHeader {
                 let name = Column.allCases.lazy.filter({ [columns] in columns[$0] == nil })
                     .compactMap({ $0.similar(to: cell) }).first
             {
-                errors.append(fault(cell, "is unknown; did you mean \"\(name)\"?"))
+                errors.append(makeError(cell, "is unknown; did you mean \"\(name)\"?"))
             } else {
                 unread.append(cell)
                 if endsRange(cell, followsSeats: columns[.seat] == index - 1) {
@@ -106,8 +107,10 @@ struct TableHeader {
                 }
             }
         }
-        if errors.isEmpty, let missing { errors = [fault(nil, missing)] }
-        guard errors.isEmpty else { throw PlanFaults(errors).with(columns: readings()) }
+        if errors.isEmpty, let missingColumnMessage {
+            errors = [makeError(nil, missingColumnMessage)]
+        }
+        guard errors.isEmpty else { throw PlanErrors(errors).with(columns: readings()) }
     }
 
     /// Whether a column's name suggests the last seat of a range: `Last`, `Last seat`, `seat_to`. A
@@ -122,8 +125,8 @@ struct TableHeader {
     }
 
     /// Gives each column to the cell that names it best. Returns errors for cells that tie.
-    private mutating func assignColumns() -> [PlanFault] {
-        var errors: [PlanFault] = []
+    private mutating func assignColumns() -> [PlanError] {
+        var errors: [PlanError] = []
         let names = cells.indices.map {
             source.isOverridden($0) ? nil : Column.named(by: cells[$0])
         }
@@ -140,7 +143,7 @@ struct TableHeader {
             let advice =
                 "means the same as \"\(cells[indexes[0]].excerpt)\"; rename or remove one of them"
             for index in indexes.dropFirst() where rank < .derived {
-                errors.append(fault(cells[index], advice))
+                errors.append(makeError(cells[index], advice))
             }
         }
         // A Rang is a tier in German, but a row in French.
@@ -165,7 +168,7 @@ struct TableHeader {
     }
 
     /// The error message if a column that every plan needs is missing.
-    private var missing: String? {
+    private var missingColumnMessage: String? {
         let hasStanding = columns[.standing] != nil || columns[.quantity] != nil
         if columns[.seat] == nil, !(hasStanding && columns[.section] != nil) {
             return
@@ -175,7 +178,7 @@ struct TableHeader {
         return "no column is named Row; add one, and split a code such as 12A into its row and seat"
     }
 
-    private func fault(_ cell: String?, _ message: String) -> PlanFault {
-        PlanFault(place: source.place, value: cell, message: message)
+    private func makeError(_ cell: String?, _ message: String) -> PlanError {
+        PlanError(location: source.location, value: cell, message: message)
     }
 }

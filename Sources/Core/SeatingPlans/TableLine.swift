@@ -3,8 +3,8 @@ import Primitives
 /// One line of a table of seats, whose cells are read by their columns' meanings.
 struct TableLine {
     /// Why a line can't be read.
-    struct Fault: Error {
-        let place: PlanFault.Place
+    struct LineError: Error {
+        let location: PlanError.Location
         let value: String?
         let message: String
     }
@@ -16,12 +16,12 @@ struct TableLine {
     let number: Int
     let cells: [String]
     private let header: TableHeader
-    private let isOpen: Bool
+    private let hasUnclosedQuote: Bool
 
     init(_ record: DelimitedText.Record, _ header: TableHeader) {
         number = record.line
         cells = record.cells.map(\.cellText)
-        isOpen = record.isOpen
+        hasUnclosedQuote = record.hasUnclosedQuote
         self.header = header
     }
 
@@ -44,28 +44,29 @@ struct TableLine {
         Column.allCases.allSatisfy { columns.contains($0) || self[$0].isEmpty }
     }
 
-    func place(_ column: Column) -> PlanFault.Place {
-        PlanFault.Place(line: number, field: header.columns[column].map(header.name))
+    func location(_ column: Column) -> PlanError.Location {
+        PlanError.Location(line: number, field: header.columns[column].map(header.name))
     }
 
-    func fault(_ column: Column, _ message: String) -> Fault {
-        Fault(place: place(column), value: text(column), message: message)
+    func makeError(_ column: Column, _ message: String) -> LineError {
+        LineError(location: location(column), value: text(column), message: message)
     }
 
     /// Refuses lines whose cells aren't aligned with their columns, and lines of totals.
-    func requireShape() throws(Fault) {
-        let location = PlanFault.Place(line: number)
-        guard !isOpen else {
-            throw Fault(
-                place: location, value: nil, message: "the quote that begins here is never closed")
+    func requireShape() throws(LineError) {
+        let location = PlanError.Location(line: number)
+        guard !hasUnclosedQuote else {
+            throw LineError(
+                location: location, value: nil,
+                message: "the quote that begins here is never closed")
         }
         // The label of a line of totals is in the first column, even if that column is ignored.
-        if !header.columns.values.contains(0), cells[0].isSum {
-            throw Fault(place: location, value: cells[0], message: Self.totalMessage)
+        if !header.columns.values.contains(0), cells[0].isTotalLabel {
+            throw LineError(location: location, value: cells[0], message: Self.totalMessage)
         }
         if let extra = cells.dropFirst(header.cells.count).first(where: { !$0.isEmpty }) {
-            throw Fault(
-                place: location, value: extra,
+            throw LineError(
+                location: location, value: extra,
                 message: "is past the last column; name every column, and put a list of seats in "
                     + "quotes, such as \"1,3,5\""
             )
@@ -73,99 +74,106 @@ struct TableLine {
     }
 
     /// The id of the section.
-    func id(_ column: Column) throws(Fault) -> String { try checked(try word(column), column) }
+    func id(_ column: Column) throws(LineError) -> String {
+        try checked(try requiredID(column), column)
+    }
 
     /// The rows that the line describes: `A`, `1-20` or `A,B,C`.
-    func rows(_ budget: inout RangeBudget) throws(Fault) -> [String] {
-        let cell = try word(.row)
+    func rows(_ budget: inout RangeBudget) throws(LineError) -> [String] {
+        let cell = try requiredID(.row)
         let runs: [LabelRun]
-        do { runs = try RowCell(cell).ids } catch { throw fault(.row, error.message) }
+        do { runs = try RowCell(cell).ids } catch { throw makeError(.row, error.message) }
         let count = runs.reduce(0) { $0 + $1.count }
         if count == 1, runs[0][0] == cell { return [try checked(cell, .row)] }
         guard count <= PlanLimits.rows else {
-            throw fault(.row, "has more than \(PlanLimits.rows) rows")
+            throw makeError(.row, "has more than \(PlanLimits.rows) rows")
         }
-        if let reason = runs.lazy.compactMap({ PlanLimits.fault(in: $0) }).first {
-            throw fault(.row, "the row \(reason)")
+        if let reason = runs.lazy.compactMap({ PlanLimits.invalidReason(in: $0) }).first {
+            throw makeError(.row, "the row \(reason)")
         }
-        do { try budget.spend(rows: count - runs.count) } catch { throw fault(.row, error.message) }
+        do { try budget.spend(rows: count - runs.count) } catch {
+            throw makeError(.row, error.message)
+        }
         return runs.flatMap(\.self)
     }
 
     /// The cell's text as an id. Throws if it is empty, damaged, or the label of a total.
-    private func word(_ column: Column) throws(Fault) -> String {
+    private func requiredID(_ column: Column) throws(LineError) -> String {
         let text = self[column].idText
-        guard !text.isEmpty else { throw fault(column, "is empty; fill it in on each line") }
-        if let damage = text.damage { throw fault(column, damage) }
-        guard !text.isSum else { throw fault(column, Self.totalMessage) }
+        guard !text.isEmpty else { throw makeError(column, "is empty; fill it in on each line") }
+        if let damage = text.damageMessage { throw makeError(column, damage) }
+        guard !text.isTotalLabel else { throw makeError(column, Self.totalMessage) }
         if column == .row, text.looksLikeDate {
-            throw fault(column, "may be a row name that a spreadsheet turned into a date")
+            throw makeError(column, "may be a row name that a spreadsheet turned into a date")
         }
         return text
     }
 
     /// The text of an optional column, such as a name or a colour.
-    func detail(_ column: Column) throws(Fault) -> String? {
-        try text(column).map { text throws(Fault) in try checked(text, column) }
+    func detail(_ column: Column) throws(LineError) -> String? {
+        try text(column).map { text throws(LineError) in try checked(text, column) }
     }
 
-    private func checked(_ text: String, _ column: Column) throws(Fault) -> String {
-        if let reason = PlanLimits.fault(in: text) { throw fault(column, reason) }
+    private func checked(_ text: String, _ column: Column) throws(LineError) -> String {
+        if let reason = PlanLimits.invalidReason(in: text) { throw makeError(column, reason) }
         return text
     }
 
     /// The seats of each row, with the accessible ones marked.
-    func seats(inEachOf rows: [String], _ budget: inout RangeBudget) throws(Fault) -> SeatCell {
+    func seats(inEachOf rows: [String], _ budget: inout RangeBudget) throws(LineError) -> SeatCell {
         guard let cell = text(.seat) else {
             let advice = text(.quantity).map(\.excerpt).map { "; for \($0) seats, write 1-\($0)" }
             guard header.columns[.seat] != nil else {
-                throw fault(.row, "has no seats, because no column is named Seat\(advice ?? "")")
+                throw makeError(
+                    .row, "has no seats, because no column is named Seat\(advice ?? "")")
             }
-            if let advice { throw fault(.seat, "is empty\(advice)") }
+            if let advice { throw makeError(.seat, "is empty\(advice)") }
             let mayBeSection = !header.hasSections && self[.row].count > 3
-            throw fault(.seat, "is empty" + (mayBeSection ? "; \(Self.sectionAdvice)" : ""))
+            throw makeError(.seat, "is empty" + (mayBeSection ? "; \(Self.sectionAdvice)" : ""))
         }
-        if let reason = PlanLimits.controlFault(in: cell) { throw fault(.seat, reason) }
+        if let reason = PlanLimits.controlCharacterReason(in: cell) {
+            throw makeError(.seat, reason)
+        }
         if cell.contains(" a "), header.isCzech {
-            throw fault(.seat, "may mean \"and\" or \"to\"; write 1, 12 or 1-12")
+            throw makeError(.seat, "may mean \"and\" or \"to\"; write 1, 12 or 1-12")
         }
         var seats: SeatCell
-        do { seats = try SeatCell(cell) } catch { throw fault(.seat, error.message) }
+        do { seats = try SeatCell(cell) } catch { throw makeError(.seat, error.message) }
         try requireNoRangeEnd(after: seats.lastLabel ?? "")
-        do { try seats.mark(by: self[.accessible], &budget) } catch {
-            throw fault(.accessible, error.message)
+        do { try seats.markAccessible(by: self[.accessible], &budget) } catch {
+            throw makeError(.accessible, error.message)
         }
         let seatCount = seats.places.seatCount * rows.count
         guard seatCount <= PlanLimits.seats else {
-            throw fault(.seat, "makes \(seatCount) seats; the limit is \(PlanLimits.seats)")
+            throw makeError(.seat, "makes \(seatCount) seats; the limit is \(PlanLimits.seats)")
         }
         if text(.quantity) != nil, try count(.quantity) != seatCount {
-            throw fault(.quantity, "doesn't match this line's number of seats, \(seatCount)")
+            throw makeError(.quantity, "doesn't match this line's number of seats, \(seatCount)")
         }
         do { try budget.spend(seats: seats.places.runs.count * max(0, rows.count - 1)) } catch {
-            throw fault(.seat, error.message)
+            throw makeError(.seat, error.message)
         }
         return seats
     }
 
     /// Refuses a line whose seats continue in another column, because they would get lost.
-    private func requireNoRangeEnd(after last: String) throws(Fault) {
+    private func requireNoRangeEnd(after last: String) throws(LineError) {
         for index in header.rangeEnds.prefix(while: { $0 < cells.count }) {
             let end = cells[index].idText
             guard end != last, (try? SeatCell(end)) != nil,
                 end.contains(where: \.isNumber) == last.contains(where: \.isNumber)
             else { continue }
-            throw Fault(
-                place: .init(line: number, field: header.cells[index]), value: end,
+            throw LineError(
+                location: .init(line: number, field: header.cells[index]), value: end,
                 message: "may end a range; write it in one column, such as 1-24, or name this "
                     + "column Remark to have it ignored")
         }
     }
 
     /// How many standing places the line adds to its section. Nil if the line has seats.
-    func standingPlaces() throws(Fault) -> Int? {
+    func standingPlaces() throws(LineError) -> Int? {
         let places: Int
-        switch AccessibleWords.answer(self[.standing]) {
+        switch AccessibleWords.yesOrNo(self[.standing]) {
         case false?:
             guard text(.quantity) != nil, self[.row].isEmpty, self[.seat].isEmpty else {
                 return nil
@@ -173,24 +181,25 @@ struct TableLine {
             places = try count(.quantity)
         case true?:
             guard text(.quantity) != nil else {
-                throw fault(.standing, "must be a number of places, such as 400")
+                throw makeError(.standing, "must be a number of places, such as 400")
             }
             places = try count(.quantity)
         case nil:
             places = try count(.standing)
         }
         for column in [Column.row, .seat] where !self[column].isEmpty {
-            throw fault(column, "must be empty for standing places, which have no rows or seats")
+            throw makeError(
+                column, "must be empty for standing places, which have no rows or seats")
         }
         return places
     }
 
-    private func count(_ column: Column) throws(Fault) -> Int {
+    private func count(_ column: Column) throws(LineError) -> Int {
         let text = self[column]
         // 1.000 is a thousand in German, but one elsewhere.
         let isGrouped = text.contains(".") && text.split(separator: ".").last?.count == 3
         guard !isGrouped, let number = DecimalNumber(text)?.wholeNumber else {
-            throw fault(column, "must be a whole number, written as 1200")
+            throw makeError(column, "must be a whole number, written as 1200")
         }
         return number
     }
@@ -214,10 +223,10 @@ struct RangeBudget {
     /// - Parameters:
     ///   - rows: the number of rows for which a line is repeated.
     ///   - seats: the number of seats, or runs of them, that are handled one by one.
-    mutating func spend(rows: Int = 0, seats: Int = 0) throws(SeatCell.Fault) {
+    mutating func spend(rows: Int = 0, seats: Int = 0) throws(SeatCell.ParseError) {
         steps += rows * Self.stepsOfRow + seats
         guard !isSpent else {
-            throw SeatCell.Fault(
+            throw SeatCell.ParseError(
                 "the ranges up to here name too many rows and seats; correct their ends, or write "
                     + "all seats of a row in one line")
         }

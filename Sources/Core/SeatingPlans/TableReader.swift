@@ -49,7 +49,7 @@ struct TableReader {
 
     /// Reads the table. If it is refused, this tries again without the columns that may have been
     /// misread. A table that works is never read another way, so these retries rename no seats.
-    static func read(_ text: [UInt8], overrides: [ColumnOverride]) throws(PlanFaults) -> Table {
+    static func read(_ text: [UInt8], overrides: [ColumnOverride]) throws(PlanErrors) -> Table {
         let line: HeaderLine
         do { line = try HeaderLine(in: text, overrides: overrides) } catch {
             throw error.with(columns: [])
@@ -61,7 +61,7 @@ struct TableReader {
         }
     }
 
-    private static func read(_ text: [UInt8], below line: HeaderLine) throws(PlanFaults) -> Table {
+    private static func read(_ text: [UInt8], below line: HeaderLine) throws(PlanErrors) -> Table {
         let named = try TableHeader(line)
         let missing = MissingValues(in: text, named)
         var header = named.withoutNeedlessKeys(in: text)
@@ -86,7 +86,7 @@ struct TableReader {
     /// their database names.
     private static func readDroppingDoubtfulColumns(
         _ text: [UInt8], _ header: TableHeader
-    ) throws(PlanFaults) -> Table {
+    ) throws(PlanErrors) -> Table {
         do { return try readLines(text, header) } catch {
             for doubtful in header.doubtfulColumns {
                 let simpler = doubtful.reduce(header) { $0.ignoring($1) }
@@ -103,7 +103,7 @@ struct TableReader {
         }
     }
 
-    private static func readLines(_ text: [UInt8], _ header: TableHeader) throws(PlanFaults)
+    private static func readLines(_ text: [UInt8], _ header: TableHeader) throws(PlanErrors)
         -> Table
     {
         var reader = TableReader(header: header)
@@ -125,13 +125,14 @@ struct TableReader {
             notes: reader.notes + order.notes + neighbours.notes + shared)
     }
 
-    private mutating func finish() throws(PlanFaults) -> SeatingPlan {
+    private mutating func finish() throws(PlanErrors) -> SeatingPlan {
         try unnamed.requireIgnorable()
         // If reading has stopped early, the remaining lines might have resolved these errors.
         if !isStopped {
             endHeading()
-            for lineError in loneNumbers.faults {
-                builder.complain(lineError.message, value: lineError.value, at: lineError.place)
+            for lineError in loneNumbers.errors {
+                builder.recordError(
+                    lineError.message, value: lineError.value, at: lineError.location)
             }
         }
         return try builder.plan(name: nil)
@@ -184,7 +185,7 @@ struct TableReader {
     private mutating func read(_ line: TableLine) {
         guard !line.isEmpty, line.cells != header.cells else { return }
         unnamed.read(line)
-        do throws(TableLine.Fault) {
+        do throws(TableLine.LineError) {
             try line.requireShape()
             let section = try section(of: line)
             guard !line.hasOnly([.section, .sectionName, .color]) else {
@@ -193,18 +194,18 @@ struct TableReader {
             }
             if let places = try line.standingPlaces() {
                 describing.readHall(of: line)
-                builder.add(standing: places, to: section, at: line.place(.section))
+                builder.add(standing: places, to: section, at: line.location(.section))
             } else {
                 try addSeats(of: line, to: section)
             }
         } catch {
-            builder.complain(error.message, value: error.value, at: error.place)
+            builder.recordError(error.message, value: error.value, at: error.location)
         }
     }
 
     private mutating func addSeats(
         of line: TableLine, to section: PlanBuilder.SectionText
-    ) throws(TableLine.Fault) {
+    ) throws(TableLine.LineError) {
         let names = try line.rows(&budget)
         for row in names { try requireOneSpelling(of: row, in: [section.id], line, .row) }
         // A line with an error is still a line of its rows.
@@ -214,7 +215,7 @@ struct TableReader {
         found = seats
         try separating.read(line, section: section.id, rows: names, seats: seats.places.seatCount)
         shared.read(line, section: section.id, rows: names)
-        if let label = seats.doubtful {
+        if let label = seats.doubtfulLabel {
             doubtfulLabels.append("\"\(label)\" in line \(line.number)")
         }
         var places = seats.places
@@ -222,14 +223,14 @@ struct TableReader {
             places.markAllAccessible()
         }
         for row in names {
-            builder.add(places, toRow: row, of: section, at: line.place(.seat))
+            builder.add(places, toRow: row, of: section, at: line.location(.seat))
         }
     }
 
     /// The section that the line names, or the one above it.
     private mutating func section(
         of line: TableLine
-    ) throws(TableLine.Fault) -> PlanBuilder.SectionText {
+    ) throws(TableLine.LineError) -> PlanBuilder.SectionText {
         let column = header.sectionColumn
         guard header.hasSections, !(header.allowsMissingSections && line[column].isMissingValue)
         else {
@@ -238,7 +239,7 @@ struct TableReader {
         guard !line[column].isEmpty else {
             guard let section else {
                 guard mayLackSection else {
-                    throw line.fault(column, "is empty; fill in the section's name")
+                    throw line.makeError(column, "is empty; fill in the section's name")
                 }
                 lineWithoutSection = lineWithoutSection ?? line.number
                 return .init(id: "", color: try line.detail(.color))
@@ -260,8 +261,8 @@ struct TableReader {
     private mutating func endHeading() {
         if let heading, !heading.isUsed {
             let advice = header.hasSections ? "fill in its rows and seats" : TableLine.sectionAdvice
-            let lineError = heading.line.fault(.section, "has no seats; \(advice)")
-            builder.complain(lineError.message, value: lineError.value, at: lineError.place)
+            let lineError = heading.line.makeError(.section, "has no seats; \(advice)")
+            builder.recordError(lineError.message, value: lineError.value, at: lineError.location)
         }
         heading = nil
     }
@@ -270,14 +271,14 @@ struct TableReader {
     /// probably mean the same section.
     private mutating func requireOneSpelling(
         of id: String, in parents: [String], _ line: TableLine, _ column: Column
-    ) throws(TableLine.Fault) {
-        let key = parents + [id.look]
+    ) throws(TableLine.LineError) {
+        let key = parents + [id.looseForm]
         guard let first = spellings[key] else {
             spellings[key] = (id, line.number)
             return
         }
         guard first.text == id else {
-            throw line.fault(
+            throw line.makeError(
                 column, "is spelled \"\(first.text)\" in line \(first.line); use one spelling")
         }
     }

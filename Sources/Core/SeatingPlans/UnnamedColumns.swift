@@ -26,14 +26,14 @@ struct UnnamedColumns {
     var filled: [Int] { values.keys.sorted() }
 
     /// Throws if a column may hold sections or seats.
-    func requireIgnorable() throws(PlanFaults) {
+    func requireIgnorable() throws(PlanErrors) {
         for (index, cells) in values.sorted(by: { $0.key < $1.key }) {
             guard !header.source.ignored.contains(index), let advice = advice(for: cells, at: index)
             else { continue }
-            throw PlanFaults(
+            throw PlanErrors(
                 "column \(index + 1) has no name, but contains \"\(cells[0].excerpt)\"; "
                     + "\(advice), or name it Remark to have it ignored",
-                at: header.source.place)
+                at: header.source.location)
         }
     }
 

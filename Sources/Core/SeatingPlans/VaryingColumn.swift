@@ -1,8 +1,8 @@
 /// Watches an ignored column of a table whose values mention no `SeatTrait`. If they differ within
 /// a section, or name several halls, the user gets a note on what is lost.
 ///
-/// For example, a column `Entrance` with the values North and South in one section leads to the
-/// note that tickets name no entrance.
+/// For example, a column `AdmissionBasis` with the values North and South in one section leads to
+/// the note that tickets name no entrance.
 struct VaryingColumn {
     private static let losses: [(words: Set<String>, loss: String)] = [
         (

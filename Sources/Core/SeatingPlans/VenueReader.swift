@@ -3,7 +3,7 @@ import HTTPProtocol
 /// Reads a seating plan in Holdfast's own format: a body of `POST /venues`, or a venue from the
 /// API's answer.
 enum VenueReader {
-    static func read(_ document: JSONValue) throws(PlanFaults) -> (
+    static func read(_ document: JSONValue) throws(PlanErrors) -> (
         plan: SeatingPlan, notes: [String]
     ) {
         var builder = PlanBuilder()
@@ -17,17 +17,19 @@ enum VenueReader {
                 let name = builder.label("name", of: section)
             else { continue }
             guard ids.insert(id).inserted else {
-                builder.complain("is the id of an earlier section", value: id, at: section.place)
+                builder.recordError(
+                    "is the id of an earlier section", value: id, at: section.location)
                 continue
             }
             let text = PlanBuilder.SectionText(id: id, name: name, color: section["color"]?.label)
             if let standing = section["standing"] {
                 guard let count = standing.value.integer, section["rows"] == nil else {
-                    builder.complain(
-                        "must be a number of places, in a section without rows", at: standing.place)
+                    builder.recordError(
+                        "must be a number of places, in a section without rows",
+                        at: standing.location)
                     continue
                 }
-                builder.add(standing: Int(count), to: text, at: section.place)
+                builder.add(standing: Int(count), to: text, at: section.location)
             } else {
                 for row in builder.elements("rows", of: section) {
                     guard !builder.isFull else { break }
@@ -46,13 +48,13 @@ extension PlanBuilder {
         requireKnown(["id", "seats"], of: row)
         guard let id = label("id", of: row) else { return }
         guard let seats = row["seats"] else {
-            return complain("the row has no \"seats\"", value: id, at: row.place)
+            return recordError("the row has no \"seats\"", value: id, at: row.location)
         }
         guard let places = places(seats, row) else { return }
         guard places.seatCount > 0 else {
-            return complain("the row has no seats", value: id, at: row.place)
+            return recordError("the row has no seats", value: id, at: row.location)
         }
-        add(places, toRow: id, of: section, at: row.place)
+        add(places, toRow: id, of: section, at: row.location)
     }
 
     /// Reads a row's seats, which are a range or a list. Nil after an error.
@@ -62,9 +64,9 @@ extension PlanBuilder {
                 0...Int64(UInt32.max) ~= first, first <= last, last <= UInt32.max,
                 last - first < PlanLimits.seats
             else {
-                complain(
+                recordError(
                     "must be {\"from\": 1, \"to\": 20}, with at most \(PlanLimits.seats) seats",
-                    at: seats.place)
+                    at: seats.location)
                 return nil
             }
             return RowDraft(LabelRun(from: Int(first), count: Int(last - first) + 1))
@@ -76,16 +78,16 @@ extension PlanBuilder {
             } else if let label = (seat["id"] ?? seat).label {
                 let isAccessible = seat["accessible"]?.value == .boolean(true)
                 if let mark = seat["accessible"], !isAccessible, mark.value != .boolean(false),
-                    mark.label.flatMap(AccessibleWords.answer) != false
+                    mark.label.flatMap(AccessibleWords.yesOrNo) != false
                 {
-                    complain("must be true or false", at: mark.place)
+                    recordError("must be true or false", at: mark.location)
                 }
                 requireKnown(["id", "accessible"], of: seat)
                 places.append(LabelRun(label), isAccessible: isAccessible)
             } else {
-                complain(
+                recordError(
                     "must be a string, null for an aisle, or {\"id\": \"7\", \"accessible\": true}",
-                    at: seat.place)
+                    at: seat.location)
                 return nil
             }
         }
@@ -99,7 +101,7 @@ extension PlanBuilder {
         ignored.read(node)
         for member in members where !names.contains(where: { "\($0)" == member.key }) {
             guard let name = similarName(to: member.key, among: names) else { continue }
-            complain("\"\(member.key.excerpt)\" is unknown; use \"\(name)\"", at: node.place)
+            recordError("\"\(member.key.excerpt)\" is unknown; use \"\(name)\"", at: node.location)
         }
     }
 }

@@ -44,7 +44,7 @@ extension CommandBatch {
 
     package init(decoding bytes: [UInt8]) throws(CommandCodecError) {
         var reader = try Self.reader(of: bytes)
-        (featureLevel, stamp) = try reader.head()
+        (featureLevel, stamp) = try reader.batchHeader()
         guard featureLevel <= .current else { throw .unknownLevel(featureLevel) }
         commands = []
         while reader.hasMore { commands.append(try reader.command()) }
@@ -59,6 +59,6 @@ extension CommandBatch {
         of bytes: [UInt8]
     ) -> (level: FeatureLevel, stamp: WallTime)? {
         guard var reader = try? reader(of: bytes) else { return nil }
-        return try? reader.head()
+        return try? reader.batchHeader()
     }
 }

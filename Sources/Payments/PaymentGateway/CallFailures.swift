@@ -27,7 +27,8 @@ struct CallFailures {
 
     /// Records the result of a call.
     /// - Parameter status: nil if there was no answer.
-    mutating func note(_ operation: OutgoingCall.Operation, _ status: Int?, at now: MonotonicTime) {
+    mutating func record(_ operation: OutgoingCall.Operation, _ status: Int?, at now: MonotonicTime)
+    {
         let status = status ?? 503
         // A 400 usually concerns the buyer's data. A payment's creation has no such data, so there
         // it means that our request or the account is wrong.

@@ -35,7 +35,7 @@ struct CallQueue<Element> {
             operations.map {
                 Lane(
                     operation: $0, isForRefunds: isForRefunds,
-                    waiting: Ring(capacity: limits.underWayMax))
+                    waiting: Ring(capacity: limits.conversationsMax))
             }
         }
         self.limits = limits
@@ -66,7 +66,7 @@ struct CallQueue<Element> {
 
     /// The next call, if one may begin now.
     mutating func next(at now: MonotonicTime) -> Element? {
-        guard pace.opensAt <= now, let lane = firstOpen(at: now) else { return nil }
+        guard pace.nextCallAt <= now, let lane = nextReadyLane(at: now) else { return nil }
         pace.take(at: now)
         paces[lanes[lane].operation.rawValue].take(at: now)
         count -= 1
@@ -79,12 +79,14 @@ struct CallQueue<Element> {
 
     /// When `next` will return a call. Nil if the queue is empty, or has only refunds that wait for
     /// other refunds to end.
-    var opensAt: MonotonicTime? {
-        lanes.indices.filter(mayProceed).map(opensAt(lane:)).min().map { max($0, pace.opensAt) }
+    var nextCallAt: MonotonicTime? {
+        lanes.indices.filter(mayProceed).map(nextCallAt(lane:)).min().map {
+            max($0, pace.nextCallAt)
+        }
     }
 
-    private func opensAt(lane: Int) -> MonotonicTime {
-        paces[lanes[lane].operation.rawValue].opensAt
+    private func nextCallAt(lane: Int) -> MonotonicTime {
+        paces[lanes[lane].operation.rawValue].nextCallAt
     }
 
     private func mayProceed(lane: Int) -> Bool {
@@ -94,9 +96,9 @@ struct CallQueue<Element> {
 
     /// The most urgent lane that may make a call now. Among equally urgent lanes, it picks the one
     /// whose rate limit has allowed a call for longest.
-    private func firstOpen(at now: MonotonicTime) -> Int? {
-        lanes.indices.filter { mayProceed(lane: $0) && opensAt(lane: $0) <= now }.min { a, b in
-            (lanes[a].urgency, opensAt(lane: a)) < (lanes[b].urgency, opensAt(lane: b))
+    private func nextReadyLane(at now: MonotonicTime) -> Int? {
+        lanes.indices.filter { mayProceed(lane: $0) && nextCallAt(lane: $0) <= now }.min { a, b in
+            (lanes[a].urgency, nextCallAt(lane: a)) < (lanes[b].urgency, nextCallAt(lane: b))
         }
     }
 }
@@ -108,7 +110,7 @@ package struct CallLimits: Hashable, Sendable {
     /// The most calls a second of all operations together.
     package var callsPerSecond: Int
     /// The most conversations (requests in progress) at once. Further ones are refused.
-    package var underWayMax: Int
+    package var conversationsMax: Int
     /// The most calls in flight.
     package var connectionsMax: Int
     /// The most calls in flight that belong to refunds.
@@ -136,7 +138,7 @@ package struct CallLimits: Hashable, Sendable {
         callsPerSecond = self.operationsPerSecond * adapter.callsPerSecond / usual
         let scaled = max(50, 50 * self.operationsPerSecond / usual)
         connectionsMax = callsAtOnce ?? min(Self.range.upperBound, scaled)
-        underWayMax = connectionsMax + 4_096
+        conversationsMax = connectionsMax + 4_096
         refundCallsMax = max(1, connectionsMax / 8)
     }
 
@@ -157,9 +159,9 @@ package struct CallLimits: Hashable, Sendable {
     /// The pause before the next attempt: 500 ms after the first, then 1 s, and so on, each
     /// shortened by up to a half.
     /// - Parameter random: a random number, which determines the jitter.
-    func pause(afterTries tries: Int, share: UInt64) -> Milliseconds {
+    func pause(afterTries tries: Int, random: UInt64) -> Milliseconds {
         let full = min(pauseMax.rawValue, pauseMin.rawValue << Int64(min(tries - 1, 10)))
-        return Milliseconds(full - Int64(share % UInt64(max(1, full / 2))))
+        return Milliseconds(full - Int64(random % UInt64(max(1, full / 2))))
     }
 }
 
@@ -183,13 +185,13 @@ struct CallPace: Hashable, Sendable {
     }
 
     /// When the next call may begin.
-    var opensAt: MonotonicTime {
+    var nextCallAt: MonotonicTime {
         MonotonicTime(nanoseconds: due > tolerance ? due - tolerance : 0)
     }
 
     /// Counts a call that begins now, which must not be before `nextCallAt`.
     mutating func take(at now: MonotonicTime) {
-        invariant(now >= opensAt, "a call before its time")
+        invariant(now >= nextCallAt, "a call before its time")
         due = max(due, now.nanoseconds) + interval
     }
 }

@@ -12,14 +12,14 @@ import Telemetry
 /// loop.
 final class ConversationRunner {
     /// What receives a call's answer: a conversation, or the caller of `make`.
-    private enum Purpose {
+    private enum Recipient {
         case conversation(any Conversation, completion: (Finding) -> Void)
         case single(completion: (WebResponse?) -> Void)
     }
 
     /// A conversation or a single call that hasn't ended.
     private struct Running {
-        var purpose: Purpose
+        var recipient: Recipient
         /// Whether this is a refund, which nobody waits for.
         let isRefund: Bool
         var call: OutgoingCall
@@ -79,7 +79,7 @@ final class ConversationRunner {
         switch conversation.begin() {
         case .end(let finding): completion(finding)
         case .call(let call):
-            let purpose = Purpose.conversation(conversation, completion: completion)
+            let purpose = Recipient.conversation(conversation, completion: completion)
             guard begin(purpose, isRefund: isRefund, with: call) else {
                 return completion(
                     .problem(
@@ -94,15 +94,15 @@ final class ConversationRunner {
         if !begin(.single(completion: completion), isRefund: false, with: call) { completion(nil) }
     }
 
-    private func begin(_ purpose: Purpose, isRefund: Bool, with call: OutgoingCall) -> Bool {
-        guard running.count < limits.underWayMax,
+    private func begin(_ purpose: Recipient, isRefund: Bool, with call: OutgoingCall) -> Bool {
+        guard running.count < limits.conversationsMax,
             !queue.isFull(for: call.operation, ofRefund: isRefund)
         else {
             metrics.refusedConversations.add()
             return false
         }
         lastID += 1
-        running[lastID] = Running(purpose: purpose, isRefund: isRefund, call: call)
+        running[lastID] = Running(recipient: purpose, isRefund: isRefund, call: call)
         queue.add(lastID, for: call.operation, ofRefund: isRefund)
         makeCalls()
         return true
@@ -112,13 +112,13 @@ final class ConversationRunner {
     func takeAnswers() {
         for answer in link.takeAnswers() {
             connections -= 1
-            if answer.response == nil { errorLog.noteSilence(answer.failure, at: loop.now) }
-            take(answer.response, for: answer.call)
+            if answer.response == nil { errorLog.recordNoResponse(answer.failure, at: loop.now) }
+            handleResponse(answer.response, for: answer.call)
         }
         makeCalls()
     }
 
-    private func take(_ response: WebResponse?, for id: UInt64) {
+    private func handleResponse(_ response: WebResponse?, for id: UInt64) {
         guard let entry = running[id] else { return }
         if entry.isRefund { queue.endRefundCall() }
         metrics.count(entry.call.operation, response, from: entry.sentAt, to: loop.now)
@@ -127,15 +127,15 @@ final class ConversationRunner {
         // still succeed without an optional field.
         let isRefused = entry.call.operation == .createPayment && response?.status == 400
         let wasRefused = entry.wasRefused || isRefused
-        if case .conversation = entry.purpose, !isRefused {
-            failures.note(entry.call.operation, response?.status, at: loop.now)
+        if case .conversation = entry.recipient, !isRefused {
+            failures.record(entry.call.operation, response?.status, at: loop.now)
         }
         if entry.tries < limits.triesMax, adapter.shouldRepeat(entry.call, after: response) {
-            let pause = limits.pause(afterTries: entry.tries, share: random.next())
+            let pause = limits.pause(afterTries: entry.tries, random: random.next())
             loop.schedule(after: pause) { [weak self] in self?.enqueue(id) }
             return
         }
-        switch entry.purpose {
+        switch entry.recipient {
         case .single(let completion):
             running[id] = nil
             completion(response)
@@ -146,15 +146,15 @@ final class ConversationRunner {
                 if wasRefused, case .problem(let problem) = finding,
                     problem.status == .unprocessableContent
                 {
-                    failures.note(.createPayment, 400, at: loop.now)
+                    failures.record(.createPayment, 400, at: loop.now)
                 }
                 if let rejection = conversation.rejection {
-                    errorLog.note(rejection, at: loop.now)
+                    errorLog.record(rejection, at: loop.now)
                 }
                 completion(finding)
             case .call(let call):
                 running[id] = Running(
-                    purpose: .conversation(conversation, completion: completion),
+                    recipient: .conversation(conversation, completion: completion),
                     isRefund: entry.isRefund, call: call, wasRefused: wasRefused)
                 queue.add(id, for: call.operation, ofRefund: entry.isRefund)
             }
@@ -176,7 +176,7 @@ final class ConversationRunner {
             link.send(call.request, as: id)
         }
         metrics.waitingCalls.set(Int64(queue.count))
-        metrics.callsUnderWay.set(Int64(connections))
+        metrics.callsInFlight.set(Int64(connections))
         scheduleNext()
     }
 
@@ -185,7 +185,7 @@ final class ConversationRunner {
     private func scheduleNext() {
         if let timer { loop.cancel(timer) }
         timer = nil
-        guard connections < limits.connectionsMax, let opensAt = queue.opensAt else { return }
+        guard connections < limits.connectionsMax, let opensAt = queue.nextCallAt else { return }
         timer = loop.schedule(after: opensAt.milliseconds(since: loop.now) + Milliseconds(1)) {
             [weak self] in self?.makeCalls()
         }

@@ -7,7 +7,7 @@ import Telemetry
 struct GatewayMetrics {
     let refusedConversations: Counter
     let waitingCalls: Gauge
-    let callsUnderWay: Gauge
+    let callsInFlight: Gauge
     let notices: Labeled<NoticeOutcome, Counter>
     let webhooks: Labeled<WebhookOutcome, Counter>
     /// One counter for each pair of operation and outcome.
@@ -32,7 +32,7 @@ struct GatewayMetrics {
             "provider_call_seconds", "Time from a call to its response, or to giving up.")
         waitingCalls = registry.gauge(
             "provider_calls_waiting", "Calls waiting until the provider's limits allow them.")
-        callsUnderWay = registry.gauge(
+        callsInFlight = registry.gauge(
             "provider_calls_under_way", "Calls in progress at the provider.")
         refusedConversations = registry.counter(
             "provider_refused_requests_total",

@@ -5,7 +5,7 @@ import SystemIO
 ///
 /// Calls are identified by their subject, such as a payment's id, so that none runs twice at once.
 /// If a node times out and asks again, its new request waits for the same call.
-struct OpenCalls<Waiter> {
+struct InFlightCalls<Waiter> {
     private(set) var waiting: [String: [UInt64: Waiter]] = [:]
     private var lastTicket: UInt64 = 0
 
@@ -15,7 +15,7 @@ struct OpenCalls<Waiter> {
         fileprivate let number: UInt64
     }
 
-    func isUnderWay(_ subject: String) -> Bool { waiting[subject] != nil }
+    func isInFlight(_ subject: String) -> Bool { waiting[subject] != nil }
 
     /// Adds a waiter. If it is the first for its subject, the caller must begin the call.
     mutating func add(_ waiter: Waiter, for subject: String) -> Ticket {
@@ -37,7 +37,7 @@ struct OpenCalls<Waiter> {
 
 /// Ensures that a request is answered exactly once: by its result or by its timeout, whichever
 /// comes first.
-final class Reply {
+final class PendingReply {
     private let loop: EventLoop
     private var timer: TimerID?
 
@@ -51,7 +51,7 @@ final class Reply {
 
     /// Cancels the timeout. Returns true if the caller may answer, or false if the request was
     /// already answered.
-    func end() -> Bool {
+    func claim() -> Bool {
         guard let timer = timer.take() else { return false }
         loop.cancel(timer)
         return true

@@ -9,7 +9,7 @@ import SystemIO
 ///
 /// It polls each minute, and less and less often while nobody pays. It doesn't repeat a notice that
 /// a node has accepted, as long as it remembers it. Its calls also show whether the account works.
-final class Reviewer {
+final class MissedEventPoller {
     /// Looks up the subject of an event, and notifies the nodes.
     typealias Relay = (any Conversation, _ completion: @escaping (RelayOutcome) -> Void) -> Void
 
@@ -18,7 +18,7 @@ final class Reviewer {
     private let runner: ConversationRunner
     private let relay: Relay
     private var timer: TimerID?
-    private var pause = Reviewer.pauseMin
+    private var pause = MissedEventPoller.pauseMin
     /// Whether there were payments since the last review began.
     private var hasTraffic = false
     /// The ids of the events that need no further notice. When the set is full, it replaces
@@ -67,7 +67,7 @@ final class Reviewer {
     }
 
     /// Records payment activity.
-    func noteTraffic() {
+    func didSeePayment() {
         hasTraffic = true
         guard pause > Self.pauseMin, let timer else { return }
         loop.cancel(timer)
@@ -113,7 +113,7 @@ final class Reviewer {
             let new = found.items.filter {
                 !self.handled.contains($0.id) && !self.handledBefore.contains($0.id)
             }
-            tell(new[...]) { [weak self] allAccepted in
+            relayEach(new[...]) { [weak self] allAccepted in
                 guard let self else { return }
                 guard allAccepted, let next = found.next, number < Self.pagesMax else {
                     return finish()
@@ -125,19 +125,19 @@ final class Reviewer {
 
     /// Sends the notices one at a time, so that payments don't have to wait.
     /// - Parameter completion: gets false if no node accepts a notice.
-    private func tell(
+    private func relayEach(
         _ items: ArraySlice<ReviewPage.Item>, completion: @escaping (Bool) -> Void
     ) {
         guard let item = items.first else { return completion(true) }
         relay(item.conversation) { [weak self] outcome in
             guard let self else { return }
             switch outcome {
-            case .told, .known, .irrelevant: remember(item.id)
+            case .delivered, .alreadyReported, .irrelevant: remember(item.id)
             // A person has to resolve this item, and the others must not wait for that.
             case .failed(let problem) where problem.status == .badGateway: break
-            case .failed, .untaken: return completion(false)
+            case .failed, .undelivered: return completion(false)
             }
-            tell(items.dropFirst(), completion: completion)
+            relayEach(items.dropFirst(), completion: completion)
         }
     }
 

@@ -19,20 +19,20 @@ extension PaymentGateway {
     private static let earlyConfirmationAgeMax = Milliseconds.seconds(10)
 
     /// Creates the payment, or waits for the call that is already creating it.
-    func create(_ terms: PaymentTerms, _ key: String, _ slot: ResponsePlace) {
-        let isFirst = !creates.isUnderWay(terms.id)
+    func create(_ terms: PaymentTerms, _ key: String, _ slot: ResponseSlot) {
+        let isFirst = !creates.isInFlight(terms.id)
         joinCall(terms.id, in: \.creates, slot)
         guard isFirst else { return }
         let deadline = loop.now + .paymentAnswerTimeout
         runner.begin(adapter.conversation(for: .create(terms), key: key, at: loop.instant.wall)) {
             [weak self] finding in
             guard let self else { return }
-            note(finding)
+            record(finding)
             // Confirm only if the original request is still waiting. If it has timed out, its node
             // may be cancelling the payment.
             for waiter in creates.end(terms.id) {
                 if waiter == slot, confirmEarly(finding, terms, slot, by: deadline) { continue }
-                respond(awaitingConfirm(finding), at: waiter)
+                respond(maskingStaleStatus(finding), at: waiter)
             }
         }
         readReceiptAddress(for: terms)
@@ -41,7 +41,7 @@ extension PaymentGateway {
     /// Confirms the new payment at once, if the node has allowed that and there is time left.
     /// - Returns: false if the confirmation is left to a separate call.
     private func confirmEarly(
-        _ finding: Finding, _ terms: PaymentTerms, _ slot: ResponsePlace,
+        _ finding: Finding, _ terms: PaymentTerms, _ slot: ResponseSlot,
         by deadline: MonotonicTime
     ) -> Bool {
         let age = terms.beganAt.map { loop.instant.wall - $0 } ?? .zero
@@ -80,7 +80,7 @@ extension PaymentGateway {
         let token = confirmation.token
         var confirmation = confirmation
         confirmation.receiptAddress = confirmation.receiptAddress ?? receipts[token]
-        let isFirst = !confirms.isUnderWay(reference)
+        let isFirst = !confirms.isInFlight(reference)
         let ticket = confirms.add(waiter, for: reference)
         loop.schedule(after: timeout) { [weak self] in
             guard let self, let waiter = confirms.remove(ticket) else { return }
@@ -91,22 +91,22 @@ extension PaymentGateway {
             for: .confirm(confirmation), key: key, at: loop.instant.wall)
         runner.begin(conversation) { [weak self] finding in
             guard let self else { return }
-            note(finding)
+            record(finding)
             if case .payment = finding { receipts.remove(token) }
             let waiting = confirms.end(reference)
             for waiter in waiting { respond(waiter.answer(for: finding), at: waiter.slot) }
             // All requests have timed out. A notice gives the nodes the result before they poll
             // again.
-            if waiting.isEmpty, let event = finding.event { tell(event) { _ in } }
-            for resume in earlyNews.end(reference) { resume() }
+            if waiting.isEmpty, let event = finding.event { notifyNodes(event) { _ in } }
+            for resume in earlyEvents.end(reference) { resume() }
         }
     }
 
     /// Reports `requiresConfirmation` as `processing` while a confirm is in flight, so that the
     /// node doesn't confirm the payment again because of a stale status.
-    func awaitingConfirm(_ finding: Finding) -> Finding {
+    func maskingStaleStatus(_ finding: Finding) -> Finding {
         guard case .payment(var payment) = finding, payment.status == .requiresConfirmation,
-            confirms.isUnderWay(payment.reference)
+            confirms.isInFlight(payment.reference)
         else { return finding }
         payment.status = .processing
         return .payment(payment)
@@ -114,7 +114,7 @@ extension PaymentGateway {
 
     /// The answer to a confirm that has timed out.
     private func stillProcessing(_ reference: String) -> Finding {
-        guard var payment = recent[reference] else { return .problem(Self.isSlow) }
+        guard var payment = recent[reference] else { return .problem(Self.slowProviderProblem) }
         payment.status = .processing
         payment.action = nil
         return .payment(payment)
@@ -123,7 +123,7 @@ extension PaymentGateway {
 
 /// A node's request that waits for a confirmation.
 struct ConfirmWaiter {
-    let slot: ResponsePlace
+    let slot: ResponseSlot
     /// The new payment, if the request is a create with an early confirmation.
     var created: ProviderPayment?
 

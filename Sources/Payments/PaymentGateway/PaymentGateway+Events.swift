@@ -24,25 +24,25 @@ extension PaymentGateway {
 
     /// Handles a provider's webhook. If it needs a notice, it is acknowledged only after a node has
     /// accepted the notice.
-    func take(_ webhook: IncomingRequest, at slot: ResponsePlace) {
+    func handleWebhook(_ webhook: IncomingRequest, at slot: ResponseSlot) {
         let headers = WebHeaders(webhook.head.fields)
         switch adapter.read(webhook: webhook.body, headers, at: loop.instant.wall) {
         case .forged:
             logger.warn("rejected a webhook without a valid signature")
-            end(.forged, slot)
-        case .irrelevant: end(.irrelevant, slot)
-        case .relevant where served.areStrangers(to: webhook.body): end(.irrelevant, slot)
+            answerWebhook(.forged, slot)
+        case .irrelevant: answerWebhook(.irrelevant, slot)
+        case .relevant where served.isForOtherGroups(webhook.body): answerWebhook(.irrelevant, slot)
         case .relevant(let conversation):
-            let reply = Reply(loop, timeout: Self.webhookTimeout) { [weak self] in
-                self?.end(.postponed, slot)
+            let reply = PendingReply(loop, timeout: Self.webhookTimeout) { [weak self] in
+                self?.answerWebhook(.postponed, slot)
             }
             relay(conversation) { [weak self] outcome in
-                guard let self, reply.end() else { return }
+                guard let self, reply.claim() else { return }
                 switch outcome {
-                case .told: end(.told, slot)
-                case .known: end(.known, slot)
-                case .irrelevant: end(.irrelevant, slot)
-                case .failed, .untaken: end(.postponed, slot)
+                case .delivered: answerWebhook(.told, slot)
+                case .alreadyReported: answerWebhook(.known, slot)
+                case .irrelevant: answerWebhook(.irrelevant, slot)
+                case .failed, .undelivered: answerWebhook(.postponed, slot)
                 }
             }
         }
@@ -51,13 +51,13 @@ extension PaymentGateway {
     /// Looks up the subject of an event, and notifies the nodes. If the payment is being confirmed,
     /// this first waits for that answer, which usually makes the lookup unnecessary.
     func relay(_ lookup: any Conversation, completion: @escaping (RelayOutcome) -> Void) {
-        guard let reference = lookup.news?.reference, confirms.isUnderWay(reference) else {
+        guard let reference = lookup.eventHint?.reference, confirms.isInFlight(reference) else {
             return relayNow(lookup, completion)
         }
-        let ticket = earlyNews.add(
+        let ticket = earlyEvents.add(
             { [unowned self] in relayNow(lookup, completion) }, for: reference)
         loop.schedule(after: Self.earlyEventDelayMax) { [weak self] in
-            if let resume = self?.earlyNews.remove(ticket) { resume() }
+            if let resume = self?.earlyEvents.remove(ticket) { resume() }
         }
     }
 
@@ -66,25 +66,26 @@ extension PaymentGateway {
     ) {
         // A cached final result saves the lookup, unless the event may report a success that the
         // cache doesn't have.
-        if let hint = lookup.news, let result = recent.result(of: hint.reference, at: loop.now),
+        if let hint = lookup.eventHint,
+            let result = recent.result(of: hint.reference, at: loop.now),
             result.payment.status == .succeeded || !hint.mayBeSuccess
         {
-            guard !result.isReported else { return completion(.known) }
+            guard !result.isReported else { return completion(.alreadyReported) }
             return passOn(.payment(result.payment), completion)
         }
         runner.begin(lookup) { [weak self] finding in
-            self?.note(finding)
+            self?.record(finding)
             self?.passOn(finding, completion)
         }
     }
 
     private func passOn(_ finding: Finding, _ completion: @escaping (RelayOutcome) -> Void) {
         if case .problem(let problem) = finding { return completion(.failed(problem)) }
-        guard let event = awaitingConfirm(finding).event else { return completion(.irrelevant) }
-        tell(event) { completion($0 ? .told : .untaken) }
+        guard let event = maskingStaleStatus(finding).event else { return completion(.irrelevant) }
+        notifyNodes(event) { completion($0 ? .delivered : .undelivered) }
     }
 
-    private func end(_ end: WebhookOutcome, _ slot: ResponsePlace) {
+    private func answerWebhook(_ end: WebhookOutcome, _ slot: ResponseSlot) {
         metrics.webhooks[end].add()
         switch end {
         case .told, .known, .irrelevant: respond(.json { $0.field("received", true) }, at: slot)
@@ -99,13 +100,13 @@ extension PaymentGateway {
     }
 
     /// Sends a notice. `completion` gets whether a node has accepted it.
-    func tell(_ event: PaymentEvent, completion: @escaping (Bool) -> Void) {
+    func notifyNodes(_ event: PaymentEvent, completion: @escaping (Bool) -> Void) {
         notices.announce(event) { [weak self] end in
-            self?.metrics.notices[end == .taken ? .taken : .untaken].add()
-            if end == .taken, case .payment(let payment) = event {
-                self?.recent.noteReported(payment)
+            self?.metrics.notices[end == .accepted ? .taken : .untaken].add()
+            if end == .accepted, case .payment(let payment) = event {
+                self?.recent.didReport(payment)
             }
-            completion(end == .taken)
+            completion(end == .accepted)
         }
     }
 }
@@ -113,14 +114,14 @@ extension PaymentGateway {
 /// What became of a provider's event.
 enum RelayOutcome {
     /// A node has accepted the notice.
-    case told
+    case delivered
     /// A node already has the payment's result.
-    case known
+    case alreadyReported
     case irrelevant
     /// The lookup has failed.
     case failed(ProviderProblem)
     /// No node accepted the notice.
-    case untaken
+    case undelivered
 }
 
 /// The groups whose nodes call this program. A group is one of several clusters, and each of our
@@ -131,13 +132,13 @@ enum RelayOutcome {
 struct ServedGroups {
     private var groups: Set<GroupID> = []
 
-    mutating func note(payment id: String) {
+    mutating func record(payment id: String) {
         if let group = GroupID(ofID: id.utf8) { groups.insert(group) }
     }
 
     /// Whether a webhook names payments or refunds, but only those of other groups. If that isn't
     /// certain, the result is false, and the nodes decide.
-    func areStrangers(to webhook: [UInt8]) -> Bool {
+    func isForOtherGroups(_ webhook: [UInt8]) -> Bool {
         let named = webhook.split(separator: UInt8(ascii: "\""))
             .filter { $0.starts(with: "pay_".utf8) || $0.starts(with: "ref_".utf8) }
             .compactMap { GroupID(ofID: $0) }

@@ -48,15 +48,15 @@ package final class PaymentGateway {
     let logger: Logger
     private let errorLog: ThrottledErrorLog
     private var server: HTTPServer<PaymentGateway>?
-    private var reviewer: Reviewer?
+    private var eventPoller: MissedEventPoller?
     /// The creations in flight, by our id of the payment.
-    var creates = OpenCalls<ResponsePlace>()
+    var creates = InFlightCalls<ResponseSlot>()
     /// The confirmations in flight, by the provider's id of the payment.
-    var confirms = OpenCalls<ConfirmWaiter>()
+    var confirms = InFlightCalls<ConfirmWaiter>()
     /// The refunds in flight, by our id of the refund.
-    private(set) var refunds = OpenCalls<ResponsePlace>()
+    private(set) var refunds = InFlightCalls<ResponseSlot>()
     /// Webhooks that have overtaken the answer to a confirm, by the provider's id.
-    var earlyNews = OpenCalls<() -> Void>()
+    var earlyEvents = InFlightCalls<() -> Void>()
     var recent: RecentPayments
     private(set) var served = ServedGroups()
     private var refundPauses = RefundPauses()
@@ -102,7 +102,7 @@ package final class PaymentGateway {
         server = try HTTPServer(
             loop: loop, listener: try ListeningSocket(at: configuration.listen),
             limits: serverLimits, service: self)
-        reviewer = Reviewer(
+        eventPoller = MissedEventPoller(
             loop: loop, adapter: adapter, runner: runner, nodeCount: configuration.nodes.count
         ) {
             [unowned self] lookup, completion in relay(lookup, completion: completion)
@@ -127,26 +127,26 @@ package final class PaymentGateway {
     /// Stops accepting connections, and closes the open ones after their answers. Keep calling
     /// `iterate` until `hasNoConnections`. There is no need to wait for calls to the provider.
     package func stop() {
-        reviewer = nil
+        eventPoller = nil
         server?.drain()
     }
 
     // MARK: nodes
 
-    private func serve(_ request: PaymentRequest, key: String, at slot: ResponsePlace) {
+    private func serve(_ request: PaymentRequest, key: String, at slot: ResponseSlot) {
         switch request {
         case .create(let terms):
-            served.note(payment: terms.id)
-            reviewer?.noteTraffic()
+            served.record(payment: terms.id)
+            eventPoller?.didSeePayment()
             create(terms, key, slot)
-        case .fetch(let id, nil) where creates.isUnderWay(id): joinCall(id, in: \.creates, slot)
+        case .fetch(let id, nil) where creates.isInFlight(id): joinCall(id, in: \.creates, slot)
         case .fetch(let id, let reference):
             let known = reference ?? recent.reference(of: id)
             answerFromCacheOrForward(reference: known, .fetch(id: id, reference: known), key, slot)
         case .confirm(let confirmation):
             confirm(confirmation, key, ConfirmWaiter(slot: slot), within: .paymentAnswerTimeout)
         case .cancel(_, let reference)
-        where confirms.isUnderWay(reference) && !adapter.canCancelDuringConfirm:
+        where confirms.isInFlight(reference) && !adapter.canCancelDuringConfirm:
             respond(
                 .problem(
                     ProviderProblem(.serviceUnavailable, "the payment is already being confirmed")),
@@ -162,38 +162,38 @@ package final class PaymentGateway {
     /// Answers from the cache if it is too soon to ask the provider again.
     /// - Parameter reference: the provider's id of the payment, if it is known.
     private func answerFromCacheOrForward(
-        reference: String?, _ request: PaymentRequest, _ key: String, _ slot: ResponsePlace
+        reference: String?, _ request: PaymentRequest, _ key: String, _ slot: ResponseSlot
     ) {
         if let reference,
-            let payment = recent.resting(
-                reference, isBeingConfirmed: confirms.isUnderWay(reference), at: loop.now)
+            let payment = recent.freshPayment(
+                reference, isBeingConfirmed: confirms.isInFlight(reference), at: loop.now)
         {
-            return respond(awaitingConfirm(.payment(payment)), at: slot)
+            return respond(maskingStaleStatus(.payment(payment)), at: slot)
         }
         forward(request, key, slot)
     }
 
     /// Runs the request's conversation, and answers with its result, or with 503 if that takes too
     /// long.
-    private func forward(_ request: PaymentRequest, _ key: String, _ slot: ResponsePlace) {
-        let reply = Reply(loop, timeout: .paymentAnswerTimeout) { [weak self] in
-            self?.respond(.problem(Self.isSlow), at: slot)
+    private func forward(_ request: PaymentRequest, _ key: String, _ slot: ResponseSlot) {
+        let reply = PendingReply(loop, timeout: .paymentAnswerTimeout) { [weak self] in
+            self?.respond(.problem(Self.slowProviderProblem), at: slot)
         }
         let conversation = adapter.conversation(for: request, key: key, at: loop.instant.wall)
         runner.begin(conversation) { [weak self] finding in
             guard let self else { return }
-            note(finding)
-            if reply.end() { respond(awaitingConfirm(finding), at: slot) }
+            record(finding)
+            if reply.claim() { respond(maskingStaleStatus(finding), at: slot) }
         }
     }
 
     /// Makes the refund, unless it is already in flight, or was refused a moment ago.
     private func refund(
-        _ terms: RefundTerms, _ request: PaymentRequest, _ key: String, _ slot: ResponsePlace
+        _ terms: RefundTerms, _ request: PaymentRequest, _ key: String, _ slot: ResponseSlot
     ) {
         let id = terms.id
-        let isFirst = !refunds.isUnderWay(id)
-        if isFirst, let finding = refundPauses.finding(of: terms, at: loop.now) {
+        let isFirst = !refunds.isInFlight(id)
+        if isFirst, let finding = refundPauses.cachedResult(of: terms, at: loop.now) {
             return respond(finding, at: slot)
         }
         joinCall(id, in: \.refunds, slot)
@@ -201,48 +201,48 @@ package final class PaymentGateway {
         let conversation = adapter.conversation(for: request, key: key, at: loop.instant.wall)
         runner.begin(conversation, isRefund: true) { [weak self] finding in
             guard let self else { return }
-            note(finding)
-            refundPauses.note(finding, of: terms, at: loop.now)
+            record(finding)
+            refundPauses.record(finding, of: terms, at: loop.now)
             let waiting = refunds.end(id)
             for slot in waiting { respond(finding, at: slot) }
             // The node won't ask about the refund again for a while, so notify it.
-            if waiting.isEmpty, let event = finding.event { tell(event) { _ in } }
+            if waiting.isEmpty, let event = finding.event { notifyNodes(event) { _ in } }
         }
     }
 
     /// Makes a request wait for the call with this id. After the timeout, it is answered with 503.
     func joinCall(
         _ id: String,
-        in calls: ReferenceWritableKeyPath<PaymentGateway, OpenCalls<ResponsePlace>>,
-        _ slot: ResponsePlace
+        in calls: ReferenceWritableKeyPath<PaymentGateway, InFlightCalls<ResponseSlot>>,
+        _ slot: ResponseSlot
     ) {
         let ticket = self[keyPath: calls].add(slot, for: id)
         loop.schedule(after: .paymentAnswerTimeout) { [weak self] in
             guard let self, let slot = self[keyPath: calls].remove(ticket) else { return }
-            respond(.problem(Self.isSlow), at: slot)
+            respond(.problem(Self.slowProviderProblem), at: slot)
         }
     }
 
-    static let isSlow = ProviderProblem(
+    static let slowProviderProblem = ProviderProblem(
         .serviceUnavailable, "the provider has not responded yet")
 
     /// Caches a payment, or logs a problem.
-    func note(_ finding: Finding) {
+    func record(_ finding: Finding) {
         switch finding {
-        case .payment(let payment): recent.note(payment, at: loop.now)
-        case .refund(let refund) where refund.lacksFunds: errorLog.noteLowBalance(at: loop.now)
+        case .payment(let payment): recent.record(payment, at: loop.now)
+        case .refund(let refund) where refund.lacksFunds: errorLog.recordLowBalance(at: loop.now)
         case .refund, .dispute: break
-        case .problem(let problem): errorLog.note(problem, at: loop.now)
+        case .problem(let problem): errorLog.record(problem, at: loop.now)
         }
     }
 
-    func respond(_ finding: Finding, at slot: ResponsePlace) {
+    func respond(_ finding: Finding, at slot: ResponseSlot) {
         switch finding {
         case .payment(let payment):
             // An answer counts as reported only if the provider lets either a cancel or a confirm
             // win, never both. Otherwise, another copy of this program may have told the nodes that
             // the payment is cancelled, and only a notice is sure to reach them.
-            if adapter.canCancelDuringConfirm { recent.noteAnswer(payment) }
+            if adapter.canCancelDuringConfirm { recent.didAnswer(payment) }
             respond(payment.response, at: slot)
         case .refund(let refund): respond(.json { refund.writeProviderRefund(to: &$0) }, at: slot)
         case .dispute(let dispute): respond(.json { dispute.writeDispute(to: &$0) }, at: slot)
@@ -250,21 +250,21 @@ package final class PaymentGateway {
         }
     }
 
-    func respond(_ response: HTTPResponse, at slot: ResponsePlace) {
+    func respond(_ response: HTTPResponse, at slot: ResponseSlot) {
         server?.respond(at: slot, with: response)
     }
 
     /// Answers `GET /v1/form`. If `--provider-url` is set, the first request tries to fetch the
     /// form's script from there, because a stand-in serves it, and a proxy in front of the provider
     /// doesn't.
-    private func respondWithForm(at slot: ResponsePlace) {
+    private func respondWithForm(at slot: ResponseSlot) {
         if let form { return respond(withIncident(.json { form.writeForm(to: &$0) }), at: slot) }
         runner.make(adapter.formCall) { [weak self] response in
             guard let self else { return }
             switch response?.status {
             case 200?: form = adapter.form(from: providerURL)
             case (201...428)?: form = adapter.form(from: nil)
-            default: return respond(withIncident(Self.isSlow.response), at: slot)
+            default: return respond(withIncident(Self.slowProviderProblem.response), at: slot)
             }
             respondWithForm(at: slot)
         }
@@ -273,18 +273,18 @@ package final class PaymentGateway {
     /// Adds a header that describes a problem with the account, if there is one. It goes with the
     /// form because nodes ask for that all the time.
     private func withIncident(_ response: HTTPResponse) -> HTTPResponse {
-        notices.reporting(
-            reviewer?.incident ?? runner.failures.incident(at: loop.now), in: response)
+        notices.addingIncident(
+            eventPoller?.incident ?? runner.failures.incident(at: loop.now), in: response)
     }
 }
 
 extension PaymentGateway: HTTPService {
-    package func screen(_ head: RequestHead, on _: ConnectionID) -> Screening {
+    package func validateHead(_ head: RequestHead, on _: ConnectionID) -> HeadDecision {
         let isWebhook = PathSegments(head.path).segment(0, is: "webhooks")
         return .accept(bodyBytesMax: isWebhook ? Self.webhookBytesMax : PaymentRequest.bodyBytesMax)
     }
 
-    package func respond(to request: IncomingRequest, at slot: ResponsePlace) {
+    package func respond(to request: IncomingRequest, at slot: ResponseSlot) {
         do throws(ProviderProblem) {
             if let paymentRequest = try PaymentRequest(request.head, request.body) {
                 return serve(
@@ -299,7 +299,7 @@ extension PaymentGateway: HTTPService {
             guard path.count == 1 else { throw .noSuchResource }
             if path.segment(0, is: "webhooks") {
                 try request.head.require(.post)
-                return take(request, at: slot)
+                return handleWebhook(request, at: slot)
             }
             let isHealth = path.segment(0, is: "healthz")
             guard isHealth || path.segment(0, is: "metrics") else { throw .noSuchResource }

@@ -55,7 +55,7 @@ struct RefundPauses {
     private static let countMax = 10_000
 
     /// The provider's last answer, if it is too soon to ask again.
-    mutating func finding(of refund: RefundTerms, at now: MonotonicTime) -> Finding? {
+    mutating func cachedResult(of refund: RefundTerms, at now: MonotonicTime) -> Finding? {
         if let pause = pauses[refund.id], now < pause.endsAt { return pause.finding }
         guard let low = lowBalances[refund.currency], refund.amount >= low.amount else {
             return nil
@@ -68,7 +68,7 @@ struct RefundPauses {
     }
 
     /// Records the provider's answer to a refund, which begins, extends or ends a pause.
-    mutating func note(_ finding: Finding, of refund: RefundTerms, at now: MonotonicTime) {
+    mutating func record(_ finding: Finding, of refund: RefundTerms, at now: MonotonicTime) {
         let low = lowBalances[refund.currency]
         if case .refund(let made) = finding, made.lacksFunds {
             return pause(refund, finding, at: now)

@@ -51,7 +51,7 @@ struct RecentPayments {
     }
 
     /// The cached payment, if it is too soon to look it up again.
-    func resting(
+    func freshPayment(
         _ reference: String, isBeingConfirmed: Bool = false, at now: MonotonicTime
     ) -> ProviderPayment? {
         guard let entry = entry(reference) else { return nil }
@@ -80,7 +80,7 @@ struct RecentPayments {
     }
 
     /// Caches the payment's latest state.
-    mutating func note(_ payment: ProviderPayment, at now: MonotonicTime) {
+    mutating func record(_ payment: ProviderPayment, at now: MonotonicTime) {
         let unchanged = entry(payment.reference).flatMap {
             $0.payment.status == payment.status ? $0 : nil
         }
@@ -99,12 +99,12 @@ struct RecentPayments {
     /// Records that a node was answered with this status. That counts as reported, because the node
     /// asks again if the answer is lost. A revised result is the exception, because nodes only ask
     /// about payments that they consider open.
-    mutating func noteAnswer(_ payment: ProviderPayment) {
-        if entry(payment.reference)?.isRevised == false { noteReported(payment) }
+    mutating func didAnswer(_ payment: ProviderPayment) {
+        if entry(payment.reference)?.isRevised == false { didReport(payment) }
     }
 
     /// Records that the nodes have this status.
-    mutating func noteReported(_ payment: ProviderPayment) {
+    mutating func didReport(_ payment: ProviderPayment) {
         guard self[payment.reference]?.status == payment.status else { return }
         current.payments[payment.reference]?.isReported = true
     }

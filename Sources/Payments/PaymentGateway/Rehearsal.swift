@@ -21,8 +21,8 @@ package struct Rehearsal {
     /// Prints a line for each test case.
     /// - Returns: how many differ from what we expect.
     package func run() -> Int {
-        adapter.scenes.count { testCase in
-            let difference = play(testCase)
+        adapter.testCases.count { testCase in
+            let difference = runTestCase(testCase)
             writeToStandardOutput(
                 difference.map { "DIFFERS  \(testCase.name): \($0)\n" }
                     ?? "ok       \(testCase.name)\n")
@@ -32,21 +32,22 @@ package struct Rehearsal {
 
     /// Runs one test case.
     /// - Returns: a description of the first difference, or nil. Later steps would only repeat it.
-    private func play(_ testCase: Scene) -> String? {
+    private func runTestCase(_ testCase: ProviderTestCase) -> String? {
         let terms = PaymentTerms(
-            id: "rehearsal_\(UInt64.random(in: 0...UInt64.max))", amount: Scene.amount,
+            id: "rehearsal_\(UInt64.random(in: 0...UInt64.max))", amount: ProviderTestCase.amount,
             currency: testCase.currency, token: "", beganAt: caller.now,
             purpose: PaymentPurpose(
                 description: "Holdfast's rehearsal: Così fan tutte", order: "ord_rehearsal",
                 event: "evt_rehearsal", reference: "rehearsal"))
         var reference = ""
         for (number, (step, expected)) in zip(1..., testCase.steps) {
-            let mayWait = expected.hasPrefix(Scene.later)
-            let wanted = String(expected.dropFirst(mayWait ? Scene.later.count : 0))
-            var found = take(step, number, of: terms, reference)
+            let mayWait = expected.hasPrefix(ProviderTestCase.laterPrefix)
+            let wanted = String(
+                expected.dropFirst(mayWait ? ProviderTestCase.laterPrefix.count : 0))
+            var found = runStep(step, number, of: terms, reference)
             for _ in 0..<Self.repetitionsMax where mayWait && found.summary != wanted {
                 caller.pause(for: .seconds(2))
-                found = take(step, number, of: terms, reference)
+                found = runStep(step, number, of: terms, reference)
             }
             var summary = found.summary
             if case .payment(let payment) = found {
@@ -63,8 +64,8 @@ package struct Rehearsal {
         return nil
     }
 
-    private func take(
-        _ step: Scene.Step, _ number: Int, of terms: PaymentTerms, _ reference: String
+    private func runStep(
+        _ step: ProviderTestCase.Step, _ number: Int, of terms: PaymentTerms, _ reference: String
     ) -> Finding {
         let id = terms.id
         let request: PaymentRequest
@@ -84,7 +85,7 @@ package struct Rehearsal {
             request = .confirm(
                 PaymentConfirmation(
                     reference: reference, id: id, token: token, receiptAddress: address))
-            mayOmitField = address == Scene.invalidAddress
+            mayOmitField = address == ProviderTestCase.invalidAddress
         case .refund(let amount):
             request = .refund(
                 RefundTerms(

@@ -11,7 +11,7 @@ final class ThrottledErrorLog {
 
     init(logger: Logger) { self.logger = logger }
 
-    func note(_ problem: ProviderProblem, at now: MonotonicTime) {
+    func record(_ problem: ProviderProblem, at now: MonotonicTime) {
         // A 404 is normal, because nodes look for payments that may never have been created.
         guard problem.status != .notFound else { return }
         count(problem.detail, at: now) { times in
@@ -30,7 +30,7 @@ final class ThrottledErrorLog {
 
     /// Logs that the provider has rejected a request of ours. Another card, or another try, won't
     /// help.
-    func note(_ rejection: ProviderRejection, at now: MonotonicTime) {
+    func record(_ rejection: ProviderRejection, at now: MonotonicTime) {
         count("\(rejection.code) \(rejection.parameter)", at: now) { times in
             logger.error(
                 "the provider rejected a request",
@@ -42,14 +42,14 @@ final class ThrottledErrorLog {
     }
 
     /// Logs that a refund waits for the shop's balance.
-    func noteLowBalance(at now: MonotonicTime) {
+    func recordLowBalance(at now: MonotonicTime) {
         count("low balance", at: now) { times in
             logger.warn("refunds wait for your balance at the provider", ["times": .integer(times)])
         }
     }
 
     /// Logs that the provider has not answered a call.
-    func noteSilence(_ reason: String, at now: MonotonicTime) {
+    func recordNoResponse(_ reason: String, at now: MonotonicTime) {
         count(reason, at: now) { times in
             logger.warn(
                 "the provider isn't responding",

@@ -12,9 +12,9 @@ package import Telemetry
 /// Events may be dropped, because the nodes also poll for what they are waiting for.
 package final class PaymentNotifier {
     /// How a delivery ended.
-    package enum End: Hashable, Sendable {
+    package enum Outcome: Hashable, Sendable {
         /// A node has accepted the event.
-        case taken
+        case accepted
         /// No node accepted the event in any round, or too many events were outstanding.
         case dropped
     }
@@ -60,7 +60,9 @@ package final class PaymentNotifier {
     /// Adds the header that nodes show in `/health`, after the words "Payments fail:".
     /// - Parameter incident: a problem of the program itself. It takes priority over a warning
     ///   about the list of nodes.
-    package func reporting(_ incident: String? = nil, in response: HTTPResponse) -> HTTPResponse {
+    package func addingIncident(_ incident: String? = nil, in response: HTTPResponse)
+        -> HTTPResponse
+    {
         let incident = incident ?? list?.incident.map { "their notices are at risk. \($0)" }
         guard let incident, let value = HTTPHeaderValue(incident) else { return response }
         var response = response
@@ -71,7 +73,7 @@ package final class PaymentNotifier {
     /// Sends an event to the nodes.
     /// - Parameter completion: called once, perhaps before this returns.
     package func announce(
-        _ event: PaymentEvent, completion: @escaping (End) -> Void = { _ in }
+        _ event: PaymentEvent, completion: @escaping (Outcome) -> Void = { _ in }
     ) {
         guard !nodes.isEmpty else { return completion(.dropped) }
         guard outstanding < limits.outstandingMax else {
@@ -83,7 +85,7 @@ package final class PaymentNotifier {
         let body = event.body(id: "\(eventPrefix)_\(lastEvent)", at: loop.instant.wall)
         let message = WebhookSender.Message(body: body) { [unowned self] in
             WebhookSignature(body, secret: secret, at: loop.realWall).headers
-        } judge: { [unowned self] result, failures in
+        } retryDelay: { [unowned self] result, failures in
             // This closure returns the pause before the next attempt, or nil to stop. A round tries
             // each node once, without pauses.
             let isAccepted = (try? result.get())?.isSuccess == true
@@ -93,7 +95,7 @@ package final class PaymentNotifier {
             if !isAccepted, rounds < limits.roundsMax { return limits.pause(afterRounds: rounds) }
             outstanding -= 1
             if !isAccepted { dropped += 1 }
-            completion(isAccepted ? .taken : .dropped)
+            completion(isAccepted ? .accepted : .dropped)
             return nil
         }
         sender.deliver(message)

@@ -23,16 +23,16 @@ package protocol Conversation: Sendable {
     var rejection: ProviderRejection? { get }
     /// For a conversation about a provider's event, the payment that the event concerns. Nil for
     /// refunds and disputes.
-    var news: PaymentNews? { get }
+    var eventHint: PaymentEventHint? { get }
 }
 
 extension Conversation {
     package var rejection: ProviderRejection? { nil }
-    package var news: PaymentNews? { nil }
+    package var eventHint: PaymentEventHint? { nil }
 }
 
 /// What a provider's event says about a payment, before any lookup.
-package struct PaymentNews: Sendable {
+package struct PaymentEventHint: Sendable {
     /// The provider's id of the payment.
     package let reference: String
     /// Whether this event may be the one that reports the payment's success. False if a success
@@ -141,7 +141,7 @@ package enum CallUrgency: Int, Comparable, Sendable {
 }
 
 /// The interpretation of a webhook.
-package enum WebhookReading: Sendable {
+package enum WebhookVerdict: Sendable {
     /// It isn't from the provider, or is too old.
     case forged
     /// It is genuine, but of no interest to nodes.
@@ -162,7 +162,7 @@ package protocol ProviderAdapter: Sendable {
         for request: PaymentRequest, key: String, at now: WallTime
     ) -> any Conversation
     /// Checks the signature and reads the webhook.
-    func read(webhook body: [UInt8], _ headers: WebHeaders, at now: WallTime) -> WebhookReading
+    func read(webhook body: [UInt8], _ headers: WebHeaders, at now: WallTime) -> WebhookVerdict
     /// Whether the call should be retried unchanged, after a pause.
     func shouldRepeat(_ call: OutgoingCall, after response: WebResponse?) -> Bool
     /// The provider's limits per second: for one operation, and for all together.
@@ -200,7 +200,7 @@ package protocol ProviderAdapter: Sendable {
         isRehearsal: Bool, calling send: (OutgoingCall) throws -> WebResponse
     ) throws -> String?
     /// The test cases for `--rehearse`: every flow that a test account can run without a browser.
-    var scenes: [Scene] { get }
+    var testCases: [ProviderTestCase] { get }
 }
 
 /// One page of recent events.
@@ -234,12 +234,13 @@ extension PaymentForm {
 }
 
 /// A conversation that is over before its first call.
-struct SettledConversation: Conversation {
+struct FinishedConversation: Conversation {
     let finding: Finding
 
-    var news: PaymentNews? {
+    var eventHint: PaymentEventHint? {
         guard case .payment(let payment) = finding else { return nil }
-        return PaymentNews(reference: payment.reference, mayBeSuccess: payment.status == .succeeded)
+        return PaymentEventHint(
+            reference: payment.reference, mayBeSuccess: payment.status == .succeeded)
     }
 
     func begin() -> ConversationStep { .end(finding) }

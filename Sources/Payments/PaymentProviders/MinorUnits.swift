@@ -31,7 +31,7 @@ struct MinorUnits: Sendable {
     ])
 
     /// The provider's number, or nil if it can't express this amount.
-    func sent(_ amount: Int64, _ currency: String) -> Int64? {
+    func toProvider(_ amount: Int64, _ currency: String) -> Int64? {
         switch exceptions[currency.uppercased()] {
         case nil: return amount
         case .times(let factor): return amount * factor
@@ -41,7 +41,7 @@ struct MinorUnits: Sendable {
     }
 
     /// Converts the provider's number to ISO 4217's minor units, saturating on overflow.
-    func received(_ amount: Int64, _ currency: String) -> Int64 {
+    func fromProvider(_ amount: Int64, _ currency: String) -> Int64 {
         switch exceptions[currency.uppercased()] {
         case nil, .multipleOf: return amount
         case .times(let factor): return amount / factor

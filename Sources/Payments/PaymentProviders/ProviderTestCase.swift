@@ -6,7 +6,7 @@ package import PaymentProtocol
 ///
 /// For example, `[.create: "requires_confirmation", .cancel: "cancelled"]` creates a payment,
 /// cancels it, and checks both answers.
-package struct Scene: Sendable {
+package struct ProviderTestCase: Sendable {
     package enum Step: Sendable {
         case create, fetch, cancel
         /// Looks for the payment without the provider's id.
@@ -28,7 +28,7 @@ package struct Scene: Sendable {
 
     /// The amount of every test payment, in minor units.
     package static let amount: Int64 = 2_000
-    package static let later = "later "
+    package static let laterPrefix = "later "
     package static let invalidAddress = "rehearsal@.example.com"
 
     init(_ name: String, in currency: String = "EUR", _ steps: KeyValuePairs<Step, String>) {

@@ -97,7 +97,7 @@ struct PaymentArguments {
         let isCheck = arguments.has("--check") || arguments.has("--rehearse")
         (self.isCheck, isRehearsal) = (isCheck, arguments.has("--rehearse"))
         func requiredUnlessChecking(_ option: String) throws(UsageError) -> String? {
-            isCheck ? arguments.value(option) : try arguments.needed(option)
+            isCheck ? arguments.value(option) : try arguments.required(option)
         }
         listen =
             isCheck && arguments.value("--listen") == nil ? [] : try arguments.addresses("--listen")
@@ -109,7 +109,7 @@ struct PaymentArguments {
         else {
             throw UsageError("--node: missing")
         }
-        keyFile = try arguments.needed("--key-file")
+        keyFile = try arguments.required("--key-file")
         webhookSecretFile = try requiredUnlessChecking("--webhook-secret-file")
         providerURL = try Self.url("--provider-url", arguments, else: kind.providerURL)
             .withoutTrailingSlashes

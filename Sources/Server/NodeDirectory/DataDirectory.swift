@@ -112,7 +112,7 @@ package struct DataDirectory {
     ///   marker.
     package func disown(keepingEntriesFrom index: LogIndex? = nil) -> StartError {
         do throws(StartError) {
-            try mark(DirectoryLayout.disownedName, index.map { "\($0.rawValue)" } ?? "")
+            try writeMarker(DirectoryLayout.disownedName, index.map { "\($0.rawValue)" } ?? "")
         } catch {
             return error
         }
@@ -138,7 +138,7 @@ package struct DataDirectory {
     }
 
     /// Makes the next startup treat the node's files as damaged.
-    package func distrust() throws(StartError) { try mark(DirectoryLayout.distrustedName) }
+    package func distrust() throws(StartError) { try writeMarker(DirectoryLayout.distrustedName) }
 
     /// Makes the next startup replace the shards' files with those of the downloaded snapshot, and
     /// keep the log.
@@ -150,7 +150,7 @@ package struct DataDirectory {
     }
 
     /// Writes a marker file into the directory.
-    func mark(_ name: String, _ text: String = "") throws(StartError) {
+    func writeMarker(_ name: String, _ text: String = "") throws(StartError) {
         var disk = PosixDisk()
         try failing(as: StartError.disk) { () throws(DiskError) in
             try disk.writeFile(name, in: path, Array(text.utf8))
@@ -158,7 +158,7 @@ package struct DataDirectory {
     }
 
     /// Records the current voters, according to the log.
-    package func note(voters: [NodeID]) throws(DiskError) {
+    package func record(voters: [NodeID]) throws(DiskError) {
         var disk = PosixDisk()
         let ids = voters.map { "\($0)" }.joined(separator: " ")
         try disk.writeFile(DirectoryLayout.votersName, in: path, Array("\(ids)\n".utf8))

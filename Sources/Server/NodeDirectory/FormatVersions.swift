@@ -15,5 +15,5 @@ package enum FormatVersions {
         "peer protocol \(peerProtocol), commands \(commands), files \(files)"
 
     /// Why this machine's SQLite can't handle the files, or nil if it can.
-    package static var libraryFault: String? { SQLiteVersion.running.fault }
+    package static var sqliteProblem: String? { SQLiteVersion.running.tooOldMessage }
 }

@@ -18,15 +18,15 @@ package enum NodeOrigin: Sendable {
 
 /// The result of initialising a node's directory.
 package enum Initialisation: Sendable {
-    case made
+    case created
     /// The cluster has already begun, so the node will get its data from the other members.
-    case madeToReturn
+    case createdToRejoin
     /// The node already existed, and was waiting for a cluster. It founds one at its next startup,
     /// or at once if it is running.
-    case wasTold
+    case foundingRequested
     /// The node already existed, so nothing was done. A start script needn't know whether this is
     /// the first time. The text describes the node's origin.
-    case wasThere(String)
+    case alreadyExists(String)
 }
 
 extension DataDirectory {
@@ -43,11 +43,11 @@ extension DataDirectory {
             let isWaitingForCluster =
                 identity.bootstrap == .none && hadOtherVoters(than: identity.node.node) == nil
             guard origin == .newCluster, isWaitingForCluster else {
-                return .wasThere(identity.beginning)
+                return .alreadyExists(identity.originDescription)
             }
             try requireNewCluster()
-            try mark(DirectoryLayout.newClusterName)
-            return .wasTold
+            try writeMarker(DirectoryLayout.newClusterName)
+            return .foundingRequested
         }
         if origin == .newCluster { try requireNewCluster() }
         let isRejoining = origin == .bootstrapNode && hasClusterBegun
@@ -56,7 +56,7 @@ extension DataDirectory {
         let lock = try lock()
         try removeInitialisation(&disk)
         try requireNoData(&disk)
-        try removeTraces(&disk)
+        try removeFormerNodeFiles(&disk)
         let identity = newIdentity(
             origin == .joiner || isRejoining ? .none : configuration.bootstrapMembers())
         do throws(StartError) {
@@ -67,7 +67,7 @@ extension DataDirectory {
             throw error
         }
         _ = consume lock
-        return isRejoining ? .madeToReturn : .made
+        return isRejoining ? .createdToRejoin : .created
     }
 
     /// An identity for the configured node, with a new incarnation.
@@ -194,7 +194,7 @@ extension DataDirectory {
 
 extension DirectoryIdentity {
     /// Completes the phrase "made …".
-    fileprivate var beginning: String {
+    fileprivate var originDescription: String {
         bootstrap == .none ? "to join a cluster" : "to found a cluster of the members \(bootstrap)"
     }
 }

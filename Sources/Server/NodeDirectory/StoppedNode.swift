@@ -41,7 +41,7 @@ package struct StoppedNode: ~Copyable, Sendable {
     }
 
     /// The marker files with which the node has declared its directory unusable.
-    package var marks: [String] {
+    package var markers: [String] {
         var disk = PosixDisk(for: .reading)
         let names = (try? disk.list(directory: layout.path)) ?? []
         return [DirectoryLayout.disownedName, DirectoryLayout.distrustedName]
@@ -49,8 +49,8 @@ package struct StoppedNode: ~Copyable, Sendable {
     }
 
     /// Refuses a directory that its own node would not use.
-    func refuseMarks() throws(StoppedNodeError) {
-        if let mark = marks.first { throw .marked(file: "\(layout.path)/\(mark)") }
+    func requireNoMarkers() throws(StoppedNodeError) {
+        if let mark = markers.first { throw .marked(file: "\(layout.path)/\(mark)") }
     }
 
     package func identity() throws(StoppedNodeError) -> DirectoryIdentity {

@@ -5,7 +5,7 @@ import Synchronization
 /// sender blocks while the pipe is full. Either end may give up, and the other is notified.
 package final class BytePipe: Sendable {
     /// The result of reading from the pipe.
-    package enum Arrival: Hashable, Sendable {
+    package enum ReadResult: Hashable, Sendable {
         case bytes([UInt8])
         /// The loop is woken when there is more.
         case nothing
@@ -20,7 +20,7 @@ package final class BytePipe: Sendable {
         var bytes = 0
         var bytesTaken = 0
         /// The result that follows the last chunk.
-        var ending = Arrival.nothing
+        var ending = ReadResult.nothing
         var isAbandoned = false
     }
 
@@ -84,14 +84,14 @@ package final class BytePipe: Sendable {
     /// Sender: gives up without sending the rest.
     package func fail() { end(with: .failed) }
 
-    private func end(with ending: Arrival) {
+    private func end(with ending: ReadResult) {
         contents.withLock { $0.ending = ending }
         receiver.signal()
     }
 
     /// Receiver: takes the next chunk. After each wakeup, call this until nothing is left.
-    package func next() -> Arrival {
-        let arrival = contents.withLock { contents -> Arrival in
+    package func next() -> ReadResult {
+        let arrival = contents.withLock { contents -> ReadResult in
             guard !contents.chunks.isEmpty else { return contents.ending }
             let chunk = contents.chunks.removeFirst()
             contents.bytes -= chunk.count

@@ -53,7 +53,7 @@ final class CertificateStore: @unchecked Sendable {
     deinit { if let store { functions.release(store) } }
 
     /// Makes this object `current`.
-    func keep() { if store != nil { Self.kept.withLock { $0 = self } } }
+    func makeCurrent() { if store != nil { Self.kept.withLock { $0 = self } } }
 
     /// Makes a connection use these authorities, or store those that it loads. This object must
     /// live until the handle has connected.

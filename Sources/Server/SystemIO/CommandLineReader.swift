@@ -1,12 +1,12 @@
 // Parses command lines for all of Holdfast's programs, and defines their exit codes.
 
 /// An error type that can describe an invalid command line.
-package protocol CommandLineFailure: Error {
+package protocol CommandLineError: Error {
     static func usage(_ reason: String) -> Self
 }
 
 /// An error in a command line, or in a file that it names.
-package struct UsageError: CommandLineFailure, Hashable, CustomStringConvertible {
+package struct UsageError: CommandLineError, Hashable, CustomStringConvertible {
     package let description: String
     package init(_ description: String) { self.description = description }
 
@@ -31,7 +31,7 @@ package func asksForHelp(_ arguments: some Sequence<String>) -> Bool {
 /// Reads a command's arguments, option by option. Every program uses it, so they all accept
 /// `--name value`, `--name=value`, `--name`, and positional arguments anywhere in between. A single
 /// `-` is positional, and so is everything after `--`.
-package struct CommandLineReader<Failure: CommandLineFailure> {
+package struct CommandLineReader<Failure: CommandLineError> {
     private var rest: ArraySlice<String>
     /// If one of these appears in place of a value, the value is missing.
     private let options: Set<String>
@@ -42,14 +42,15 @@ package struct CommandLineReader<Failure: CommandLineFailure> {
     private var attached: String?
 
     /// The positional arguments so far. Complete once `next` has returned nil.
-    package private(set) var words: [String] = []
+    package private(set) var positionals: [String] = []
 
     /// - Parameter names: the positional arguments' names, in order. A name in brackets is
     ///   optional, and the last one may be repeated if it has a `…`.
     /// - Parameter options: names that can't be another option's value, except after an equals
     ///   sign.
     package init(
-        _ arguments: some Sequence<String>, words names: [String] = [], options: Set<String> = []
+        _ arguments: some Sequence<String>, positionals names: [String] = [],
+        options: Set<String> = []
     ) {
         rest = Array(arguments)[...]
         self.names = names
@@ -61,12 +62,12 @@ package struct CommandLineReader<Failure: CommandLineFailure> {
         if attached != nil { throw .usage("\(option): doesn't take a value") }
         while let argument = rest.popFirst() {
             guard argument != "--" else {
-                words += rest
+                positionals += rest
                 rest = []
                 break
             }
             guard argument.hasPrefix("-"), argument != "-" else {
-                words.append(argument)
+                positionals.append(argument)
                 continue
             }
             let parts = argument.split(
@@ -75,7 +76,7 @@ package struct CommandLineReader<Failure: CommandLineFailure> {
             attached = parts.count > 1 ? String(parts[1]) : nil
             return option
         }
-        try checkWords()
+        try checkPositionalCount()
         return nil
     }
 
@@ -99,15 +100,16 @@ package struct CommandLineReader<Failure: CommandLineFailure> {
     /// The error for an option that `next` has returned, but that the command doesn't know.
     package var unknownOption: Failure { .usage("\(option): unknown argument") }
 
-    private func checkWords() throws(Failure) {
+    private func checkPositionalCount() throws(Failure) {
         let requiredCount = names.count { !$0.hasPrefix("[") }
         let isVariadic = names.last?.contains("…") ?? false
-        guard words.count < requiredCount || words.count > names.count && !isVariadic else {
+        guard positionals.count < requiredCount || positionals.count > names.count && !isVariadic
+        else {
             return
         }
         throw .usage(
             names.isEmpty
-                ? "\(words[0]): unknown argument"
+                ? "\(positionals[0]): unknown argument"
                 : "expected \(names.joined(separator: " "))")
     }
 }

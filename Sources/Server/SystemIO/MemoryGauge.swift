@@ -33,7 +33,7 @@ package struct MemoryGauge {
         if now >= limitsReadAt + Self.interval {
             (limits, limitsReadAt) = (MemoryLimits(configured: configured), now)
         }
-        guard var counts = Taken() else { return nil }
+        guard var counts = KernelMemoryCounts() else { return nil }
         let gross = nearest(counts, free: (0, 0))
         if gross.usedBytes + reservedBytes < gross.bytesMax / 2 {
             free = (0, 0)
@@ -48,18 +48,20 @@ package struct MemoryGauge {
 
     /// Updates `free`. If free memory has grown by over 1/32 of the limit, first returns it to the
     /// kernel.
-    private mutating func askMalloc(_ counts: inout Taken) {
+    private mutating func askMalloc(_ counts: inout KernelMemoryCounts) {
         let heap = holdfast_heap_now()
         let used = Int(clamping: heap.uordblks + heap.hblkhd) + counts.shared
         if counts.resident - used - free.resident > limits.residentBytes / 32 {
             trimMalloc()
-            counts = Taken() ?? counts
+            counts = KernelMemoryCounts() ?? counts
         }
         free = (resident: max(0, counts.resident - used), mapped: Int(clamping: heap.fordblks))
     }
 
     /// The use of the limit that has the least room left.
-    private func nearest(_ counts: Taken, free: (resident: Int, mapped: Int)) -> MemoryUse {
+    private func nearest(_ counts: KernelMemoryCounts, free: (resident: Int, mapped: Int))
+        -> MemoryUse
+    {
         // Free memory counts only up to a fifth of the limit, because it may be fragmented or
         // belong to another thread.
         func use(_ counts: Int, _ free: Int, of limit: Int) -> MemoryUse {
@@ -76,7 +78,7 @@ package struct MemoryGauge {
 }
 
 /// The bytes that the kernel counts, from `/proc/self/statm` (proc_pid_statm(5)).
-private struct Taken {
+private struct KernelMemoryCounts {
     let mapped: Int
     let resident: Int
     /// The resident pages of files, such as the program's.

@@ -1,7 +1,7 @@
 /// The arguments that a command accepts.
 package struct CommandSyntax {
     /// The names of its positional arguments, in order, as `CommandLineReader` takes them.
-    package var words: [String]
+    package var positionals: [String]
     /// Options that have a value and are given once.
     package var options: Set<String>
     /// Options that have a value and may be repeated.
@@ -10,10 +10,10 @@ package struct CommandSyntax {
     package var flags: Set<String>
 
     package init(
-        words: [String] = [], options: Set<String> = [], repeatable: Set<String> = [],
+        positionals: [String] = [], options: Set<String> = [], repeatable: Set<String> = [],
         flags: Set<String> = []
     ) {
-        self.words = words
+        self.positionals = positionals
         self.options = options
         self.repeatable = repeatable
         self.flags = flags
@@ -22,7 +22,7 @@ package struct CommandSyntax {
 
 /// A command's parsed arguments, by name.
 package struct ParsedArguments: Sendable {
-    package let words: [String]
+    package let positionals: [String]
     private let values: [String: [String]]
     private let flags: Set<String>
 
@@ -31,7 +31,7 @@ package struct ParsedArguments: Sendable {
     ) throws(UsageError) {
         let options = syntax.options.union(syntax.repeatable)
         var reader = CommandLineReader<UsageError>(
-            arguments, words: syntax.words, options: options.union(syntax.flags))
+            arguments, positionals: syntax.positionals, options: options.union(syntax.flags))
         var (values, flags): ([String: [String]], Set<String>) = ([:], [])
         while let option = try reader.next() {
             if syntax.flags.contains(option) {
@@ -46,7 +46,7 @@ package struct ParsedArguments: Sendable {
                 throw reader.unknownOption
             }
         }
-        words = reader.words
+        positionals = reader.positionals
         self.values = values
         self.flags = flags
     }
@@ -55,7 +55,7 @@ package struct ParsedArguments: Sendable {
     package func value(_ option: String) -> String? { values[option]?.last }
 
     /// The value of a required option.
-    package func needed(_ option: String) throws(UsageError) -> String {
+    package func required(_ option: String) throws(UsageError) -> String {
         guard let value = value(option) else { throw UsageError("\(option): missing") }
         return value
     }
@@ -73,7 +73,7 @@ package struct ParsedArguments: Sendable {
 
     /// All addresses that the option's `HOST:PORT` resolves to, for listening.
     package func addresses(_ option: String) throws(UsageError) -> [SocketAddress] {
-        let address = try needed(option)
+        let address = try required(option)
         do throws(AddressError) {
             return try SocketAddress.resolve(address)
         } catch {
@@ -96,7 +96,7 @@ extension String {
     }
 }
 
-extension CommandLineFailure {
+extension CommandLineError {
     /// Reads an option's value as a whole number.
     static func wholeNumber<Number: FixedWidthInteger>(
         _ text: String, of option: String, in range: ClosedRange<Number>

@@ -14,7 +14,7 @@ package func writeToStandardError(_ text: String) {
 package var isStandardInputTerminal: Bool { isatty(STDIN_FILENO) == 1 }
 
 /// Whether standard output is a terminal, so that a person reads it.
-package var isReadByPerson: Bool { isatty(STDOUT_FILENO) == 1 }
+package var isStandardOutputTerminal: Bool { isatty(STDOUT_FILENO) == 1 }
 
 /// Writes to standard output. If the write is incomplete, the process exits with status 1, because
 /// the output may be the only copy.

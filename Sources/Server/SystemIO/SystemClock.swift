@@ -65,7 +65,7 @@ package func localTime(_ time: WallTime, in zone: String) -> String? {
 }
 
 /// Paces a transfer, so that it doesn't exceed a number of bytes per second.
-package struct Pace: Sendable {
+package struct Pacer: Sendable {
     private let bytesPerSecond: Int
     /// When the next piece may be moved.
     package private(set) var dueAt = MonotonicTime.zero
@@ -74,7 +74,7 @@ package struct Pace: Sendable {
 
     /// Records a transfer, and delays `dueAt` by the time that it is worth. Unused time isn't saved
     /// up.
-    package mutating func moved(_ bytes: Int, at now: MonotonicTime) {
+    package mutating func record(_ bytes: Int, at now: MonotonicTime) {
         let span = UInt64(bytes) * 1_000_000_000 / UInt64(bytesPerSecond)
         dueAt = MonotonicTime(nanoseconds: max(dueAt, now).nanoseconds + span)
     }

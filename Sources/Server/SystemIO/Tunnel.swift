@@ -93,7 +93,7 @@ package enum Tunnel {
                 authorities()
                 store?.attach(to: handle, of: curl)
             }
-            if code == 0 { store?.keep() }
+            if code == 0 { store?.makeCurrent() }
             return code
         }
         var code = Curl.unverifiedPeer

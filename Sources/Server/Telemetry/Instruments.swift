@@ -14,7 +14,7 @@ package final class Counter: Sendable {
     }
 
     /// Publishes a total that is counted elsewhere. It must never decrease.
-    package func show(_ total: UInt64) {
+    package func setTotal(_ total: UInt64) {
         count.store(total, ordering: .relaxed)
     }
 

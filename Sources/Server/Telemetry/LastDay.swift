@@ -23,7 +23,7 @@ package final class LastDay: Sendable {
     package init() {}
 
     /// Adds a minute, or updates the current one.
-    func keep(_ minute: Minute) {
+    func record(_ minute: Minute) {
         minutes.withLock { minutes in
             if minutes.last?.start == minute.start { minutes.removeLast() }
             if minutes.count == Self.minuteCountMax { minutes.removeFirst() }
@@ -109,7 +109,7 @@ package struct DayRecorder {
                 minute.leaders[nil, default: 0] += silence
             }
             count(totals, in: &minute)
-            metrics.lastDay.keep(minute)
+            metrics.lastDay.record(minute)
             self.minute = minute
         }
         if minute?.start != start { (minute, before) = (LastDay.Minute(start: start), totals) }

@@ -20,7 +20,7 @@ package struct NodeMetrics: Sendable {
     package let payments: Labeled<PaymentOutcome, Counter>
     package let paymentCalls: Labeled<PaymentCallOutcome, Counter>
     package let paymentMismatches: Counter
-    package let needs: NeedMetrics
+    package let attention: AttentionMetrics
     package let money: Labeled<MoneyKind, Gauge>
     package let unbalancedEvents: Gauge
     package let feedChanges: Gauge
@@ -92,7 +92,7 @@ package struct NodeMetrics: Sendable {
         paymentMismatches = registry.counter(
             "payment_mismatches_total",
             "Payments whose amount or currency differs at the provider. Must stay 0.")
-        needs = NeedMetrics(codes, in: &registry)
+        attention = AttentionMetrics(codes, in: &registry)
         money = registry.gauges(
             "money", "Money of all events in memory, in the currencies' minor units.",
             by: MoneyKind.self)
@@ -252,7 +252,7 @@ package struct MemoryMetrics: Sendable {
 }
 
 /// Metrics of the things that may need an operator's attention.
-package struct NeedMetrics: Sendable {
+package struct AttentionMetrics: Sendable {
     /// One gauge for each code of `GET /health`, in the order of the codes.
     package let incidents: [Gauge]
     package let refundsDue: Gauge

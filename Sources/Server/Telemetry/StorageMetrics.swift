@@ -12,7 +12,7 @@ package struct StorageMetrics: Sendable {
     /// 1 once a copy of the node's own files was found damaged.
     package let filesDamaged: Gauge
     /// The number of cold orders: those of archived events, which are kept only on disk.
-    package let shelvedOrders: Gauge
+    package let coldOrders: Gauge
     package let backups: Labeled<BackupOutcome, Counter>
     /// In milliseconds since 1970. Zero until a backup program has asked this node.
     package let backupCompleteAt: Gauge
@@ -47,7 +47,7 @@ package struct StorageMetrics: Sendable {
         filesDamaged = registry.gauge(
             "files_damaged",
             "1 if a copy of this node's files was damaged. Restart the node as the runbook says.")
-        shelvedOrders = registry.gauge(
+        coldOrders = registry.gauge(
             "orders_shelved", "Orders of archived events that need no memory until they are used.")
         backups = registry.counters(
             "backups_total", "Backups requested from this node, by outcome.", by: BackupOutcome.self

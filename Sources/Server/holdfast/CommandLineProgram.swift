@@ -79,7 +79,7 @@ enum CommandLineProgram {
         // files.
         if ["dev", "init", "check", "serve", "restore", "verify", "history", "state"].contains(
             arguments.first),
-            let problem = FormatVersions.libraryFault
+            let problem = FormatVersions.sqliteProblem
         {
             writeToStandardError("holdfast: \(problem)\n")
             return ExitCode.failure
@@ -104,6 +104,6 @@ extension Parameter {
 
 extension ParsedArguments {
     var configuration: NodeConfiguration {
-        get throws { try NodeConfiguration(file: try needed("--config")) }
+        get throws { try NodeConfiguration(file: try required("--config")) }
     }
 }

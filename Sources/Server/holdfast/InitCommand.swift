@@ -38,7 +38,7 @@ enum InitCommand {
         ) { arguments in
             let (joins, founds) = (arguments.has("--join"), arguments.has("--new-cluster"))
             guard !joins || !founds else {
-                throw CommandFailure.misused("--join and --new-cluster can't be combined")
+                throw CommandError.misused("--join and --new-cluster can't be combined")
             }
             let configuration = try arguments.configuration
             let directory = DataDirectory(of: configuration)
@@ -56,14 +56,14 @@ enum InitCommand {
     ) -> String {
         let folder = directory.configuration.dataDirectory
         return switch result {
-        case .made: "initialised \(node) in \(folder)"
-        case .madeToReturn:
+        case .created: "initialised \(node) in \(folder)"
+        case .createdToRejoin:
             "initialised \(node) in \(folder). It will get its data from the other members, "
                 + "because its cluster already exists (\(directory.foundingRecordPath)). If a disk "
                 + "should be mounted there, mount it before you start the node"
-        case .wasTold:
+        case .foundingRequested:
             "\(node) in \(folder) will create the cluster once all members are set up and running"
-        case .wasThere(let origin): "\(node) is already in \(folder), created \(origin)"
+        case .alreadyExists(let origin): "\(node) is already in \(folder), created \(origin)"
         }
     }
 }

@@ -18,15 +18,15 @@ extension ClusterClient {
     enum Outcome {
         case answer(Answer)
         /// If `wasSent` is true, the request may have taken effect.
-        case silence(CommandFailure, wasSent: Bool)
+        case silence(CommandError, wasSent: Bool)
     }
 
     /// Sends the request to one address after another, until a machine is able to answer. A request
     /// that isn't idempotent goes on only if it certainly had no effect.
     func askEachAddress(
         _ call: Call, at text: String,
-        by ask: (Call, Destination) throws(CommandFailure) -> Outcome
-    ) throws(CommandFailure) -> Outcome {
+        by ask: (Call, Destination) throws(CommandError) -> Outcome
+    ) throws(CommandError) -> Outcome {
         guard let url = HTTPURL(text), case let addresses = AddressOrder.addresses(of: url),
             addresses.count > 1
         else { return try ask(call, Destination(url: text)) }
@@ -65,7 +65,7 @@ extension ClusterClient {
             }
         }
         guard var refusal else {
-            return .silence(.ofNode(reasons.joined(separator: "; ")), wasSent: wasAnySent)
+            return .silence(.nodeUnavailable(reasons.joined(separator: "; ")), wasSent: wasAnySent)
         }
         silences[url.origin] = nil
         refusal.isAfterLostAttempt = call.attempts?.isAnyLost == true

@@ -8,19 +8,19 @@ import SystemIO
 extension ClusterClient {
     /// Makes an idempotent call at one node after another, until one is able to answer.
     /// - Parameter call: its `url` is only a path.
-    package func answerOfAnyNode(to call: Call) throws(CommandFailure) -> Answer {
+    package func answerOfAnyNode(to call: Call) throws(CommandError) -> Answer {
         try make(call, by: askEachNode)
     }
 
-    private func askEachNode(_ call: Call) throws(CommandFailure) -> Answer {
+    private func askEachNode(_ call: Call) throws(CommandError) -> Answer {
         var attemptsLeft = nodes.count
         while true {
             var attempt = call
             attempt.url = nodes[0] + call.url
-            do throws(CommandFailure) {
+            do throws(CommandError) {
                 return try answerOfLeader(to: attempt)
             } catch {
-                guard error.isOfNode, call.isIdempotent else { throw error }
+                guard error.isNodeUnavailable, call.isIdempotent else { throw error }
                 switchToNextNode()
                 attemptsLeft -= 1
                 guard attemptsLeft > 0 else { throw error }
@@ -58,7 +58,7 @@ extension ClusterClient {
     /// How long ago the URL's node was found silent. Nil if it wasn't, or if that was too long ago.
     func silence(of url: String) -> Milliseconds? {
         let age = silences[HTTPURL(url)?.origin ?? url].map(loop.exactNow.milliseconds(since:))
-        return age.flatMap { $0 < SilenceWatch.memory ? $0 : nil }
+        return age.flatMap { $0 < SilenceWatch.avoidanceTime ? $0 : nil }
     }
 
     func hasAlternative(to url: String) -> Bool {
@@ -92,7 +92,7 @@ final class Attempts {
     func recordLoss() { isAnyLost = true }
 
     /// If an attempt got no answer, replaces "Nothing was done." in the error with a warning.
-    func qualify(_ failure: CommandFailure) -> CommandFailure {
+    func qualify(_ failure: CommandError) -> CommandError {
         guard isAnyLost else { return failure }
         var failure = failure
         let known = failure.reason.replacing(" Nothing was done.", with: "")

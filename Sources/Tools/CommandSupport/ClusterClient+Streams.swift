@@ -17,12 +17,12 @@ extension ClusterClient {
     package func stream(
         _ url: String, silence: Milliseconds, accept: String? = nil,
         _ take: @escaping (ResponseHead, [UInt8]) -> Demand
-    ) throws(CommandFailure) {
+    ) throws(CommandError) {
         let headers = accept.map { [(name: "Accept" as StaticString, value: $0)] } ?? []
         let call = Call(method: .get, url: url, headers: headers, bodyBytesMax: 1 << 50)
         while true {
             let outcome = try askEachAddress(call, at: url) {
-                call, destination throws(CommandFailure) in
+                call, destination throws(CommandError) in
                 try receiveStream(call, from: destination, silence: silence, take)
             }
             switch outcome {
@@ -39,11 +39,11 @@ extension ClusterClient {
     private func receiveStream(
         _ call: Call, from destination: Destination, silence: Milliseconds,
         _ take: @escaping (ResponseHead, [UInt8]) -> Demand
-    ) throws(CommandFailure) -> Outcome {
+    ) throws(CommandError) -> Outcome {
         let (client, request) = try prepare(call, at: destination)
         var demand = Demand.more
         var fields: HTTPFields?
-        let stream = BodyStream(silence: silence) { head, piece in
+        let stream = BodyStream(silenceMax: silence) { head, piece in
             fields = head.fields
             if demand == .more { demand = take(head, piece) }
         }

@@ -27,7 +27,7 @@ package final class ClusterClient {
     /// A request and its retry policy.
     package struct Call {
         /// When a request may be sent again.
-        package enum Repetition {
+        package enum RetryPolicy {
             /// Only if the request certainly had no effect.
             case unlessDone
             /// Even if the outcome is unknown, because the request is idempotent.
@@ -38,11 +38,11 @@ package final class ClusterClient {
         package var url: String
         package var body: [UInt8]
         package var headers: [(name: StaticString, value: String)]
-        package var repetition: Repetition
+        package var retryPolicy: RetryPolicy
         /// The largest response body that is accepted.
         package var bodyBytesMax: Int
         /// Error statuses that the caller handles itself.
-        package var returned: Set<Int>
+        package var handledStatuses: Set<Int>
         /// Whether the caller can do without this node's answer, even if it knows no other node.
         var isDispensable = false
         /// Nil for a read, and until the call begins.
@@ -50,17 +50,17 @@ package final class ClusterClient {
         /// The `X-Request-Id` of all attempts, by which the logs of the proxy and the nodes know
         /// the call.
         let requestID = "req_" + Attempts.newID()
-        var isIdempotent: Bool { method == .get || repetition == .always }
+        var isIdempotent: Bool { method == .get || retryPolicy == .always }
 
         package init(
             method: HTTPMethod, url: String, body: [UInt8] = [],
             headers: [(name: StaticString, value: String)] = [],
-            repetition: Repetition = .unlessDone, bodyBytesMax: Int = 64 * 1_024,
-            returned: Set<Int> = []
+            retryPolicy: RetryPolicy = .unlessDone, bodyBytesMax: Int = 64 * 1_024,
+            handledStatuses: Set<Int> = []
         ) {
             (self.method, self.url, self.body, self.headers) = (method, url, body, headers)
-            (self.repetition, self.bodyBytesMax, self.returned) = (
-                repetition, bodyBytesMax, returned
+            (self.retryPolicy, self.bodyBytesMax, self.handledStatuses) = (
+                retryPolicy, bodyBytesMax, handledStatuses
             )
         }
     }
@@ -100,7 +100,7 @@ package final class ClusterClient {
     private static let electionTimeMax = Milliseconds(1_500)
 
     /// - Parameter keyHolder: such as "an organizer".
-    package init(keyFile: String?, of keyHolder: String = "an operator") throws(CommandFailure) {
+    package init(keyFile: String?, of keyHolder: String = "an operator") throws(CommandError) {
         self.keyHolder = keyHolder
         do {
             loop = try EventLoop(wakeup: try Wakeup())
@@ -109,10 +109,10 @@ package final class ClusterClient {
                 return
             }
             authorization = try Self.authorization(by: readFile(keyFile), in: keyFile)
-        } catch let failure as CommandFailure {
+        } catch let failure as CommandError {
             throw failure
         } catch {
-            throw CommandFailure("\(error)")
+            throw CommandError("\(error)")
         }
     }
 
@@ -134,7 +134,7 @@ package final class ClusterClient {
     /// because they would be sent as part of the key.
     private static func authorization(
         by file: [UInt8], in path: String
-    ) throws(CommandFailure) -> HTTPHeaderValue {
+    ) throws(CommandError) -> HTTPHeaderValue {
         let text = file.decodedText ?? file
         let stray = TextPosition(
             in: text,
@@ -144,11 +144,11 @@ package final class ClusterClient {
             })
         if let stray {
             let title = stray.character?.title ?? ""
-            throw CommandFailure("\(path), \(stray): \(title) can't be part of a key")
+            throw CommandError("\(path), \(stray): \(title) can't be part of a key")
         }
         let key = String(decoding: text, as: UTF8.self).unicodeScalars.filter { !$0.isBlank }
         guard !key.isEmpty, let value = HTTPHeaderValue("Bearer \(String(key))") else {
-            throw CommandFailure("\(path) contains no key")
+            throw CommandError("\(path) contains no key")
         }
         return value
     }
@@ -160,7 +160,7 @@ package final class ClusterClient {
     }
 
     /// The status of a node that the user has named.
-    package func status(of url: String) throws(CommandFailure) -> ClusterStatus {
+    package func status(of url: String) throws(CommandError) -> ClusterStatus {
         try status(of: url, with: .key, isDispensable: false)
     }
 
@@ -168,13 +168,13 @@ package final class ClusterClient {
     /// operator can set such addresses and could capture an administrator's key.
     private func status(
         of url: String, with credentials: Credentials, isDispensable: Bool = true
-    ) throws(CommandFailure) -> ClusterStatus {
+    ) throws(CommandError) -> ClusterStatus {
         var call = Call(method: .get, url: "\(url)/cluster/status")
         call.isDispensable = isDispensable
         let answer = try send(call, with: credentials)
         guard let status = ClusterStatus(answer.bytes) else {
             // A node that is shutting down because of its state reports the reason.
-            throw CommandFailure(
+            throw CommandError(
                 answer.status == 503
                     ? "\(url): \(answer.detail)" : "\(url) is not a Holdfast node")
         }
@@ -182,7 +182,7 @@ package final class ClusterClient {
     }
 
     /// The leader's status if the node names a leader that responds, and otherwise its own.
-    package func clusterStatus(at url: String) throws(CommandFailure) -> ClusterStatus {
+    package func clusterStatus(at url: String) throws(CommandError) -> ClusterStatus {
         let status = try status(of: url)
         guard status.role != "leader", let leader = status.leaderURL else { return status }
         return (try? self.status(of: leader, with: .none)) ?? status
@@ -213,20 +213,20 @@ package final class ClusterClient {
     /// Sends a change to the leader.
     package func change(
         _ method: HTTPMethod, _ url: String, _ body: [UInt8] = []
-    ) throws(CommandFailure) {
+    ) throws(CommandError) {
         _ = try answer(to: Call(method: method, url: url, body: body))
     }
 
     /// Sends a call to the node, follows a redirect to the leader, and returns the successful
     /// answer. Retries while there is no leader or another change is in progress.
-    package func answer(to call: Call) throws(CommandFailure) -> Answer {
+    package func answer(to call: Call) throws(CommandError) -> Answer {
         try make(call, by: answerOfLeader)
     }
 
     /// Begins a call, for which `attempt` may send several requests.
     func make(
-        _ call: Call, by attempt: (Call) throws(CommandFailure) -> Answer
-    ) throws(CommandFailure) -> Answer {
+        _ call: Call, by attempt: (Call) throws(CommandError) -> Answer
+    ) throws(CommandError) -> Answer {
         guard call.method != .get else { return try attempt(call) }
         var call = call
         let attempts = Attempts()
@@ -240,7 +240,7 @@ package final class ClusterClient {
         }
     }
 
-    func answerOfLeader(to call: Call) throws(CommandFailure) -> Answer {
+    func answerOfLeader(to call: Call) throws(CommandError) -> Answer {
         var (target, redirects) = (call.url, 0)
         var end = loop.exactNow + Self.leaderTimeout
         var hasPrintedRetry = false
@@ -259,7 +259,7 @@ package final class ClusterClient {
                 if wasSent { call.attempts?.recordLoss() }
                 let triesAgain =
                     target == call.url
-                    ? wasSent && call.repetition == .always && !hasAlternative(to: target)
+                    ? wasSent && call.retryPolicy == .always && !hasAlternative(to: target)
                     : !wasSent || call.isIdempotent
                 guard triesAgain, loop.now < end else {
                     throw wasSent ? failure.naming(call) : failure
@@ -270,14 +270,14 @@ package final class ClusterClient {
             }
             switch answer.status {
             case 200..<300: return answer
-            case _ where call.returned.contains(answer.status): return answer
+            case _ where call.handledStatuses.contains(answer.status): return answer
             case 307 where redirects < Self.redirectsMax:
                 redirects += 1
                 target = answer.location ?? call.url
                 guard !wouldExposeKey(target) else {
                     // The path may have an order's id, which opens its tickets.
                     let leader = target.split(separator: "/").prefix(2).joined(separator: "//")
-                    throw CommandFailure(
+                    throw CommandError(
                         "the leader is at \(leader), which has no TLS. Pass that address with "
                             + "--url if you trust the network. Nothing was done.")
                 }
@@ -286,7 +286,7 @@ package final class ClusterClient {
             case 429:
                 waitForQuota(answer)
                 end = loop.now + Self.leaderTimeout
-            case _ where !Self.isPassing(answer, call.repetition) || loop.now >= end:
+            case _ where !Self.isTransient(answer, call.retryPolicy) || loop.now >= end:
                 throw refusal(answer, of: call)
             default:
                 (target, redirects) = (call.url, 0)
@@ -317,39 +317,38 @@ package final class ClusterClient {
     }
 
     /// Throws if the node isn't a member, because such a node will never know a leader.
-    private func requireMember(at url: String) throws(CommandFailure) {
+    private func requireMember(at url: String) throws(CommandError) {
         guard let node = HTTPURL(url)?.origin,
             let status = try? status(of: node), status.members.isEmpty || status.isRemoved
         else { return }
         let advice = hasAlternative(to: url) ? "" : ". Pass a member with --url. Nothing was done."
-        throw .ofNode("\(node) is not a member of the cluster\(advice)")
+        throw .nodeUnavailable("\(node) is not a member of the cluster\(advice)")
     }
 
     /// Whether the refusal is temporary: there is no leader yet, or another change is in progress.
-    private static func isPassing(_ answer: Answer, _ repetition: Call.Repetition) -> Bool {
+    private static func isTransient(_ answer: Answer, _ repetition: Call.RetryPolicy) -> Bool {
         answer.status == 503 || answer.status == 307 || answer.isInProgress
             || answer.status == 504 && repetition == .always
     }
 
-    func refusal(_ answer: Answer, of call: Call) -> CommandFailure {
+    func refusal(_ answer: Answer, of call: Call) -> CommandError {
         let needsKey = answer.status == 401 || answer.status == 403
         // A node that was removed doesn't get the keys that the members get.
         if needsKey, hasAlternative(to: call.url), let node = HTTPURL(call.url)?.origin,
             isUnready(node)
         {
-            return .ofNode("\(node) has no leader, and refuses the key")
+            return .nodeUnavailable("\(node) has no leader, and refuses the key")
         }
-        var failure = CommandFailure(
+        var failure = CommandError(
             answer.explanation(of: call)
                 + (needsKey ? " Pass the file with \(keyHolder)'s key with --key-file." : ""))
         failure.problemCode = answer.document?["code"]?.text
-        failure.isOfNode = answer.status >= 500
-        return failure.isOfNode ? failure.naming(call) : failure
+        failure.isNodeUnavailable = answer.status >= 500
+        return failure.isNodeUnavailable ? failure.naming(call) : failure
     }
 
     /// Sends a request without waiting for a leader, and returns the answer whatever its status is.
-    package func send(_ call: Call, with credentials: Credentials) throws(CommandFailure) -> Answer
-    {
+    package func send(_ call: Call, with credentials: Credentials) throws(CommandError) -> Answer {
         switch try exchange(call, at: call.url, with: credentials) {
         case .answer(let answer): return answer
         case .silence(let failure, _): throw failure
@@ -358,11 +357,11 @@ package final class ClusterClient {
 
     private func exchange(
         _ call: Call, at url: String, with credentials: Credentials = .key
-    ) throws(CommandFailure) -> Outcome {
+    ) throws(CommandError) -> Outcome {
         if mayGiveUp(call, at: url), silence(of: url) != nil {
             return outcome(.failure(.notSent(reason: "it is silent")), of: url)
         }
-        return try askEachAddress(call, at: url) { call, destination throws(CommandFailure) in
+        return try askEachAddress(call, at: url) { call, destination throws(CommandError) in
             let (client, request) = try prepare(call, at: destination, with: credentials)
             var result: Result<ClientResponse, HTTPClientError>?
             client.send(request, timeout: Self.answerTimeout) { result = $0 }
@@ -375,7 +374,7 @@ package final class ClusterClient {
 
     func prepare(
         _ call: Call, at destination: Destination, with credentials: Credentials = .key
-    ) throws(CommandFailure) -> (HTTPClient, HTTPRequest) {
+    ) throws(CommandError) -> (HTTPClient, HTTPRequest) {
         let text = destination.url
         guard let url = HTTPURL(text) else {
             throw .misused("\(text) is not a node's URL such as http://host:port")
@@ -451,14 +450,14 @@ package final class ClusterClient {
             }
             let node = HTTPURL(url).map { "\($0.host):\($0.port)" } ?? url
             return .silence(
-                .ofNode("\(node) doesn't answer: \(error.reason)"), wasSent: error.wasSent)
+                .nodeUnavailable("\(node) doesn't answer: \(error.reason)"), wasSent: error.wasSent)
         }
     }
 }
 
-extension CommandFailure {
+extension CommandError {
     /// Adds the id by which the logs know the call.
-    fileprivate func naming(_ call: ClusterClient.Call) -> CommandFailure {
+    fileprivate func naming(_ call: ClusterClient.Call) -> CommandError {
         var failure = self
         failure.requestID = call.requestID
         return failure
@@ -466,11 +465,11 @@ extension CommandFailure {
 }
 
 extension HeaderBlock {
-    package init(_ fields: [(name: StaticString, value: String)]) throws(CommandFailure) {
+    package init(_ fields: [(name: StaticString, value: String)]) throws(CommandError) {
         self.init()
         for (name, text) in fields {
             guard let value = HTTPHeaderValue(text) else {
-                throw CommandFailure("\(name) can't be \(text)")
+                throw CommandError("\(name) can't be \(text)")
             }
             add(name, value)
         }

@@ -1,13 +1,13 @@
 /// The error that commands and daemons throw. Its text tells the user why the command failed, and
 /// what to do next.
-package struct CommandFailure: Error, CustomStringConvertible {
+package struct CommandError: Error, CustomStringConvertible {
     package var reason: String
     /// Whether the command line was invalid.
     package var isMisuse = false
     /// The `code` in the problem document of a node's refusal.
     package var problemCode: String?
     /// Whether the node was unable to answer, so that another node may do better.
-    package var isOfNode = false
+    package var isNodeUnavailable = false
     /// The id of the request that failed at a node. It isn't part of `reason`, because daemons
     /// compare reasons to report each only once.
     var requestID: String?
@@ -16,14 +16,14 @@ package struct CommandFailure: Error, CustomStringConvertible {
 
     package var description: String { reason + (requestID.map { " (request \($0))" } ?? "") }
 
-    package static func ofNode(_ reason: String) -> CommandFailure {
-        var failure = CommandFailure(reason)
-        failure.isOfNode = true
+    package static func nodeUnavailable(_ reason: String) -> CommandError {
+        var failure = CommandError(reason)
+        failure.isNodeUnavailable = true
         return failure
     }
 
-    package static func misused(_ reason: String) -> CommandFailure {
-        var failure = CommandFailure(reason)
+    package static func misused(_ reason: String) -> CommandError {
+        var failure = CommandError(reason)
         failure.isMisuse = true
         return failure
     }

@@ -16,7 +16,7 @@ package struct Currency {
     }
 
     /// `45`, `45.00` or `45,00` in minor units, exactly.
-    package func minorUnits(of text: String) throws(CommandFailure) -> Int64 {
+    package func minorUnits(of text: String) throws(CommandError) -> Int64 {
         let parts = text.split(omittingEmptySubsequences: false) { $0 == "." || $0 == "," }
         let digits = parts.joined()
         let fraction = parts.count == 2 ? parts[1].count : 0
@@ -27,13 +27,13 @@ package struct Currency {
             let number = Int64(digits + String(repeating: "0", count: decimals - fraction)),
             number <= Self.minorMax
         else {
-            throw CommandFailure("\(text) is not an amount in \(code) such as \(self.text(4500))")
+            throw CommandError("\(text) is not an amount in \(code) such as \(self.text(4500))")
         }
         return number
     }
 
     /// Parses an amount from a table, which may have thousands separators: `1,090.00`, `1.090,00`.
-    package func minorUnits(inTable text: String) throws(CommandFailure) -> Int64 {
+    package func minorUnits(inTable text: String) throws(CommandError) -> Int64 {
         let marks = text.filter { $0 == "." || $0 == "," }
         guard marks.count > 1 || decimals == 0, let first = marks.first, let last = marks.last
         else { return try minorUnits(of: text) }

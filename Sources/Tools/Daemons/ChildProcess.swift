@@ -37,7 +37,7 @@ final class ChildProcess {
     init(
         _ program: String, _ arguments: [String], input bytes: [UInt8], keeping stream: Stream,
         timeout: Milliseconds, hasOwnGroup: Bool = true
-    ) throws(CommandFailure) {
+    ) throws(CommandError) {
         // Unlike a pipe, a file can't block this process if the program doesn't read.
         guard let input = tmpfile() else { throw Self.failure("a temporary file", errno) }
         defer { fclose(input) }
@@ -71,8 +71,8 @@ final class ChildProcess {
         return .exited(status >> 8, Array(bytes[..<count]))
     }
 
-    private static func failure(_ subject: String, _ code: Int32) -> CommandFailure {
-        CommandFailure("\(subject): \(String(cString: strerror(code)))")
+    private static func failure(_ subject: String, _ code: Int32) -> CommandError {
+        CommandError("\(subject): \(String(cString: strerror(code)))")
     }
 
     /// Spawns the program with default signal handling, so that it doesn't inherit this process's

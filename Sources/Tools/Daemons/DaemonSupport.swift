@@ -49,7 +49,7 @@ extension Parameter {
         "own cursor file")
 }
 
-extension CommandFailure {
+extension CommandError {
     /// The node's reason for a refusal. Nil if there is none, or if this version doesn't know it.
     var problem: ProblemCode? { problemCode.flatMap(ProblemCode.init) }
 

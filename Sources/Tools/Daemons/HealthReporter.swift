@@ -39,17 +39,17 @@ final class HealthReporter: Sendable {
 
     /// Call this in each iteration of the work.
     /// - Parameter incident: says what to do. Nil if all is well.
-    func note(_ incident: String?) { note(incident, oldestChange: nil) }
+    func record(_ incident: String?) { record(incident, oldestChange: nil) }
 
     /// - Parameter oldestChange: the time of the oldest change that waits for its webhook.
-    func note(_ incident: String?, oldestChange: WallTime?) {
+    func record(_ incident: String?, oldestChange: WallTime?) {
         latest.withLock {
             $0 = (incident.map { .failing($0) } ?? .well, oldestChange, SystemClock.monotonicNow())
         }
     }
 
     /// Reports while `work` runs, and also the error that ends it.
-    func accompany(_ work: () throws -> Void) throws {
+    func reportWhileRunning(_ work: () throws -> Void) throws {
         // The thread inherits the mask, so that the daemon alone decides when it may be stopped.
         StopSignal.block()
         _ = try Thread.start(name: "holdfast-health") { [self] in keepReporting() }
@@ -110,7 +110,7 @@ final class HealthReporter: Sendable {
             }
             let call = ClusterClient.Call(
                 method: .post, url: "\(node)/health/reports\(query)", body: body,
-                repetition: .always)
+                retryPolicy: .always)
             return (try? client.send(call, with: .key))?.status
         }
         for _ in nodes {
@@ -143,14 +143,14 @@ struct MachineReporter {
     }
 
     /// - Parameter incident: nil if all is well.
-    func note(_ incident: String?) { health.note(incident.map(located)) }
+    func record(_ incident: String?) { health.record(incident.map(located)) }
 
-    func accompany(_ work: () throws -> Void) throws {
-        try health.accompany {
+    func reportWhileRunning(_ work: () throws -> Void) throws {
+        try health.reportWhileRunning {
             do {
                 try work()
             } catch  where machine != nil {
-                throw CommandFailure(located("\(error)"))
+                throw CommandError(located("\(error)"))
             }
         }
     }

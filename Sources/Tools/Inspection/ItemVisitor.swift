@@ -6,7 +6,7 @@ import Storage
 /// HTTP API's names. Fields without a name are left out, because they are secrets that would let a
 /// reader pay or take seats.
 struct ItemVisitor: CommandVisitor {
-    typealias Fault = Never
+    typealias Failure = Never
 
     private(set) var item: Item
     private let names: SeatNames
@@ -64,8 +64,9 @@ struct ItemVisitor: CommandVisitor {
         item = item.with("\(name)", self.name?(value) ?? value.map { "#\($0.rawValue)" })
     }
 
-    mutating func word<Word: RawRepresentable<UInt8>>(_ name: StaticString, _ value: inout Word) {
-        text(name, (value as? any StatusWord).map { "\($0.word)" } ?? "\(value)")
+    mutating func enumCase<Word: RawRepresentable<UInt8>>(_ name: StaticString, _ value: inout Word)
+    {
+        text(name, (value as? any NamedStatus).map { "\($0.name)" } ?? "\(value)")
     }
 
     mutating func optional<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {
@@ -92,8 +93,10 @@ extension Command {
     /// The command as an item of the log, with the HTTP API's names. The first field names what the
     /// command creates or changes.
     func item(_ names: SeatNames) -> Item {
-        if case .signed(let owner, _, _) = self { return unsigned.item(names).with("key", owner) }
-        var visitor = ItemVisitor(word, names)
+        if case .attributed(let owner, _, _) = self {
+            return unattributed.item(names).with("key", owner)
+        }
+        var visitor = ItemVisitor(name, names)
         countedFromOne.visit(&visitor)
         let item = visitor.item
         return switch self {

@@ -9,13 +9,13 @@ extension RowFormatter {
     /// Shows only the public commitment, because the draw's secret may still have to stay secret.
     func item(_ row: QueueRow) -> Item {
         Item("waiting room").with("event_id", events[row.eventNumber]?.text)
-            .with("state", "\(row.state.word)").with("serving", row.serving)
+            .with("state", "\(row.state.name)").with("serving", row.serving)
             .with("rate_per_second", row.ratePerSecond).with("active_max", row.activeMax)
             .with("session_seconds", row.sessionSeconds).with("in_draw", row.lobbyCount)
             .with("commitment", row.secret.map { Hex.encode(SHA256.digest($0.bytes).bytes) })
             .with("drawn_at", row.drawnAt).with("credit", row.credit)
-            .with("credit_at", row.creditAt).with("turn_time", row.terms?.turns.time)
-            .with("turn_time_at", row.terms?.turns.at)
+            .with("credit_at", row.creditAt).with("turn_time", row.terms?.turnClock.time)
+            .with("turn_time_at", row.terms?.turnClock.at)
             .with("rejoin", row.allowsRejoin.map { "\($0)" })
             .with("lobby_closed_at", row.terms?.draw?.closedAt)
             .with("beacon", row.terms?.draw?.beacon.map { "\($0.chain) \($0.round)" })
@@ -52,7 +52,7 @@ extension RowFormatter {
     func item(_ row: AllotmentRow) -> Item {
         Item("allotment").with("allotment", row.name)
             .with("event_id", events[row.eventNumber]?.text).with("opens_at", row.opensAt)
-            .with("closes_at", row.closesAt).with("then", row.then.map { "\($0)" })
+            .with("closes_at", row.closesAt).with("then", row.afterClosing.map { "\($0)" })
             .with("number", row.number)
     }
 
@@ -84,7 +84,7 @@ extension ShardDifference {
                 .with("search", row.search.map { "\($0)" })
         }
         compare(one.wishes, other.wishes, by: { [$0.eventNumber, $0.place] }) { formatter, row in
-            Item("wish").with("wish_id", row.id.mark)
+            Item("wish").with("wish_id", row.id.redactedText)
                 .with("event_id", formatter.events[row.eventNumber]?.text).with("user_id", row.user)
                 .with("status", row.status.rawValue).with("pick", "\(row.pick)")
         }

@@ -42,7 +42,7 @@ struct RowFormatter {
 
     func item(_ image: SeatImage, of seat: SeatIndex, _ event: UInt32) -> Item {
         Item("seat").with("seat_id", names([seat], event)[0])
-            .with("event_id", events[event]?.text).with("status", "\(image.state.word)")
+            .with("event_id", events[event]?.text).with("status", "\(image.state.name)")
             .with("version", image.version).with("hold_id", holds[image.holdNumber]?.text)
     }
 
@@ -58,7 +58,7 @@ struct RowFormatter {
         Item("hold").with("hold_id", row.id.text).with("event_id", events[row.eventNumber]?.text)
             .with("user_id", row.user).with("client_reservation_id", row.key)
             .with("seat_ids", names(row.seats, row.eventNumber))
-            .with("status", "\(row.status.word)").with("created_at", row.createdAt)
+            .with("status", "\(row.status.name)").with("created_at", row.createdAt)
             .with("expires_at", row.expiresAt).with("ended_at", row.endedAt)
             .with("amount", row.amount)
             .with("order_id", row.orderNumber.flatMap { orders[$0]?.text })
@@ -68,14 +68,14 @@ struct RowFormatter {
         Item("order").with("order_id", row.id.text).with("hold_id", holds[row.holdNumber]?.text)
             .with("event_id", events[row.eventNumber]?.text).with("user_id", row.user)
             .with("seat_ids", names(row.seats, row.eventNumber))
-            .with("status", "\(row.status.word)").with("amount", row.amount)
+            .with("status", "\(row.status.name)").with("amount", row.amount)
             .with("created_at", row.createdAt).with("confirmed_at", row.confirmedAt)
             .with("cancelled_at", row.cancelledAt)
             .with("cancelled", row.cancelledSeats.isEmpty ? nil : row.cancelledSeats.count)
             .with("holder", row.terms?.holder)
             .with("paid_by_others", row.terms?.credits.reduce(0) { $0 + $1.amount })
             .with("paid_for_others", row.terms?.lent)
-            .with("past_moments", row.terms?.past.count)
+            .with("past_moments", row.terms?.history.count)
             .with("retained", row.terms?.retained == 0 ? nil : row.terms?.retained)
             .with("moves", row.terms?.moves.isEmpty == false ? row.terms?.moves.count : nil)
     }
@@ -83,7 +83,7 @@ struct RowFormatter {
     func item(_ row: PaymentRow) -> Item {
         Item("payment").with("payment_id", row.id.text)
             .with("order_id", orders[row.orderNumber]?.text).with("provider", row.provider)
-            .with("status", "\(row.status.word)").with("amount", row.amount)
+            .with("status", "\(row.status.name)").with("amount", row.amount)
             .with("created_at", row.createdAt).with("settled_at", row.settledAt)
             .with("reference", row.reference).with("method", row.method)
             .with("reason", row.cause == .declined ? nil : row.cause.rawValue)
@@ -99,7 +99,7 @@ struct RowFormatter {
 
     func item(_ row: FeedRow) -> Item {
         Item("change").with("entry", row.index.rawValue).with("step", row.step)
-            .with("type", "\(row.kind.word)").with("order_id", orders[row.orderNumber]?.text)
+            .with("type", "\(row.kind.name)").with("order_id", orders[row.orderNumber]?.text)
             .with("amount", row.amount).with("refunded", row.refunded)
     }
 
@@ -121,7 +121,7 @@ struct RowFormatter {
     func item(_ row: RefundRow) -> Item {
         Item("refund").with("refund_id", row.id.text)
             .with("payment_id", payments[row.paymentNumber]?.text)
-            .with("status", "\(row.status.word)").with("amount", row.amount)
+            .with("status", "\(row.status.name)").with("amount", row.amount)
             .with("reason", row.reason).with("created_at", row.createdAt)
             .with("settled_at", row.settledAt).with("failed_at", row.failedAt)
             .with("reference", row.reference)
@@ -129,7 +129,7 @@ struct RowFormatter {
 }
 
 extension EventStatus {
-    var text: String { "\(word)" }
+    var text: String { "\(name)" }
 }
 
 /// Turns seat numbers into the API's names, such as `S-A-1`. If the node's state lacks the event,

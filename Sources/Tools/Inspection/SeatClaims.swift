@@ -100,7 +100,7 @@ struct SeatClaims {
         }
         for row in payments {
             record(row.createdAt, Item("pay").with("payment_id", row.id.text))
-            let end = Item("payment_\(row.status.word)").with("payment_id", row.id.text)
+            let end = Item("payment_\(row.status.name)").with("payment_id", row.id.text)
             record(row.settledAt, end.with("amount", row.amount))
         }
         for row in orders {

@@ -46,7 +46,9 @@ struct SeatTrail {
         let isFirst = entries[batch.stamp] == nil
         entries[batch.stamp] = .some(isFirst ? entry.index : nil)
         for command in batch.commands {
-            guard case .shard(claims.event.shard, let inner) = command.unsigned else { continue }
+            guard case .shard(claims.event.shard, let inner) = command.unattributed else {
+                continue
+            }
             if case .expireDue(let step) = inner {
                 forgottenUpTo = max(forgottenUpTo, batch.stamp + (.zero - step.replayWindow))
             }

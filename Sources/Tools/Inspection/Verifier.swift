@@ -29,7 +29,7 @@ extension Verification {
             verifier.record("identity", .flawed("\(error)"))
             verifier.verifyFiles()
         }
-        for mark in node.marks { verifier.record(mark, .flawed(Self.explanation(of: mark))) }
+        for mark in node.markers { verifier.record(mark, .flawed(Self.explanation(of: mark))) }
         self = verifier.verification
     }
 
@@ -100,7 +100,7 @@ private struct Verifier {
             } catch {
                 return .flawed("\(path(of: shard)): \(error)")
             }
-            try store.checkShelf()
+            try store.checkColdOrders()
             if let (order, money) = inventory.unbalancedOrder(in: shard) {
                 return .flawed(
                     "\(path(of: shard)): its money does not balance; \(order.text) has kept "

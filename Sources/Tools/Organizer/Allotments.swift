@@ -10,10 +10,10 @@ enum Allotments {
 
     /// `allot ID NAME [SEAT…]`.
     static func allot(_ arguments: ParsedArguments) throws {
-        let (event, name) = (arguments.words[0], arguments.words[1])
-        let seats = Array(arguments.words.dropFirst(2))
+        let (event, name) = (arguments.positionals[0], arguments.positionals[1])
+        let seats = Array(arguments.positionals.dropFirst(2))
         guard !seats.isEmpty || arguments.hasAny(options) else {
-            throw CommandFailure.misused("allot requires seats or an option")
+            throw CommandError.misused("allot requires seats or an option")
         }
         // Set the code before adding the seats, so that nobody can hold them without it in between.
         // Settings that no option names stay as they are.
@@ -22,11 +22,11 @@ enum Allotments {
             if seats.isEmpty {
                 let known = try client.read(path("/events", event, "/allotments")).document
                 guard AllotmentState.all(in: known).contains(where: { $0.name == name }) else {
-                    throw CommandFailure(
+                    throw CommandError(
                         "there is no allotment \(name); to create it, name its seats")
                 }
             }
-            try confirm(despite: DateDoubts(arguments, client).pastTimes, arguments)
+            try confirm(despite: DateWarnings(arguments, client).pastTimes, arguments)
             let answer = try client.sendWrite(
                 .put, path("/events", event, path("/allotments", name)), try terms(by: arguments))
             if seats.isEmpty {
@@ -54,7 +54,7 @@ enum Allotments {
     /// `allotments ID`.
     static func list(_ arguments: ParsedArguments) throws {
         let answer = try OrganizerClient(arguments).read(
-            path("/events", arguments.words[0], "/allotments"))
+            path("/events", arguments.positionals[0], "/allotments"))
         printAllotments(answer.document?.list("data") ?? [], arguments, answer)
     }
 
@@ -82,7 +82,7 @@ struct SeatBlocks {
     static let seatsMax = 1_000
 
     func send(_ arguments: ParsedArguments) throws {
-        try send(Array(arguments.words.dropFirst()), arguments)
+        try send(Array(arguments.positionals.dropFirst()), arguments)
     }
 
     func send(_ seats: [String], _ arguments: ParsedArguments) throws {
@@ -95,12 +95,12 @@ struct SeatBlocks {
                 object.field("blocked", blocked)
                 if let allotment { object.field("allotment", allotment) }
             }
-            do throws(CommandFailure) {
+            do throws(CommandError) {
                 last = try client.sendWrite(
-                    .post, path("/events", arguments.words[0], "/blocks"), body)
+                    .post, path("/events", arguments.positionals[0], "/blocks"), body)
             } catch {
                 guard start > 0 else { throw error }
-                throw CommandFailure(
+                throw CommandError(
                     "\(error)\n  already done: \(seats[..<start].joined(separator: " "))")
             }
         }

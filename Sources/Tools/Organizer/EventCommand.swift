@@ -4,7 +4,7 @@ import SystemIO
 
 /// `holdfast event …`: manages events, their prices and their seats.
 package enum EventCommand {
-    private static let id = Parameter.word("ID")
+    private static let id = Parameter.positional("ID")
     private static let name = Parameter.option("--name NAME", "the name that buyers see")
     private static let starts = Parameter.option(
         "--starts TIME", "start of the event, such as 2027-01-16T19:30+01:00")
@@ -102,11 +102,12 @@ package enum EventCommand {
     private static var seatVerbs: [Subcommand] {
         [
             .client(
-                "block", "take free seats off sale", parameters: [id, .word("SEAT…")],
+                "block", "take free seats off sale", parameters: [id, .positional("SEAT…")],
                 examples: ["holdfast event block evt_… Stalls-A-1 Stalls-A-2"],
                 action: SeatBlocks(blocked: true).send),
             .client(
-                "unblock", "put blocked seats back on sale", parameters: [id, .word("SEAT…")],
+                "unblock", "put blocked seats back on sale",
+                parameters: [id, .positional("SEAT…")],
                 examples: ["holdfast event unblock evt_… Stalls-A-1"],
                 action: SeatBlocks(blocked: false).send),
             .client(
@@ -114,8 +115,8 @@ package enum EventCommand {
                 description: "Without seats, only the settings change. `none` removes a setting.",
                 parameters: [
                     id,
-                    .word("NAME"),
-                    .word("[SEAT…]"),
+                    .positional("NAME"),
+                    .positional("[SEAT…]"),
                     .option("--code CODE", "the code that buyers need"),
                     .option("--opens-at TIME", "when the allotment opens"),
                     .option("--closes-at TIME", "when it closes"),
@@ -151,14 +152,14 @@ package enum EventCommand {
 
     private static func show(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
-        let answer = try client.read(path("/events", arguments.words[0]))
+        let answer = try client.read(path("/events", arguments.positionals[0]))
         // A cached map may not show what the organizer has just done.
         let seats = "/seatmap?include=availability&consistency=linearizable"
         // An event that is long past no longer has a map.
         let map =
             arguments.form == .json
             ? nil
-            : try? client.read(path("/events", arguments.words[0], seats))
+            : try? client.read(path("/events", arguments.positionals[0], seats))
         printEvent(answer, arguments, map?.document?["availability"]?["counts"])
     }
 
@@ -173,15 +174,15 @@ package enum EventCommand {
     }
 
     private static func resume(_ arguments: ParsedArguments) throws {
-        let doubts = DateDoubts(arguments, try OrganizerClient(arguments))
-        try confirm(despite: try doubts.ofResuming(arguments.words[0]), arguments)
+        let doubts = DateWarnings(arguments, try OrganizerClient(arguments))
+        try confirm(despite: try doubts.ofResuming(arguments.positionals[0]), arguments)
         try setStatus(.onSale, arguments)
     }
 
     private static func setStatus(_ status: APIEventStatus, _ arguments: ParsedArguments) throws {
         let body = jsonBody { $0.field("status", status.description) }
         let answer = try OrganizerClient(arguments).sendWrite(
-            .patch, path("/events", arguments.words[0]), body)
+            .patch, path("/events", arguments.positionals[0]), body)
         printEvent(answer, arguments)
     }
 
@@ -190,7 +191,7 @@ package enum EventCommand {
     static func end(
         _ status: APIEventStatus, _ arguments: ParsedArguments, _ question: (String) -> String
     ) throws {
-        let event = try OrganizerClient(arguments).read(path("/events", arguments.words[0]))
+        let event = try OrganizerClient(arguments).read(path("/events", arguments.positionals[0]))
         let name = event.document?["name"]?.text ?? ""
         let start = EventSummary.withLocalTime(
             event.document?["starts_at"]?.text ?? "", in: event.document?["time_zone"]?.text)

@@ -15,7 +15,7 @@ package enum OrderCommand {
             .client(
                 "list", "list an event's orders, oldest first",
                 parameters: [
-                    .word("EVENT"),
+                    .positional("EVENT"),
                     .option("--status WORD", "only orders with this status")
                         .choices(["pending", "confirmed", "failed", "cancelled"]),
                     .option(
@@ -33,13 +33,13 @@ package enum OrderCommand {
                 examples: ["holdfast order show ord_…", "holdfast order show 46DS-9KQ2"]
             ) { arguments in
                 let client = try OrganizerClient(arguments)
-                printOrder(try client.read(client.pathOfOrder(arguments.words[0])), arguments)
+                printOrder(try client.read(client.pathOfOrder(arguments.positionals[0])), arguments)
             },
             .client(
                 "cancel", "release the order's seats and refund them",
                 parameters: [
                     .orderID,
-                    .word("[SEAT…]", "release and refund only these seats"),
+                    .positional("[SEAT…]", "release and refund only these seats"),
                     .option(
                         "--refund AMOUNT",
                         "refund only this much, such as 8.00, and keep the rest"),
@@ -51,47 +51,47 @@ package enum OrderCommand {
                 ], action: cancel),
             .client(
                 "give", "transfer the order to another user",
-                parameters: [.orderID, .word("USER")],
+                parameters: [.orderID, .positional("USER")],
                 examples: ["holdfast order give ord_… u-17"]
             ) { arguments in
-                let body = jsonBody { $0.field("user_id", arguments.words[1]) }
+                let body = jsonBody { $0.field("user_id", arguments.positionals[1]) }
                 let client = try OrganizerClient(arguments)
-                let order = try client.pathOfOrder(arguments.words[0])
+                let order = try client.pathOfOrder(arguments.positionals[0])
                 printOrder(try client.sendWrite(.patch, order, body), arguments)
             },
             .client(
                 "reissue", "replace the order with one that has a new link and new ticket codes",
-                parameters: [.orderID, .word("[USER]")],
+                parameters: [.orderID, .positional("[USER]")],
                 examples: ["holdfast order reissue ord_…"]
             ) { arguments in
                 let body = jsonBody { object in
-                    if let user = arguments.words.dropFirst().first {
+                    if let user = arguments.positionals.dropFirst().first {
                         object.field("user_id", user)
                     }
                 }
                 let client = try OrganizerClient(arguments)
-                let order = try client.pathOfOrder(arguments.words[0])
+                let order = try client.pathOfOrder(arguments.positionals[0])
                 printOrder(try client.create(order + "/reissue", body, key: nil), arguments)
             },
             .client(
                 "refund", "give money back, such as 5.00, without cancelling a seat",
                 parameters: [
                     .orderID,
-                    .word("AMOUNT"),
+                    .positional("AMOUNT"),
                     .option(
                         "--key WORD", "the same command pays only once. To pay again, add a word"),
                 ],
                 examples: ["holdfast order refund ord_… 5.00"], action: refund),
             .client(
                 "erase", "erase the user's names, email addresses and metadata, in all groups",
-                parameters: [.word("USER"), .yes],
+                parameters: [.positional("USER"), .yes],
                 examples: ["holdfast order erase u-17"], action: eraseUser),
         ]
     }
 
     private static func list(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
-        let orders = path("/events", arguments.words[0], "/orders")
+        let orders = path("/events", arguments.positionals[0], "/orders")
         let status = arguments.value("--status")
         if arguments.has("--csv") || arguments.has("--excel") {
             let query = status.map { "?status=\(percentEncoded($0))" } ?? ""
@@ -112,7 +112,7 @@ package enum OrderCommand {
     }
 
     private static func eraseUser(_ arguments: ParsedArguments) throws {
-        let (client, user) = (try OrganizerClient(arguments), arguments.words[0])
+        let (client, user) = (try OrganizerClient(arguments), arguments.positionals[0])
         if !arguments.has("--yes") {
             try confirm("Erase the personal data of \(user) for good?", arguments)
         }
@@ -125,20 +125,20 @@ package enum OrderCommand {
         var failures: [String] = []
         for group in numbers {
             let end = groups.count > 1 ? "/personal-data?group=\(group)" : "/personal-data"
-            do throws(CommandFailure) {
+            do throws(CommandError) {
                 _ = try client.sendWrite(.delete, path("/users", user, end))
             } catch {
                 guard groups.count > 1 else { throw error }
                 failures.append("nothing is erased in group \(group): \(error)")
             }
         }
-        guard failures.isEmpty else { throw CommandFailure(failures.joined(separator: "\n")) }
+        guard failures.isEmpty else { throw CommandError(failures.joined(separator: "\n")) }
     }
 
     private static func cancel(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
-        let order = try client.pathOfOrder(arguments.words[0])
-        let seats = arguments.words.dropFirst()
+        let order = try client.pathOfOrder(arguments.positionals[0])
+        let seats = arguments.positionals.dropFirst()
         let (asks, given) = (seats.isEmpty && !arguments.has("--yes"), arguments.value("--refund"))
         let found = asks || given != nil ? try client.read(order).document : nil
         let currency = (found ?? .null).currency
@@ -159,9 +159,9 @@ package enum OrderCommand {
 
     private static func refund(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
-        let order = try client.pathOfOrder(arguments.words[0])
+        let order = try client.pathOfOrder(arguments.positionals[0])
         let currency = (try client.read(order).document ?? .null).currency
-        let amount = try currency.minorUnits(of: arguments.words[1])
+        let amount = try currency.minorUnits(of: arguments.positionals[1])
         let body = jsonBody { $0.field("amount", amount) }
         printOrder(
             try client.create(order + "/refunds", body, key: arguments.value("--key")), arguments)
@@ -207,6 +207,6 @@ package enum OrderCommand {
 
 extension Parameter {
     static var orderID: Parameter {
-        .word("ID", "the order's id, the number that its buyer quotes, or its reference")
+        .positional("ID", "the order's id, the number that its buyer quotes, or its reference")
     }
 }

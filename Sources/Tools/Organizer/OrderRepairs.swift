@@ -16,13 +16,13 @@ enum OrderRepairs {
         [
             verb(
                 "change", "change an order or a reservation, with the fields of its PATCH",
-                [.word("JSON")],
+                [.positional("JSON")],
                 example: #"holdfast order change ord_… '{"release_seat_ids": ["Stalls-B-8"]}'"#,
                 change),
             verb(
                 "paid", "record that a seller was paid for a reservation or an open payment",
                 [
-                    .word("AMOUNT"),
+                    .positional("AMOUNT"),
                     .option("--method WORD", "how the seller was paid, such as cash"),
                     .option("--reference TEXT", "the seller's own id for the payment"),
                 ], example: "holdfast order paid ord_… 45.00 --method cash", reportPayment),
@@ -33,10 +33,10 @@ enum OrderRepairs {
             verb(
                 "dispute", "record a dispute, as the provider would",
                 [
-                    .word("PAYMENT"),
-                    .word("DISPUTE"),
-                    .word("STATUS", "the dispute's status").choices(["open", "lost", "won"]),
-                    .word("AMOUNT"),
+                    .positional("PAYMENT"),
+                    .positional("DISPUTE"),
+                    .positional("STATUS", "the dispute's status").choices(["open", "lost", "won"]),
+                    .positional("AMOUNT"),
                     secretFile.required,
                 ],
                 example: "holdfast order dispute ord_… pay_… dp_1 lost 45.00 --secret-file secret",
@@ -52,7 +52,7 @@ enum OrderRepairs {
         .client(name, summary, parameters: [.orderID] + parameters, examples: [example]) {
             arguments in
             let client = try OrganizerClient(arguments)
-            let order = try client.pathOfOrder(arguments.words[0])
+            let order = try client.pathOfOrder(arguments.positionals[0])
             try act(try OrderState(client.read(order).document ?? .null), client, arguments)
             OrderCommand.printOrder(try client.read(order), arguments)
         }
@@ -63,13 +63,13 @@ enum OrderRepairs {
     ) throws {
         let target =
             order.status == .pending ? hold(of: order) : path("/orders", order.id)
-        _ = try client.sendWrite(.patch, target, Array(arguments.words[1].utf8))
+        _ = try client.sendWrite(.patch, target, Array(arguments.positionals[1].utf8))
     }
 
     private static func reportPayment(
         _ order: OrderState, _ client: OrganizerClient, _ arguments: ParsedArguments
     ) throws {
-        let amount = try order.currency.minorUnits(of: arguments.words[1])
+        let amount = try order.currency.minorUnits(of: arguments.positionals[1])
         let body = jsonBody { object in
             object.field("status", "succeeded")
             object.field("expected_amount", amount)
@@ -84,7 +84,7 @@ enum OrderRepairs {
     static func release(_ order: OrderState, _ client: OrganizerClient) throws {
         let body = jsonBody { $0.field("status", "failed") }
         _ = try client.sendWrite(.post, payment(of: order), body)
-        do throws(CommandFailure) {
+        do throws(CommandError) {
             _ = try client.sendWrite(.delete, hold(of: order))
         } catch {
             guard error.problem == .holdExpired else { throw error }
@@ -94,15 +94,15 @@ enum OrderRepairs {
     private static func reportDispute(
         _ order: OrderState, _ client: OrganizerClient, _ arguments: ParsedArguments
     ) throws {
-        let positionals = arguments.words
+        let positionals = arguments.positionals
         guard let status = Dispute.Status(rawValue: positionals[3]) else {
-            throw CommandFailure.misused("STATUS must be open, lost or won")
+            throw CommandError.misused("STATUS must be open, lost or won")
         }
         let amount = try order.currency.minorUnits(of: positionals[4])
         try report(
             Dispute(id: positionals[2], status: status, amount: amount), of: positionals[1],
             of: order,
-            secretFile: try arguments.needed("--secret-file"), client)
+            secretFile: try arguments.required("--secret-file"), client)
     }
 
     /// Sends the nodes a payment webhook about a dispute. Nodes accept disputes only from a payment
@@ -113,7 +113,7 @@ enum OrderRepairs {
     ) throws {
         guard let paid = order.payments.first(where: { $0.id == payment }),
             let status = ProviderDispute.Status(rawValue: known.status.rawValue)
-        else { throw CommandFailure("\(order.id) has no payment \(payment)") }
+        else { throw CommandError("\(order.id) has no payment \(payment)") }
         let dispute = ProviderDispute(
             reference: known.id, payment: payment, paymentReference: paid.reference ?? "",
             status: status, amount: known.amount, currency: order.currency.code)

@@ -17,7 +17,7 @@ struct OrganizerClient {
     private static let answerBytesMax = 256 * 1_024 * 1_024
 
     /// - Parameter spares: the nodes that take over if the one in `--url` fails.
-    init(_ arguments: ParsedArguments, spares: [String] = []) throws(CommandFailure) {
+    init(_ arguments: ParsedArguments, spares: [String] = []) throws(CommandError) {
         client = try ClusterClient(keyFile: arguments.keyFile, of: "an organizer")
         client.nodes = [arguments.url] + spares
     }
@@ -30,14 +30,14 @@ struct OrganizerClient {
     }
 
     /// - Parameter path: starts with a slash, and includes the query.
-    func read(_ path: String) throws(CommandFailure) -> ClusterClient.Answer {
+    func read(_ path: String) throws(CommandError) -> ClusterClient.Answer {
         try client.answerOfAnyNode(to: call(.get, path))
     }
 
     /// Nil if there is no such thing, or if it has gone with its archived event.
-    func readIfKnown(_ path: String) throws(CommandFailure) -> JSONValue? {
+    func readIfKnown(_ path: String) throws(CommandError) -> JSONValue? {
         var call = call(.get, path)
-        call.returned = [404, 410]
+        call.handledStatuses = [404, 410]
         let answer = try client.answerOfAnyNode(to: call)
         return answer.status == 200 ? answer.document : nil
     }
@@ -46,7 +46,7 @@ struct OrganizerClient {
     /// - Parameter key: an explicit key, to create another one from the same request.
     func create(
         _ path: String, _ body: [UInt8], key: String?
-    ) throws(CommandFailure) -> ClusterClient.Answer {
+    ) throws(CommandError) -> ClusterClient.Answer {
         var call = call(.post, path, body)
         // The key is derived from the body, so a command with an unknown outcome can safely be run
         // again.
@@ -63,7 +63,7 @@ struct OrganizerClient {
     func sendWrite(
         _ method: HTTPMethod, _ path: String, _ body: [UInt8] = [],
         headers: [(name: StaticString, value: String)] = []
-    ) throws(CommandFailure) -> ClusterClient.Answer {
+    ) throws(CommandError) -> ClusterClient.Answer {
         var call = call(method, path, body)
         call.headers += headers
         return try client.answerOfAnyNode(to: call)
@@ -73,24 +73,24 @@ struct OrganizerClient {
     func sendWrite(
         _ method: HTTPMethod, _ path: String, _ body: [UInt8],
         ifUnchangedSince read: ClusterClient.Answer
-    ) throws(CommandFailure) -> ClusterClient.Answer? {
+    ) throws(CommandError) -> ClusterClient.Answer? {
         var call = call(method, path, body)
         if let tag = read.fields.text("etag") { call.headers.append(("If-Match", tag)) }
-        call.returned = [412]
+        call.handledStatuses = [412]
         let answer = try client.answerOfAnyNode(to: call)
         return answer.status == 412 ? nil : answer
     }
 
     /// Creates a resource at this path. Returns false if one already exists.
-    func putIfAbsent(_ path: String, _ body: [UInt8]) throws(CommandFailure) -> Bool {
+    func putIfAbsent(_ path: String, _ body: [UInt8]) throws(CommandError) -> Bool {
         var call = call(.put, path, body)
         call.headers.append(("If-None-Match", "*"))
-        call.returned = [412]
+        call.handledStatuses = [412]
         return try client.answerOfAnyNode(to: call).status != 412
     }
 
     /// All elements of a paginated list.
-    func list(_ path: String, _ query: [(String, String)] = []) throws(CommandFailure)
+    func list(_ path: String, _ query: [(String, String)] = []) throws(CommandError)
         -> [JSONValue]
     {
         var elements: [JSONValue] = []
@@ -117,7 +117,7 @@ struct OrganizerClient {
     /// The elements of a list that each group has, group by group.
     func listInAllGroups(
         _ path: String, _ query: [(String, String)]
-    ) throws(CommandFailure) -> [JSONValue] {
+    ) throws(CommandError) -> [JSONValue] {
         let groups = groupsThatKnowKey
         guard groups.count > 1 else { return try list(path, query) }
         var elements: [JSONValue] = []
@@ -127,17 +127,17 @@ struct OrganizerClient {
 
     func list(
         _ path: String, _ query: [(String, String)], in group: Int
-    ) throws(CommandFailure) -> [JSONValue] {
-        do throws(CommandFailure) {
+    ) throws(CommandError) -> [JSONValue] {
+        do throws(CommandError) {
             return try list(path, query + [("group", "\(group)")])
         } catch {
-            throw CommandFailure("group \(group) doesn't answer with its list: \(error)")
+            throw CommandError("group \(group) doesn't answer with its list: \(error)")
         }
     }
 
     /// Like `list`, but returns nil if the cluster doesn't have the event.
-    func listIfKnown(_ path: String) throws(CommandFailure) -> [JSONValue]? {
-        do throws(CommandFailure) {
+    func listIfKnown(_ path: String) throws(CommandError) -> [JSONValue]? {
+        do throws(CommandError) {
             return try list(path)
         } catch {
             guard error.problem == .notFound else { throw error }
@@ -146,7 +146,7 @@ struct OrganizerClient {
     }
 
     /// Passes a table for spreadsheets to `take` as it arrives.
-    func readTable(_ path: String, _ take: @escaping ([UInt8]) -> Void) throws(CommandFailure) {
+    func readTable(_ path: String, _ take: @escaping ([UInt8]) -> Void) throws(CommandError) {
         try client.stream(url + path, silence: .seconds(60), accept: "text/csv") { _, piece in
             take(piece)
             return .more
@@ -159,7 +159,7 @@ struct OrganizerClient {
         ClusterClient.Call(
             method: method, url: path, body: body,
             headers: body.isEmpty ? [] : [("Content-Type", "application/json")],
-            repetition: .always, bodyBytesMax: Self.answerBytesMax)
+            retryPolicy: .always, bodyBytesMax: Self.answerBytesMax)
     }
 }
 
@@ -178,10 +178,10 @@ extension OrganizerClient {
     ///
     /// The API finds a number only within an event, and two orders may have the same one. So every
     /// event is searched.
-    func pathOfOrder(_ typed: String) throws(CommandFailure) -> String {
+    func pathOfOrder(_ typed: String) throws(CommandError) -> String {
         if typed.lowercased().hasPrefix("ord_") { return path("/orders", typed) }
         var query = [("limit", "200"), ("listed", "any")]
-        do throws(CommandFailure) {
+        do throws(CommandError) {
             _ = try read("/events?limit=1&listed=any")
         } catch {
             // A seller's key sees only the listed events.
@@ -199,16 +199,16 @@ extension OrganizerClient {
         let current = found.filter { !$0.wasExchanged }
         if !current.isEmpty { found = current }
         if found.count == 1 { return path("/orders", found[0]["order_id"]?.text ?? "") }
-        guard !found.isEmpty else { throw CommandFailure("no order has the number \(typed)") }
+        guard !found.isEmpty else { throw CommandError("no order has the number \(typed)") }
         let rows = found.map { order in
             ["order_id", "event_id", "status", "user_id"].map { order[$0]?.text ?? "" }
         }
         writeToStandardError(textTable(["ORDER", "EVENT", "STATUS", "USER"], rows))
-        throw CommandFailure("\(found.count) orders have the number \(typed); name one by its id")
+        throw CommandError("\(found.count) orders have the number \(typed); name one by its id")
     }
 }
 
-extension CommandFailure {
+extension CommandError {
     /// The node's reason for a refusal. Nil if there is none, or if this version doesn't know it.
     var problem: ProblemCode? { problemCode.flatMap(ProblemCode.init) }
 }

@@ -15,13 +15,13 @@ struct SeatFile {
 
     /// Reports every invalid line before it throws.
     init(_ arguments: ParsedArguments) throws {
-        path = arguments.words.last ?? "-"
+        path = arguments.positionals.last ?? "-"
         let overrides: [ColumnOverride]
         do { overrides = try ColumnOverride.parse(arguments.values("--column")) } catch {
-            throw CommandFailure.misused("--column \(error.faults[0])")
+            throw CommandError.misused("--column \(error.errors[0])")
         }
         let bytes = try readFile(path == "-" ? "/dev/stdin" : path)
-        do throws(PlanFaults) {
+        do throws(PlanErrors) {
             file = try PlanFile(bytes, overrides: overrides)
             try file.sellFirst(arguments.values("--first"))
         } catch {
@@ -41,24 +41,24 @@ struct SeatFile {
     }
 
     private static func failure(
-        _ error: PlanFaults, of path: String, _ form: ParsedArguments.Form
-    ) -> CommandFailure {
+        _ error: PlanErrors, of path: String, _ form: ParsedArguments.Form
+    ) -> CommandError {
         if form == .json {
             let body = jsonBody { object in
                 object.array("errors") { errors in
-                    for fault in error.faults { errors.element(fault) }
+                    for fault in error.errors { errors.element(fault) }
                 }
             }
             writeToStandardOutput(json: body)
         }
         let path = path == "-" ? "standard input" : path
-        for fault in error.faults { writeToStandardError("\(path): \(fault)\n") }
+        for fault in error.errors { writeToStandardError("\(path): \(fault)\n") }
         if let columns = error.columns {
             let roles = ColumnOverride.roles.joined(separator: ", ")
             writeToStandardError(Self.table(of: columns) + Self.advice + "Roles: \(roles).\n")
         }
-        let count = error.faults.count == 1 ? "one place" : "\(error.faults.count) places"
-        return CommandFailure("\(path) has errors in \(count)")
+        let count = error.errors.count == 1 ? "one place" : "\(error.errors.count) places"
+        return CommandError("\(path) has errors in \(count)")
     }
 
     private static let advice =
@@ -113,15 +113,15 @@ struct SeatFile {
 
     /// The body of `PUT /venues/{id}/drawing`.
     /// - Parameter venue: the API's answer. Its seats may be in a different order.
-    func drawing(for venue: [UInt8]) throws(CommandFailure) -> [UInt8] {
+    func drawing(for venue: [UInt8]) throws(CommandError) -> [UInt8] {
         guard let drawing = file.plan.drawing else {
-            throw CommandFailure("\(path) has no drawing; use a pretix plan, or draw at /organize")
+            throw CommandError("\(path) has no drawing; use a pretix plan, or draw at /organize")
         }
         var bytes: [UInt8] = []
         do {
             try drawing.body(for: PlanFile(venue).plan.sections).appendJSON(to: &bytes)
         } catch {
-            throw CommandFailure("\(path) doesn't fit this venue: \(error.faults[0])")
+            throw CommandError("\(path) doesn't fit this venue: \(error.errors[0])")
         }
         return bytes
     }

@@ -10,7 +10,7 @@ import SystemIO
 /// A venue's seats never change. Its *drawing*, which says where each seat is on the map, can be
 /// replaced.
 package enum VenueCommand {
-    private static let file = Parameter.word(
+    private static let file = Parameter.positional(
         "FILE",
         "a table of seats (CSV), a pretix seating plan (JSON), or the body of POST /venues; `-`",
         "reads standard input. For the formats, see SeatingPlans.md in the manual")
@@ -67,12 +67,14 @@ package enum VenueCommand {
                 ], action: add),
             .client(
                 "draw", "replace a venue's drawing with the file's, also during a sale",
-                parameters: [.word("VENUE"), file],
+                parameters: [.positional("VENUE"), file],
                 examples: ["holdfast venue draw ven_… plan.json"], action: draw),
             .client(
                 "edit", "change a venue's name or time zone",
                 description: "--time-zone none removes the time zone.",
-                parameters: [.word("VENUE"), .option("--name NAME", "the new name"), timeZone],
+                parameters: [
+                    .positional("VENUE"), .option("--name NAME", "the new name"), timeZone,
+                ],
                 examples: ["holdfast venue edit ven_… --time-zone Europe/Vienna"], action: edit),
             .client(
                 "list", "list all venues, each with the number of its listed events",
@@ -97,7 +99,7 @@ package enum VenueCommand {
         let group: UInt8? = try arguments.integer("--group")
         // A cluster without groups would ignore the parameter.
         if let group, !client.groups.numbers.contains(Int(group)) {
-            throw CommandFailure("\(arguments.url) doesn't lead to group \(group)")
+            throw CommandError("\(arguments.url) doesn't lead to group \(group)")
         }
         let answer = try client.create(
             path("/venues", in: group.map { GroupID($0) }), file.body, key: arguments.value("--key")
@@ -111,7 +113,7 @@ package enum VenueCommand {
         }
         guard file.hasDrawing else { return }
         let retry = "holdfast venue draw \(id) FILE"
-        do throws(CommandFailure) {
+        do throws(CommandError) {
             // Somebody may have corrected the drawing since the command was first run.
             let isNew = try client.putIfAbsent(
                 path("/venues", id, "/drawing"), file.drawing(for: answer.bytes))
@@ -120,7 +122,7 @@ package enum VenueCommand {
         } catch {
             let advice = "The venue exists, and can sell seats. To add its drawing, run: \(retry)"
             guard error.problem == .notFound else {
-                throw CommandFailure("\(error)\n\(advice)")
+                throw CommandError("\(error)\n\(advice)")
             }
             writeToStandardError("note: \(tooOld)\n\(advice)\n")
         }
@@ -131,32 +133,32 @@ package enum VenueCommand {
     private static let tooOld = "the cluster is too old for drawings; upgrade all of its nodes"
 
     private static func draw(_ arguments: ParsedArguments) throws {
-        let (id, client) = (arguments.words[0], try OrganizerClient(arguments))
+        let (id, client) = (arguments.positionals[0], try OrganizerClient(arguments))
         let file = try SeatFile(arguments)
         writeToStandardError(file.notes)
         let drawing = try file.drawing(for: client.read(path("/venues", id)).bytes)
-        do throws(CommandFailure) {
+        do throws(CommandError) {
             let answer = try client.sendWrite(.put, path("/venues", id, "/drawing"), drawing)
             switch arguments.form {
             case .json: writeToStandardOutput(json: answer.bytes)
             case .text: writeToStandardOutput(saved)
             }
         } catch {
-            throw error.problem == .notFound ? CommandFailure(tooOld) : error
+            throw error.problem == .notFound ? CommandError(tooOld) : error
         }
     }
 
     private static func edit(_ arguments: ParsedArguments) throws {
         let (name, zone) = (arguments.value("--name"), arguments.value("--time-zone"))
         guard name != nil || zone != nil else {
-            throw CommandFailure.misused("edit requires --name or --time-zone")
+            throw CommandError.misused("edit requires --name or --time-zone")
         }
         let body = jsonBody { change in
             if let name { change.field("name", name) }
             if let zone { change.field("time_zone", zone == "none" ? nil : zone) }
         }
         let answer = try OrganizerClient(arguments).sendWrite(
-            .patch, path("/venues", arguments.words[0]), body)
+            .patch, path("/venues", arguments.positionals[0]), body)
         switch arguments.form {
         case .json: writeToStandardOutput(json: answer.bytes)
         case .text:

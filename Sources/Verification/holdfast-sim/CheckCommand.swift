@@ -36,11 +36,11 @@ enum CheckCommand {
         var limits = LinearizabilityCheck.Limits()
         do throws(UsageError) {
             let parsed = try ParsedArguments(
-                arguments, CommandSyntax(words: ["FILE"], repeatable: ["--steps"]))
+                arguments, CommandSyntax(positionals: ["FILE"], repeatable: ["--steps"]))
             if let steps = try parsed.integer("--steps", in: 1...Int.max) {
                 limits.stepsMax = steps
             }
-            return checkFile(parsed.words[0], limits)
+            return checkFile(parsed.positionals[0], limits)
         } catch {
             return refuse("\(error)")
         }

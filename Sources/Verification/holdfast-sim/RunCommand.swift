@@ -119,8 +119,9 @@ struct RunCommand {
     /// Describes the violation, and the commands that reproduce it.
     private func describe(_ failure: SeedQueue.Failure) -> String {
         let commit = options.commit.map { " of commit \($0)" } ?? ""
-        let replay = ([program, "run", "\(failure.seed)"] + options.replacements).map(\.quoted)
-        let shrink = ([program, "shrink", "\(failure.seed)"] + options.replacements).map(\.quoted)
+        let replay = ([program, "run", "\(failure.seed)"] + options.overrideArguments).map(\.quoted)
+        let shrink = ([program, "shrink", "\(failure.seed)"] + options.overrideArguments).map(
+            \.quoted)
         return "seed \(failure.seed)\(commit) FAILED\n"
             + failure.violations.prefix(3).map { "  \($0)\n" }.joined()
             + "  replay: \(replay.joined(separator: " ")) --column\n"

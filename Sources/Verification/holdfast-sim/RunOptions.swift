@@ -28,7 +28,7 @@ struct RunOptions {
     /// - Parameter seedCount: the default, if the arguments don't give one.
     init(_ arguments: [String], seedCount defaultCount: UInt64 = 1) throws(UsageError) {
         seedCount = defaultCount
-        var reader = CommandLineReader<UsageError>(arguments, words: ["[SEED]"])
+        var reader = CommandLineReader<UsageError>(arguments, positionals: ["[SEED]"])
         while let option = try reader.next() {
             switch option {
             case "--seeds": seedCount = try reader.integer(in: 1...Self.seedsMax)
@@ -47,7 +47,7 @@ struct RunOptions {
             default: throw reader.unknownOption
             }
         }
-        if let seed = reader.words.first { firstSeed = try Self.seed(seed) }
+        if let seed = reader.positionals.first { firstSeed = try Self.seed(seed) }
         if trace != .none, seedCount > 1 { throw UsageError("only one seed can be traced") }
         if isCalm, plan != nil { throw UsageError("--calm and --plan can't be combined") }
     }
@@ -70,7 +70,7 @@ struct RunOptions {
     }
 
     /// The arguments that reproduce these overrides of the scenario.
-    var replacements: [String] {
+    var overrideArguments: [String] {
         (isCalm ? ["--calm"] : []) + (hasFiles ? ["--files"] : [])
             + (span.map { ["--span", "\($0.rawValue)"] } ?? [])
             + (plan.map { ["--plan", "\($0)"] } ?? [])

@@ -23,7 +23,7 @@ struct SQLiteRows: ShardRows {
             self.identity = identity
             faults = other?.faults ?? []
             attempt { () throws(StoreError) in
-                try other?.store?.beginCopy().writeCopy(to: path) { .goOn }
+                try other?.store?.beginCopy().writeCopy(to: path) { .proceed }
                 store = try open(other == nil ? .create : .existing)
             }
         }
@@ -51,11 +51,11 @@ struct SQLiteRows: ShardRows {
         /// Opens the file as a start does.
         func image() throws(StoreError) -> ShardImage {
             let store = try open(.existing)
-            try store.checkShelf()
+            try store.checkColdOrders()
             return try store.loadPresent()
         }
 
-        func answer(_ query: PastQuery) throws(StoreError) -> PastAnswer {
+        func answer(_ query: ColdOrderQuery) throws(StoreError) -> ColdOrderAnswer {
             guard let store else { throw .interrupted }
             return try store.answer(query)
         }
@@ -85,7 +85,7 @@ struct SQLiteRows: ShardRows {
     }
 
     func imageAtStart() throws -> ShardImage { try file.image() }
-    func answer(_ query: PastQuery) throws -> PastAnswer { try file.answer(query) }
+    func answer(_ query: ColdOrderQuery) throws -> ColdOrderAnswer { try file.answer(query) }
 }
 
 /// The folder for a worker's files. If the worker dies in the middle of a seed, its parent removes

@@ -98,7 +98,7 @@ struct SeedQueue {
 
     private mutating func start(_ first: UInt64, _ count: UInt64) throws(SystemError) {
         let process = try ChildProcess(
-            ["run", "\(first)", "--seeds", "\(count)", "--worker"] + options.replacements)
+            ["run", "\(first)", "--seeds", "\(count)", "--worker"] + options.overrideArguments)
         workers.append(Worker(process: process, next: first, left: count))
     }
 

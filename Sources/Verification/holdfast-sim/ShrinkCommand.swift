@@ -36,7 +36,7 @@ struct ShrinkCommand {
         var options = options
         options.plan = smallest.plan
         options.span = smallest.span
-        let replay = [program, "run", "\(smallest.seed)"] + options.replacements
+        let replay = [program, "run", "\(smallest.seed)"] + options.overrideArguments
         let finding = failure(of: smallest).map { "\($0)" } ?? "nothing"
         writeToStandardOutput(
             """

@@ -97,7 +97,7 @@ extension NodeHistory.Call {
         // The lost attempt may have succeeded under another leader.
         case .outcome(.refused)? where isAfterLostAnswer: .unknown
         case .outcome(let outcome)?: .outcome(outcome)
-        case .paymentUnderWay(let order)?, .paymentAwaits(let order, _)?: .paymentUnderWay(order)
+        case .paymentPending(let order)?, .paymentAwaits(let order, _)?: .paymentUnderWay(order)
         case let other?: .other(code: "\(other)")
         }
     }

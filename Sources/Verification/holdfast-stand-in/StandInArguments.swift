@@ -28,7 +28,7 @@ extension ParsedArguments {
 
     /// The lines of a secrets file, without the bytes that editors add.
     func secrets(_ flag: String) throws(UsageError) -> [[UInt8]] {
-        let path = try needed(flag)
+        let path = try required(flag)
         let bytes: [UInt8]
         do throws(SystemError) {
             bytes = try readFile(path)

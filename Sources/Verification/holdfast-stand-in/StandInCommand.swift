@@ -77,7 +77,7 @@ enum StandInCommand {
         _ provider: ProviderStandIn<Account>, _ arguments: ParsedArguments
     ) throws(UsageError) -> Int32 {
         let listen = try arguments.addresses("--listen")
-        let directory = try arguments.needed("--dir")
+        let directory = try arguments.required("--dir")
         let webhookURL = try arguments.webhookURL()
         let seed: UInt64? = try arguments.integer("--misbehave")
         let logger = Logger(

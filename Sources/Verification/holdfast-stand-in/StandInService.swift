@@ -17,7 +17,7 @@ final class StandInService<Account: ProviderAccount> {
     private var server: HTTPServer<StandInService>?
     private let webhookClient: HTTPClient?
     private let webhookURL: ServerURL?
-    private var answers: [(slot: ResponsePlace, answer: WebResponse)] = []
+    private var answers: [(slot: ResponseSlot, answer: WebResponse)] = []
     /// How many inputs the book had at startup.
     let replayedCount: Int
 
@@ -101,17 +101,17 @@ final class StandInService<Account: ProviderAccount> {
         webhookClient.send(request, timeout: Self.webhookTimeout) { [weak self] result in
             guard let self else { return }
             let status = (try? result.get()).map { Int($0.status) }
-            provider.noteWebhookResponse(status, to: webhook, at: loop.instant.wall)
+            provider.recordWebhookResponse(status, to: webhook, at: loop.instant.wall)
         }
     }
 }
 
 extension StandInService: HTTPService {
-    func screen(_ head: RequestHead, on _: ConnectionID) -> Screening {
+    func validateHead(_ head: RequestHead, on _: ConnectionID) -> HeadDecision {
         .accept(bodyBytesMax: Self.bodyBytesMax)
     }
 
-    func respond(to request: IncomingRequest, at slot: ResponsePlace) {
+    func respond(to request: IncomingRequest, at slot: ResponseSlot) {
         let answer = provider.respond(to: WebRequest(request), at: loop.instant.wall)
         answers.append((slot, answer))
     }

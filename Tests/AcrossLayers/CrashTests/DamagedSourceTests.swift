@@ -29,7 +29,7 @@ import Testing
             }
             _ = try store.make(
                 at: LogPosition(term: Term(1), index: LogIndex(1)), copies, now: { .zero }
-            ) { .goOn }
+            ) { .proceed }
         }
         try make()
         #expect(store.oldest != nil)

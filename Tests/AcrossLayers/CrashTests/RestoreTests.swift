@@ -40,7 +40,7 @@ private struct Story {
 
     /// A third of the stories begin with a release whose refunds had other ids.
     init(seed: UInt64, listsRefunds: Bool) {
-        sale = RestoredSale(seed: seed, level: seed % 3 == 0 ? .eighth : .current)
+        sale = RestoredSale(seed: seed, level: seed % 3 == 0 ? .v8 : .current)
         self.listsRefunds = listsRefunds
     }
 
@@ -92,12 +92,12 @@ private struct Story {
     }
 
     private mutating func anyRefund() -> Int64? {
-        sale.level < .ninth || chance(2) ? nil : 100 * Int64(sale.random.next(in: 0...6))
+        sale.level < .v9 || chance(2) ? nil : 100 * Int64(sale.random.next(in: 0...6))
     }
 
     private mutating func booking(for exchange: SeatExchange?) -> Deed {
         var event = sale.events[sale.random.next(in: 0...2)]
-        if let exchange, sale.level < .ninth {
+        if let exchange, sale.level < .v9 {
             event = sale.inventory.order(exchange.order)?.event.content.event.event ?? event
         }
         let states = sale.inventory.seatMap(event)?.states ?? []

@@ -23,7 +23,11 @@ extension Refusal {
 extension Command {
     /// Whether the command leaves the choice of seats to the inventory.
     var isChoice: Bool {
-        if case .shard(_, .hold(let hold)) = unsigned { hold.options?.pick != nil } else { false }
+        if case .shard(_, .hold(let hold)) = unattributed {
+            hold.options?.pick != nil
+        } else {
+            false
+        }
     }
 }
 
@@ -117,7 +121,7 @@ extension Sale {
     /// - Parameter more: the additional seats that the user would have.
     private func lie(in max: UInt32, of user: String, _ more: Int, at event: EventID) -> String? {
         var inventory = inventory
-        inventory.findHolds(ofEvent: event)
+        inventory.indexHoldsByUser(ofEvent: event)
         let held = (inventory.holds(ofUser: user, at: event) ?? []).reduce(0) {
             $0 + $1.seats.count - ($1.terms?.exchange?.seats.count ?? 0)
         }

@@ -6,7 +6,7 @@ extension Attempt {
     private static func current(
         _ name: String, _ commands: @escaping @Sendable (Show, inout Sale) -> [ShardCommand]
     ) -> Attempt {
-        Attempt(name) { show, sale in sale.level >= .ninth ? commands(show, &sale) : [] }
+        Attempt(name) { show, sale in sale.level >= .v9 ? commands(show, &sale) : [] }
     }
 
     private static let person = Annotations(

@@ -102,7 +102,7 @@ extension Attempt {
         purchase("by card", .cancel), purchase("by invoice", .free),
         purchase("by invoice without end", .report),
         Attempt("at the price that was shown") { show, sale in
-            guard sale.level >= .twelfth else { return [] }
+            guard sale.level >= .v12 else { return [] }
             return purchase("", .cancel).commands(show, &sale).compactMap { command in
                 guard case .shard(_, .beginPayment(var payment)) = command else { return nil }
                 payment.expectedAmount = sale.inventory.hold(payment.hold)?.amount
@@ -110,7 +110,7 @@ extension Attempt {
             }
         },
         Attempt("as a reservation") { show, sale in
-            guard sale.level >= .eleventh else { return [] }
+            guard sale.level >= .v11 else { return [] }
             return purchase("", .free).commands(show, &sale).compactMap { command in
                 guard case .shard(_, .beginPayment(var payment)) = command else { return nil }
                 payment.isPayLater = true
@@ -152,7 +152,7 @@ extension Attempt {
         ("cancelled", .cancelled, 0), ("succeeded for too much", .succeeded, 7),
     ].map { name, status, surplus in
         Attempt(name) { show, sale in
-            let isTold = status == .declined && sale.level >= .ninth
+            let isTold = status == .declined && sale.level >= .v9
             return show.payments.map { payment in
                 .observePayment(
                     ObservePayment(
@@ -209,15 +209,15 @@ extension Attempt {
     ]
 
     static let refunds = [
-        ("succeeded", ObserveRefund.Word.succeeded), ("failed", .failed), ("paid out", .paidOut),
+        ("succeeded", ObserveRefund.Status.succeeded), ("failed", .failed), ("paid out", .paidOut),
         ("delayed", .delayed),
     ].map { name, word in
         Attempt(name) { show, sale in
-            guard word != .delayed || sale.level >= .eleventh else { return [] }
+            guard word != .delayed || sale.level >= .v11 else { return [] }
             return show.refunds.map {
                 let wait: RefundWait? = word == .delayed ? .balance : nil
                 return .observeRefund(
-                    ObserveRefund(refund: $0.id, reference: "late", word: word, wait: wait))
+                    ObserveRefund(refund: $0.id, reference: "late", status: word, wait: wait))
             }
         }
     }

@@ -142,7 +142,7 @@ extension Attempt {
         change("to cancelled") { change, _ in change.status = .cancelled },
         change("to cancelled later") { change, sale in change.cancelAt = sale.now + .seconds(60) },
         Attempt("to cancelled later, and back") { show, sale in
-            guard sale.level >= .tenth else { return [] }
+            guard sale.level >= .v10 else { return [] }
             return [sale.now + .seconds(60), nil].map { time in
                 var command = AmendEvent(event: show.event)
                 command.cancelAt = .some(time)

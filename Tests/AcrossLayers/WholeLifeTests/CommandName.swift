@@ -27,7 +27,7 @@ enum CommandName: String, CaseIterable {
             switch command {
             case .system(let command): CommandName(command)
             case .shard(_, let command): CommandName(command)
-            case .signed: .signed
+            case .attributed: .signed
             }
     }
 
@@ -110,8 +110,8 @@ enum CommandName: String, CaseIterable {
 
     /// Whether a leader proposes the command at this feature level.
     func isKnown(at level: FeatureLevel) -> Bool {
-        if [.correctOrder, .resendTickets, .setShop].contains(self) { return level >= .tenth }
-        return level >= .ninth
+        if [.correctOrder, .resendTickets, .setShop].contains(self) { return level >= .v10 }
+        return level >= .v9
             || ![
                 .observeDispute, .amendVenue, .moveStep, .erasePersonalData, .issueKey, .revokeKey,
                 .signed, .drawingPart, .admitGuests, .letOut, .setWishes, .makeWish, .withdrawWish,

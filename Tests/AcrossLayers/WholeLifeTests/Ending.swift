@@ -30,7 +30,8 @@ extension Sale {
         pass(.seconds(100_000))
         expire()
         for refund in inventory.dueRefunds() {
-            apply(.observeRefund(ObserveRefund(refund: refund.id, reference: "r", word: .paidOut)))
+            apply(
+                .observeRefund(ObserveRefund(refund: refund.id, reference: "r", status: .paidOut)))
         }
         for event in events { forget(event) }
         pass(.seconds(1))

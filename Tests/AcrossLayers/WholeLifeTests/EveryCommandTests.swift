@@ -6,7 +6,7 @@ import Testing
 /// in every role.
 @Suite struct EveryCommandTests {
     /// Runs at the current level, and at the last one before most rules changed.
-    @Test(arguments: [FeatureLevel.eighth, .current])
+    @Test(arguments: [FeatureLevel.v8, .current])
     func everyCommandKeepsEveryPromiseInEveryState(level: FeatureLevel) throws {
         let stage = try Stage(level: level)
         var violations = stage.repertoire.sale.violations
@@ -26,7 +26,7 @@ import Testing
     /// Every violation must be a known fault, and every known fault must occur.
     private func expectKnownFaults(_ violations: [Violation], at level: FeatureLevel) {
         var unknown = violations
-        for fault in KnownFault.all where fault.isPresent(at: level) {
+        for fault in KnownBug.all where fault.isPresent(at: level) {
             let count = unknown.count
             unknown.removeAll { fault.explains($0, at: level) }
             #expect(unknown.count < count, "mended: take it out of KnownFault.all. \(fault.what)")

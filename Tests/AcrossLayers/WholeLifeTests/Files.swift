@@ -30,7 +30,7 @@ final class Files {
         identity.incarnation += 1
         for shard in origin.store.shards {
             let path = "\(directory.path)/\(shard.shard.name).sqlite"
-            try shard.beginCopy().writeCopy(to: path) { .goOn }
+            try shard.beginCopy().writeCopy(to: path) { .proceed }
         }
         try SeatStore.adopt(directory: directory.path, by: identity)
         self.identity = identity
@@ -50,9 +50,9 @@ final class Files {
     /// Shelves every order that can be shelved.
     func shelve() throws {
         var inventory = try started()
-        while inventory.shelve(in: Sale.shard, atMost: .max) {
+        while inventory.makeOrdersCold(in: Sale.shard, atMost: .max) {
             try write([inventory.takeDelta(of: Sale.shard, idle: .skip)].compactMap(\.self))
-            inventory.noteShelved(in: Sale.shard)
+            inventory.didWriteColdOrders(in: Sale.shard)
         }
     }
 

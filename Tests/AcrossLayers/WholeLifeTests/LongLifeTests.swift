@@ -114,7 +114,7 @@ extension Sale {
         let events = inventory.events(from: nil, to: nil, words: [], after: nil, limit: 9)
         #expect(events.count == 1)
         var place = 0
-        let ages = Retirement(archiveAge: .zero, purgeAge: .zero, stepMax: 9)
+        let ages = RetentionPolicy(archiveAge: .zero, purgeAge: .zero, stepMax: 9)
         #expect(inventory.nextRetirement(ages, from: &place, at: now) != nil)
         #expect(inventory.nextDue(Self.shard, for: ExpireDue(limit: 9), by: level) == nil)
     }

@@ -18,7 +18,7 @@ import Testing
         var life = try RandomLife(seed: seed)
         for _ in 0..<20 { try life.goOn(steps: 12) }
         try life.finish()
-        let known = KnownFault.all
+        let known = KnownBug.all
         for violation in life.violations
         where !known.contains(where: { $0.explains(violation, at: life.level) }) {
             Issue.record("seed \(seed): \(violation)")
@@ -39,7 +39,7 @@ private struct RandomLife {
 
     init(seed: UInt64) throws {
         random = PRNG(seed: seed)
-        level = seed.isMultiple(of: 3) ? .eighth : .current
+        level = seed.isMultiple(of: 3) ? .v8 : .current
         let repertoire = Repertoire(level: level, phases: [.onSale, .coming])
         (sale, shows) = (repertoire.sale, repertoire.shows)
         files = try Files()
@@ -58,7 +58,7 @@ private struct RandomLife {
         let text = "\(name), \(stage(of: shows[place]))"
         // Skips attempts that are known to leave files from which no node can start.
         let known = Violation(.filesAreSound, text)
-        guard !KnownFault.all.contains(where: { $0.explains(known, at: level) }) else { return }
+        guard !KnownBug.all.contains(where: { $0.explains(known, at: level) }) else { return }
         for command in attempt.commands(shows[place], &sale) where random.next(below: 3) == 0 {
             sale.apply(command)
             if random.next(below: 4) == 0 { sale.apply(command) }

@@ -13,7 +13,7 @@ struct Round {
     /// The sale's inventory, restarted before the attempt.
     private var restarted: Inventory
     /// Past orders are only in these files until a command needs them.
-    private let shelves: Shelves
+    private let shelves: ColdOrderStore
     private(set) var violations: [Violation] = []
     private(set) var hasEffect = false
 
@@ -23,7 +23,7 @@ struct Round {
         shows = stage.repertoire.shows
         sale = stage.repertoire.sale
         restarted = stage.restarted
-        shelves = Shelves(directory: stage.shelved.path)
+        shelves = ColdOrderStore(directory: stage.shelved.path)
         for show in shows {
             let written = sale.deltas.count
             carryOut(at: show)
@@ -36,7 +36,7 @@ struct Round {
         if !sale.deltas.isEmpty { checkFiles(stage) }
     }
 
-    /// Names the place as `KnownFault` does: "giveOrder, archived plain: …".
+    /// Names the place as `KnownBug` does: "giveOrder, archived plain: …".
     private mutating func add(_ rule: Violation.Rule, _ what: String, at show: Show? = nil) {
         let place = show.map { ", \($0.phase.rawValue) \($0.setting.rawValue)" } ?? ""
         violations.append(Violation(rule, "\(name)\(place): \(what)"))
@@ -53,7 +53,7 @@ struct Round {
             // A pick ends lapsed holds, whatever its outcome.
             let judged =
                 command.isChoice
-                ? nil : sale.inventory.judge(command, at: sale.now, by: sale.level)
+                ? nil : sale.inventory.dryRun(command, at: sale.now, by: sale.level)
             let written = sale.deltas.count
             let outcome = sale.apply(command)
             let changes = sale.deltas[written...].map(\.changes)
@@ -63,7 +63,7 @@ struct Round {
             if let judged, judged.refusal != outcome.refusal || !changes.isEmpty {
                 add(.linearizability, "was to be \(judged), and is \(outcome)", at: show)
             }
-            let isLoaded = restarted.loadPast(for: [command], at: sale.index) { [shelves] in
+            let isLoaded = restarted.loadColdOrders(for: [command], at: sale.index) { [shelves] in
                 try? shelves.answer($0)
             }
             if !isLoaded { add(.filesAreSound, "shelved orders can't be read", at: show) }
@@ -73,7 +73,7 @@ struct Round {
             if other.refusal != outcome.refusal {
                 add(.equalDigests, "\(outcome), and after a restart \(other)", at: show)
             }
-            check(outcome, of: command.unsigned, changes, at: show)
+            check(outcome, of: command.unattributed, changes, at: show)
         }
     }
 
@@ -83,7 +83,7 @@ struct Round {
         if let refusal = outcome.refusal {
             if let lie = sale.lie(in: refusal, to: command) { add(.trueRefusal, lie, at: show) }
         } else if !self.command.isStep {
-            switch sale.inventory.judge(command, at: sale.now, by: sale.level) {
+            switch sale.inventory.dryRun(command, at: sale.now, by: sale.level) {
             case nil: add(.onceIsEnough, "has an effect again: \(command)", at: show)
             case .refused(let refusal)? where !refusal.mayAnswerARepeat:
                 add(.onceIsEnough, "\(outcome), and then \(refusal)", at: show)
@@ -119,7 +119,7 @@ struct Round {
     private mutating func repeatRequests(at show: Show) {
         for request in show.requests {
             let command = request.command.again(&sale)
-            let answer = sale.inventory.judge(
+            let answer = sale.inventory.dryRun(
                 .shard(Sale.shard, command), at: sale.now, by: sale.level)
             if answer?.refusal == .idempotencyKeyReused {
                 add(.keysRemembered, "\(request.role) is a stranger", at: show)
@@ -181,7 +181,7 @@ struct Stage {
             let copy = try Files(snapshotOf: files)
             try copy.write(sale.deltas)
             if try copy.started().digest != sale.inventory.digest { return "another state" }
-            if sale.level == .eighth, copy.format > Files.releasedFormat {
+            if sale.level == .v8, copy.format > Files.releasedFormat {
                 return "format \(copy.format), which the last release can't read"
             }
             return flaw == nil ? try copy.flaw() : nil

@@ -94,7 +94,7 @@ extension Sale {
     }
 
     mutating func publishVenue() {
-        for part in ImportVenuePart.cut(Self.layout, of: Self.venue) {
+        for part in ImportVenuePart.split(Self.layout, of: Self.venue) {
             apply(.system(.importVenuePart(part)))
         }
         apply(.system(.publishVenue(Self.publication)))

@@ -46,9 +46,9 @@ enum Setting: String, CaseIterable {
         switch self {
         case .plain, .strict: true
         case .late: phase == .onSale
-        case .wished: level >= .ninth && ![.ended, .archiving, .purging].contains(phase)
+        case .wished: level >= .v9 && ![.ended, .archiving, .purging].contains(phase)
         case .ballot:
-            level >= .ninth && [.coming, .onSale, .paused, .cancelled].contains(phase)
+            level >= .v9 && [.coming, .onSale, .paused, .cancelled].contains(phase)
         }
     }
 }
@@ -142,7 +142,7 @@ extension Sale {
         case .purging:
             retire(show, to: .archived)
             // Later levels purge an event in one step, and its rows once nothing refers to them.
-            guard level < .ninth else { break }
+            guard level < .v9 else { break }
             apply(.purgeEvent(RetireEvent(event: show.event, ageMinSeconds: 0, limit: 3)))
         case .purged: retire(show, to: nil)
         }
@@ -164,7 +164,8 @@ extension Sale {
         }
         for hold in show.holds { apply(.releaseHold(hold.hold)) }
         for refund in show.refunds {
-            apply(.observeRefund(ObserveRefund(refund: refund.id, reference: "r", word: .paidOut)))
+            apply(
+                .observeRefund(ObserveRefund(refund: refund.id, reference: "r", status: .paidOut)))
         }
         while let reached = inventory.stage(of: show.event), reached != stage {
             let written = deltas.count

@@ -14,7 +14,7 @@ private struct Callers {
 
     /// How long the caller has to wait, in milliseconds, or nil if the call is allowed.
     mutating func call(_ caller: String, at time: Int64, limitIndex: Int = 0) -> Int64? {
-        let code = buckets.code(of: caller.utf8, limitIndex)
+        let code = buckets.quotaID(of: caller.utf8, limitIndex)
         return buckets.take(limit, from: code, at: .zero + Milliseconds(time))?.rawValue
     }
 }

@@ -17,13 +17,13 @@ import Testing
         var (incoming, decision) = try OpenCall.cancel.decode(fields)
         let found = Answer.outcome(.order(order, .first))
         if case .submit(.read(.order, .linearizable)) = decision {
-            incoming = try #require(incoming.reconsidered(after: found))
+            incoming = try #require(incoming.requestToDecodeAgain(after: found))
             decision = RequestDecoder(Client.configuration)
                 .decode(&incoming, body: OpenCall.cancel.body(fields), at: Sample.now) { 1 }
         }
         if case .respond(let response) = decision { return try Client.receive(response) }
         guard case .submit(.write(.cancelOrder)) = decision else { throw UnreadableResponse() }
-        #expect(incoming.reconsidered(after: found) == nil)
+        #expect(incoming.requestToDecodeAgain(after: found) == nil)
         return nil
     }
 

@@ -152,7 +152,7 @@ private let writes: [(Endpoint, Answer)] = [
     (.hold, .outcome(.hold(Sample.holdView(.expired), .replayed))),
     (.amendHold, .outcome(.hold(Sample.holdView(), .first))), (.releaseHold, .outcome(.released)),
     (.purchase, .outcome(.order(Sample.orderView(), .first))),
-    (.purchase, .paymentUnderWay(Sample.orderView(.pending))),
+    (.purchase, .paymentPending(Sample.orderView(.pending))),
     (.purchase, .tokenMissing), (.purchase, .outcome(.refused(.noProvider))),
     (.payOutRefund, .outcome(.refused(.amountChanged(0, "EUR")))),
     (.purchase, .outcome(.refused(.amountChanged(-500, "EUR")))),

@@ -107,7 +107,7 @@ func invalidHoldOptionsAreRefused(_ more: String, _ status: Int, _ field: String
             "POST", "/reservations/\(Sample.holdText)/commit",
             { .outcome(.order(bought, .first)) }
         ),
-        ("POST", "/reservations/\(Sample.holdText)/commit", { .paymentUnderWay(bought) }),
+        ("POST", "/reservations/\(Sample.holdText)/commit", { .paymentPending(bought) }),
     ]
     let former = OrderID(beside: Sample.event, bits: 77)
     for changesHands in [false, true] {

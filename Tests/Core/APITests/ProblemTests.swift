@@ -210,10 +210,10 @@ func exceededLimitNamesItsField(
 }
 
 @Test(arguments: [
-    (PriceFault.missing(section: "P"), "prices", 422), (.unknownSection("Q"), "prices.Q", 422),
+    (PriceError.missing(section: "P"), "prices", 422), (.unknownSection("Q"), "prices.Q", 422),
     (.repeated(section: "P"), "prices.P", 400), (.outOfRange(section: "*"), "prices.*", 422),
 ])
-func priceThatDoesNotFitTheVenueNamesItsField(_ error: PriceFault, _ field: String, _ status: Int)
+func priceThatDoesNotFitTheVenueNamesItsField(_ error: PriceError, _ field: String, _ status: Int)
     throws
 {
     var client = Client()

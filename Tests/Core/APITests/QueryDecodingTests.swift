@@ -229,7 +229,7 @@ func aSeatMapHasThreeForms(_ query: String, _ accept: String?, _ form: SeatMapFo
             == Member(
                 id: NodeID(4), incarnation: Incarnation(0x4D),
                 contact: Contact(raftAddress: "four:9101", httpURL: "http://four:8101"),
-                prospect: .successor(of: NodeID(2))))
+                pendingPromotion: .successor(of: NodeID(2))))
     for (field, value) in [
         ("node_id", #""0""#), ("node_id", "4"), ("incarnation", #""4d""#),
         ("raft_address", #""four""#), ("raft_address", #""four:9101/""#),

@@ -6,7 +6,7 @@ import Testing
 private let part = ResponseBody<Int> { number, fields in fields.ifTrue("one", number == 1) }
 
 private let whole = ResponseBody<[Int]>("Whole") { numbers, fields in
-    fields.maybe("first", numbers?.first)
+    fields.optional("first", numbers?.first)
     fields.always("text", "\"")
     fields.nullable("last", numbers?.last, part)
     fields.when(numbers?.count == 2) { $0.always("pair", numbers) }
@@ -22,10 +22,10 @@ private let whole = ResponseBody<[Int]>("Whole") { numbers, fields in
 }
 
 @Test func responseBodyDescribesConditionalFieldsAsOptional() {
-    let inner = Schema.object([.maybe("one", .flag)])
+    let inner = Schema.object([.optional("one", .flag)])
     let expected = Schema.object([
-        .maybe("first", .count), .always("text", .word), .always("last", inner.orNull),
-        .maybe("pair", .list(of: .count)), .always("parts", .list(of: inner)),
+        .optional("first", .count), .always("text", .string), .always("last", inner.orNull),
+        .optional("pair", .list(of: .count)), .always("parts", .list(of: inner)),
     ])
     #expect(whole.answer == expected)
 }

@@ -119,7 +119,7 @@ func aHoldIsReadInEveryState(_ state: HoldStatus, _ name: String, _ tail: String
 @Test func pendingPurchaseIsRenderedAs202() throws {
     var client = Client()
     let view = Sample.orderView(.pending, payments: [Sample.payment(Sample.payment, .pending)])
-    let answer = try client.response("POST", hold + "/commit", to: .paymentUnderWay(view))
+    let answer = try client.response("POST", hold + "/commit", to: .paymentPending(view))
     #expect(answer.status == 202)
     #expect(answer["location"] == order)
     #expect(answer["retry-after"] == "1")

@@ -13,7 +13,7 @@ private let availability =
     + #""sections":{"P":{"A":"AHH","B":"BX"},"":{"B":"AA"}}}}"#
 
 private func tag(_ form: String, revision: Int = 9) -> String {
-    "\"\(revision)-00000000.1795343730000-\(form)-\(DocumentForm.text)\""
+    "\"\(revision)-00000000.1795343730000-\(form)-\(SchemaFingerprint.text)\""
 }
 
 @Test func fullSeatMapIsRendered() throws {

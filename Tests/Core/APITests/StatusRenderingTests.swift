@@ -16,7 +16,7 @@ private func status(
             appliedIndex: LogIndex(99), members: members, digest: 0xAB,
             incarnation: Incarnation(0x4D),
             bootstrapNode: NodeInstance(NodeID(1), Incarnation(0xF)),
-            featureLevel: .third, impairments: impairments))
+            featureLevel: .v3, impairments: impairments))
 }
 
 @Test func clusterStatusIsRendered() throws {
@@ -161,7 +161,7 @@ func everyTransferErrorHasItsProblem(_ refusal: TransferError, _ status: Int, _ 
     (MembershipChangeError.notLeader(leader: nil), 503, "no_leader"),
     (.transferring(to: NodeID(1)), 409, "idempotency_in_progress"),
     (.noSuccessor, 409, "no_quorum"),
-    (.underWay, 409, "idempotency_in_progress"), (.notAMember(NodeID(9)), 404, "not_found"),
+    (.changeInProgress, 409, "idempotency_in_progress"), (.notAMember(NodeID(9)), 404, "not_found"),
     (.notAVoter(NodeID(9)), 422, "invalid_field"), (.lastVoter, 409, "no_quorum"),
     (.tooMany(limit: 7), 422, "limit_exceeded"),
     (.noQuorum(silent: [NodeID(2), NodeID(3)], skewed: []), 409, "no_quorum"),

@@ -16,7 +16,7 @@ struct EntityTagTests {
         ] as [([String], Bool)])
     func ifNoneMatchComparesWeakly(values: [String], isNamed: Bool) throws {
         let tag = try #require(EntityTag("abc"))
-        #expect(tag.isNamed(ifNoneMatch: values.map { utf8($0)[...] }) == isNamed)
+        #expect(tag.matches(ifNoneMatch: values.map { utf8($0)[...] }) == isNamed)
     }
 
     @Test func tagsAreQuoted() throws {

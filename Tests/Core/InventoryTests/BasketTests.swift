@@ -79,7 +79,7 @@ import Testing
 
     /// The hold grew while members ran the previous version.
     @Test mutating func holdFromAnOlderLeaderRemembersDroppedSeatsAfterTheUpgrade() throws {
-        world.level = .eighth
+        world.level = .v8
         let hold = try world.held(event, [0], key: "k")
         _ = world.amend(hold.id, adding: [1, 2])
         _ = world.amend(hold.id, drop: [1])
@@ -91,12 +91,12 @@ import Testing
 
     // MARK: limit on changes
 
-    @Test(arguments: [FeatureLevel.eighth, .current])
+    @Test(arguments: [FeatureLevel.v8, .current])
     func numberOfKeyedHoldChangesIsLimited(level: FeatureLevel) throws {
         var test = self
         test.world.level = level
         let hold = try test.world.held(test.event, [0])
-        let max = level < .ninth ? 16 : AmendHold.recordsMax
+        let max = level < .v9 ? 16 : AmendHold.recordsMax
         for number in 0..<max {
             let seat = UInt32(1 + number / 2 % 4)
             let outcome =

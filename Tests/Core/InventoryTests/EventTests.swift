@@ -40,7 +40,7 @@ import Testing
 
 @Test func rowPriceOverridesTheSectionPrice() throws {
     var world = World()
-    world.level = .eighth
+    world.level = .v8
     world.makeVenue()
     var event = world.newEvent("rows")
     event.prices = [("*", 500), ("S-A", 800), ("T-Z", 100)].map {
@@ -48,7 +48,7 @@ import Testing
     }
     #expect(world.apply(event).tag == "event")
     // Released versions stored no level, so a starting node derives it from the rows.
-    #expect(try world.restored().appliedLevel == .seventh)
+    #expect(try world.restored().appliedLevel == .v7)
     #expect(try world.held(event.event, [0]).amount == 800)
     #expect(try world.held(event.event, [4, 5]).amount == 1_300)
     #expect(try world.held(event.event, [10]).amount == 100)
@@ -69,7 +69,7 @@ import Testing
     #expect(refusal(["T", "S-A", "S-B"]) == nil)
     #expect(refusal(["*", "S-C"]) == .pricesInvalid(.unknownSection("S-C")))
     // One member of the cluster doesn't support row prices.
-    world.level = .sixth
+    world.level = .v6
     #expect(refusal(["*", "S-A"]) == .pricesInvalid(.unknownSection("S-A")))
 }
 

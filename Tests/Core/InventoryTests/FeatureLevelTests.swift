@@ -4,7 +4,7 @@ import Testing
 
 // Rules that apply only from a certain feature level on.
 
-private let levels = [FeatureLevel.third, .fourth]
+private let levels = [FeatureLevel.v3, .v4]
 
 /// The limit is two seats per user. The first payment seems to have failed, the user takes two
 /// other seats, and then the payment succeeds after all.
@@ -16,7 +16,7 @@ func aLatePaymentCountsAgainstTheUsersLimit(level: FeatureLevel) throws {
     _ = world.observe(payment, .cancelled)
     let second = try world.held(event, [3, 4])
     #expect(world.observe(payment, .succeeded).tag == "payment succeeded")
-    let isGivenBack = level >= .fourth
+    let isGivenBack = level >= .v4
     #expect(world.state(event, 1) == (isGivenBack ? .available : .booked))
     #expect(world.inventory.dueRefunds().count == (isGivenBack ? 1 : 0))
     #expect(world.status(second.id) == .held)
@@ -41,7 +41,7 @@ func anExtensionThatAddsNoTimeIsNotUsedUp(level: FeatureLevel) throws {
     #expect(world.amend(hold.id, extend: 60).hold?.expiresAt == hold.expiresAt)
     #expect(
         world.amend(hold.id, extend: 60).tag
-            == (level >= .fourth ? "hold held" : "refused limit extensions"))
+            == (level >= .v4 ? "hold held" : "refused limit extensions"))
 }
 
 @Test(arguments: [ObservePayment.Status.succeeded, .declined, .cancelled])
@@ -57,7 +57,7 @@ func aSettledPaymentHasNoToken(status: ObservePayment.Status) throws {
 /// Members that still ran the previous version kept the tokens.
 @Test func tokensOfEarlierPaymentsAreErasedInSteps() throws {
     var (world, event) = World.withEvent()
-    world.level = .third
+    world.level = .v3
     for seat in 1...3 as ClosedRange<UInt32> {
         let payment = try world.begun(try world.held(event, [seat]).id, key: "\(seat)")
         _ = world.observe(payment, .succeeded)
@@ -65,7 +65,7 @@ func aSettledPaymentHasNoToken(status: ObservePayment.Status) throws {
     let open = try world.begun(try world.held(event, [4]).id, key: "open")
     world.pass(.zero)
     #expect(tokens(world, event) == ["tok_visa", "tok_visa", "tok_visa", "tok_visa"])
-    world.level = .fourth
+    world.level = .v4
     #expect(world.nextDue(event) == .zero)
     world.pass(.zero, limit: 2)
     #expect(tokens(world, event) == ["", "", "tok_visa", "tok_visa"])
@@ -82,21 +82,21 @@ private func tokens(_ world: World, _ event: EventID) -> [String] {
 /// row for the agreed level.
 @Test func levelIsStoredOnlyAboveThoseOfReleasedVersions() throws {
     var world = World()
-    world.level = .eighth
+    world.level = .v8
     world.makeVenue()
     let before = world.inventory.position(of: .system)
     world.pass(.seconds(1))
     #expect(world.inventory.position(of: .system).digest == before.digest)
     #expect(world.tables[.system].level == nil)
-    #expect(world.inventory.appliedLevel == .eighth)
-    world.level = .ninth
+    #expect(world.inventory.appliedLevel == .v8)
+    world.level = .v9
     world.pass(.seconds(1))
     #expect(world.inventory.position(of: .system).digest != before.digest)
-    #expect(world.tables[.system].level == .ninth)
+    #expect(world.tables[.system].level == .v9)
     // An entry of a lower level undoes nothing. A leader writes one before it has heard from all.
-    world.level = .third
+    world.level = .v3
     world.pass(.seconds(1))
     let restored = try world.restored()
-    #expect(restored.appliedLevel == .ninth)
+    #expect(restored.appliedLevel == .v9)
     #expect(restored.digest == world.inventory.digest)
 }

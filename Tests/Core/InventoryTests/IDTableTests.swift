@@ -28,7 +28,7 @@ extension Array {
     /// The key of the record at each position, or nil if it was removed.
     var records: [UInt128?] = []
     var model: [UInt128: TestIndex] = [:]
-    func lookUp(of key: UInt128) -> TestIndex? { table.place(of: key) { records[$0] ?? .max } }
+    func lookUp(of key: UInt128) -> TestIndex? { table.index(of: key) { records[$0] ?? .max } }
     for _ in 0..<20_000 {
         // A few badly distributed keys, so that they collide, and holes are made and filled.
         let key = UInt128(random.next(below: 700)) << 57
@@ -52,11 +52,11 @@ extension Array {
     let keys: [UInt128] = [5, 5 << 64, 4 << 64 | 1]
     var table = IDTable<TestIndex>()
     for index: TestIndex in 0..<3 { table.insert(keys[index], at: index) }
-    for index: TestIndex in 0..<3 { #expect(table.place(of: keys[index]) { keys[$0] } == index) }
-    #expect(table.place(of: 6 << 64 | 3) { keys[$0] } == nil)
+    for index: TestIndex in 0..<3 { #expect(table.index(of: keys[index]) { keys[$0] } == index) }
+    #expect(table.index(of: 6 << 64 | 3) { keys[$0] } == nil)
     table.remove(keys[1], at: 1)
-    #expect(table.place(of: keys[1]) { keys[$0] } == nil)
-    #expect(table.place(of: keys[2]) { keys[$0] } == 2)
+    #expect(table.index(of: keys[1]) { keys[$0] } == nil)
+    #expect(table.index(of: keys[2]) { keys[$0] } == 2)
 }
 
 @Test func sortedNumbersAreASetInOrder() {
@@ -100,7 +100,7 @@ private struct Numbered: Removable {
             model.remove(index)
         }
     }
-    #expect(table.places == model.sorted() && table.presentCount == model.count)
+    #expect(table.presentIndices == model.sorted() && table.presentCount == model.count)
     #expect(table.count == 301 && !table.contains(-1) && !table.contains(1_000))
 }
 
@@ -110,7 +110,7 @@ private struct Numbered: Removable {
     for index: TestIndex in 0..<2_100 where index != 1_500 { table.remove(at: index) }
     table.skip(to: 9_000)
     table.append(table[1_500])
-    #expect(table.places.map(\.position) == [1_500] + Array(2_100..<3_000) + [9_000])
+    #expect(table.presentIndices.map(\.position) == [1_500] + Array(2_100..<3_000) + [9_000])
     #expect(table.count == 9_001)
     for index: TestIndex in [-1, 0, 1_499, 2_099, 3_000, 8_999, 9_001] {
         #expect(!table.contains(index))

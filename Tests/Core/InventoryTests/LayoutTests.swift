@@ -12,8 +12,8 @@ private func section(_ id: String, _ rows: [(String, RowSeats)]) -> LayoutSectio
         id: id, name: "Name", color: nil, rows: rows.map { LayoutRow(id: $0.0, seats: $0.1) })
 }
 
-private func layoutError(_ sections: [LayoutSection]) -> LayoutFault? {
-    do throws(LayoutFault) {
+private func layoutError(_ sections: [LayoutSection]) -> LayoutError? {
+    do throws(LayoutError) {
         try Layout.validate(sections)
         return nil
     } catch { return error }
@@ -94,28 +94,28 @@ func unknownSeatNameFindsNoSeat(name: String) {
 @Test func layoutErrorNamesItsField() {
     let good = section("S", [("A", .range(first: 1, last: 2))])
     #expect(layoutError([good]) == nil)
-    #expect(layoutError([]) == LayoutFault(field: "sections", kind: .empty))
+    #expect(layoutError([]) == LayoutError(field: "sections", kind: .empty))
     #expect(
         layoutError([good, section("T", [])])
-            == LayoutFault(field: "sections[1].rows", kind: .empty))
+            == LayoutError(field: "sections[1].rows", kind: .empty))
     #expect(
         layoutError([section("S", [("A", .labels([]))])])
-            == LayoutFault(field: "sections[0].rows[0].seats", kind: .empty))
+            == LayoutError(field: "sections[0].rows[0].seats", kind: .empty))
     #expect(
         layoutError([section("S", [("A", .range(first: 2, last: 1))])])
-            == LayoutFault(field: "sections[0].rows[0].seats", kind: .range))
+            == LayoutError(field: "sections[0].rows[0].seats", kind: .range))
     #expect(
         layoutError([section("", [("", .range(first: 1, last: 1))])])
-            == LayoutFault(field: "sections[0].rows[0].id", kind: .text))
+            == LayoutError(field: "sections[0].rows[0].id", kind: .text))
     #expect(
         layoutError([section("S", [("A", .labels(["1", "\u{7}"]))])])
-            == LayoutFault(field: "sections[0].rows[0].seats[1]", kind: .text))
+            == LayoutError(field: "sections[0].rows[0].seats[1]", kind: .text))
     #expect(
         layoutError([section(String(repeating: "x", count: 129), [("A", .labels(["1"]))])])
-            == LayoutFault(field: "sections[0].id", kind: .text))
+            == LayoutError(field: "sections[0].id", kind: .text))
     #expect(
         layoutError([good, good])
-            == LayoutFault(field: "sections[1].id", kind: .repeatedSection))
+            == LayoutError(field: "sections[1].id", kind: .repeatedSection))
 }
 
 /// Ids in requests have the same limit, so nobody could request such a seat.
@@ -124,33 +124,33 @@ func unknownSeatNameFindsNoSeat(name: String) {
     #expect(layoutError([section(part, [(part, .labels(["10"]))])]) == nil)
     #expect(
         layoutError([section(part, [(part, .labels(["10", "100"]))])])
-            == LayoutFault(field: "sections[0].rows[0].seats[1]", kind: .longSeat))
+            == LayoutError(field: "sections[0].rows[0].seats[1]", kind: .longSeat))
 }
 
 @Test func seatNamesHaveToDifferAfterJoining() {
     #expect(
         layoutError([section("S", [("A", .labels(["1", "2", "1"]))])])
-            == LayoutFault(
+            == LayoutError(
                 field: "sections[0].rows[0].seats[2]", kind: .repeatedSeat(name: "S-A-1")))
     #expect(
         layoutError([section("S", [("A", .range(first: 1, last: 3)), ("A", .labels(["3"]))])])
-            == LayoutFault(
+            == LayoutError(
                 field: "sections[0].rows[1].seats[0]", kind: .repeatedSeat(name: "S-A-3")))
     #expect(
         layoutError([
             section("S", [("A", .labels(["B-1"])), ("A-B", .labels(["1"]))])
         ])
-            == LayoutFault(
+            == LayoutError(
                 field: "sections[0].rows[1].seats[0]", kind: .repeatedSeat(name: "S-A-B-1")))
     #expect(
         layoutError([
             section("S", [("A", .range(first: 4, last: 9)), ("A", .range(first: 1, last: 4))])
         ])
-            == LayoutFault(
+            == LayoutError(
                 field: "sections[0].rows[1].seats[3]", kind: .repeatedSeat(name: "S-A-4")))
     #expect(
         layoutError([section("S", [("A", .labels(["B-2"])), ("A-B", .range(first: 1, last: 3))])])
-            == LayoutFault(
+            == LayoutError(
                 field: "sections[0].rows[1].seats[1]", kind: .repeatedSeat(name: "S-A-B-2")))
 }
 
@@ -159,7 +159,7 @@ func unknownSeatNameFindsNoSeat(name: String) {
     let labels = ["abcdefghijklmn", "qglazx=c\"5yZ</", "abcdefghijklmn"]
     #expect(
         layoutError([section("R", [("R", .labels(labels))])])
-            == LayoutFault(
+            == LayoutError(
                 field: "sections[0].rows[0].seats[2]",
                 kind: .repeatedSeat(name: "R-R-abcdefghijklmn")))
 }
@@ -194,18 +194,18 @@ func unknownSeatNameFindsNoSeat(name: String) {
     #expect(layoutError([section("S", [("A", .range(first: 1, last: UInt32(max)))])]) == nil)
     #expect(
         layoutError([section("S", [("A", .range(first: 0, last: UInt32(max)))])])
-            == LayoutFault(field: "sections[0].rows[0].seats", kind: .tooMany(max: max)))
+            == LayoutError(field: "sections[0].rows[0].seats", kind: .tooMany(max: max)))
     let labels = (0...Layout.labelCountMax).map(String.init)
     #expect(layoutError([section("S", [("A", .labels(Array(labels.dropLast())))])]) == nil)
     #expect(
         layoutError([section("S", [("A", .labels(labels))])])
-            == LayoutFault(
+            == LayoutError(
                 field: "sections[0].rows[0].seats",
                 kind: .tooManyLabels(max: Layout.labelCountMax)))
     let sections = (0...Layout.sectionCountMax).map { section("\($0)", []) }
     #expect(
         layoutError(sections)
-            == LayoutFault(field: "sections", kind: .tooMany(max: Layout.sectionCountMax)))
+            == LayoutError(field: "sections", kind: .tooMany(max: Layout.sectionCountMax)))
 }
 
 @Test func layoutHashRoundTripsThroughItsText() {

@@ -65,7 +65,7 @@ private func layout(_ rows: [(id: String, labels: [String])], section: String = 
             for _ in 0..<20 {
                 let known = SeatIndex(UInt32(random.next(below: UInt64(hall.seatCount))))
                 let name = hall.seatName(known).normalized + (random.next(below: 4) == 0 ? "1" : "")
-                let alike = names.indices.filter { names[$0].look == name.look }
+                let alike = names.indices.filter { names[$0].appearance == name.appearance }
                 let expected = alike.count == 1 ? SeatIndex(UInt32(alike[0])) : nil
                 #expect(hall.seat(lookingLike: name) == expected, "\(name) in \(rows)")
                 found += alike.count == 1 ? 1 : 0

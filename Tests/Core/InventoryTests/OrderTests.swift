@@ -75,7 +75,7 @@ import Testing
 /// Under the rules of older members, even a free order goes to the provider.
 @Test func freeSeatsAreBookedAndCancelledWithoutARefund() throws {
     var world = World()
-    world.level = .fourth
+    world.level = .v4
     world.makeVenue()
     var free = world.newEvent("free")
     free.prices = [SectionPrice(section: "*", amount: 0)]

@@ -91,7 +91,7 @@ private func busyWorld() throws -> (World, EventID) {
     // Replays the log (part, venue, event). Only the system shard applies it.
     let bytes = LayoutCodec.encode(World.sections)
     let commands: [Command] =
-        ImportVenuePart.cut(bytes, of: World.venue).map { .system(.importVenuePart($0)) }
+        ImportVenuePart.split(bytes, of: World.venue).map { .system(.importVenuePart($0)) }
         + [
             .system(.publishVenue(World.publishVenue())),
             .shard(event.shard, .createEvent(world.newEvent("e"))),

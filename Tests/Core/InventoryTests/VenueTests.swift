@@ -95,7 +95,7 @@ private func part(_ venue: VenueID, _ part: UInt32, _ bytes: [UInt8]) -> Command
     ] as [(Int, UInt32)])
 func aLayoutIsCutIntoPartsThatJoinAgain(_ size: Int, _ count: UInt32) {
     let bytes = (0..<size).map { UInt8(truncatingIfNeeded: $0) }
-    let parts = ImportVenuePart.cut(bytes, of: World.venue)
+    let parts = ImportVenuePart.split(bytes, of: World.venue)
     #expect(parts.map(\.part) == Array(0..<count))
     #expect(parts.allSatisfy { $0.count == count && $0.bytes.count <= ImportVenuePart.bytesMax })
     #expect(parts.flatMap(\.bytes) == bytes)
@@ -146,7 +146,7 @@ func aLayoutIsCutIntoPartsThatJoinAgain(_ size: Int, _ count: UInt32) {
     }
 }
 
-@Test(arguments: [(FeatureLevel.twelfth, UInt128(10_000)), (.current, 0)])
+@Test(arguments: [(FeatureLevel.v12, UInt128(10_000)), (.current, 0)])
 func oldestUnmatchedWebhookIsEvictedFromLevel13(level: FeatureLevel, missing: UInt128) {
     var inventory = Inventory(shardCount: 1)
     inventory.beginEntry(LogIndex(1), stamp: World.start, level: level)

@@ -56,7 +56,7 @@ struct World {
 
     mutating func makeVenue(_ venue: VenueID = World.venue) {
         let bytes = LayoutCodec.encode(Self.sections)
-        for part in ImportVenuePart.cut(bytes, of: venue) {
+        for part in ImportVenuePart.split(bytes, of: venue) {
             #expect(apply(.system(.importVenuePart(part))).tag == "done")
         }
         #expect(apply(.system(.publishVenue(Self.publishVenue(venue)))).tag == "venue")
@@ -98,10 +98,10 @@ struct World {
     @discardableResult
     mutating func apply(_ command: Command) -> Outcome {
         var command = command
-        if let signer, case .shard(let shard, let inner) = command, inner.isSigned {
-            command = .signed(by: signer, shard, inner)
+        if let signer, case .shard(let shard, let inner) = command, inner.isAttributed {
+            command = .attributed(by: signer, shard, inner)
         }
-        let predicted = inventory.judge(command, at: now, by: level)
+        let predicted = inventory.dryRun(command, at: now, by: level)
         index = index.next
         inventory.beginEntry(index, stamp: now, level: level)
         let outcome = inventory.apply(command)
@@ -125,7 +125,7 @@ struct World {
             tables.image(of: shard).features.wishes.count > 0
         {
             // A wish got the seats of a lapsed hold first.
-        } else if case .shard(_, .settlePayment) = command.unsigned, level >= .thirteenth {
+        } else if case .shard(_, .settlePayment) = command.unattributed, level >= .v13 {
             // A refusal is recorded.
         } else {
             #expect(outcome.isEffect, "\(command) was to take effect: \(outcome)")
@@ -260,11 +260,11 @@ struct World {
                     SettlePayment(payment: payment, isPaid: isPaid, reference: "INV-1"))))
     }
 
-    mutating func refund(_ refund: RefundID, _ word: ObserveRefund.Word) -> Outcome {
+    mutating func refund(_ refund: RefundID, _ word: ObserveRefund.Status) -> Outcome {
         apply(
             .shard(
                 refund.shard,
-                .observeRefund(ObserveRefund(refund: refund, reference: "re_1", word: word))))
+                .observeRefund(ObserveRefund(refund: refund, reference: "re_1", status: word))))
     }
 
     /// The feed from its beginning, as (kind, status, amount, refunded).

@@ -56,7 +56,7 @@ import Testing
 
     @Test func agreedLevelIsThatOfTheOldestMember() {
         var cluster = NodeCluster(nodes: 3) {
-            if $0.raft.id == NodeID(3) { $0.featureLevel = .fifth }
+            if $0.raft.id == NodeID(3) { $0.featureLevel = .v5 }
         }
         let sale = cluster.openSale()
         cluster.run(for: .seconds(6))

@@ -12,7 +12,7 @@ extension Answer {
     var summary: String {
         switch self {
         case .outcome(let outcome): outcome.summary
-        case .paymentUnderWay: "under way"
+        case .paymentPending: "under way"
         case .paymentAwaits(_, .buyer): "buyer must act"
         case .paymentAwaits(_, .seller): "seller takes money"
         case .tokenMissing: "token missing"
@@ -46,7 +46,7 @@ extension Answer {
     var order: OrderView? {
         switch self {
         case .outcome(.order(let order, _)): order
-        case .paymentUnderWay(let order), .paymentAwaits(let order, _): order
+        case .paymentPending(let order), .paymentAwaits(let order, _): order
         default: nil
         }
     }

@@ -94,7 +94,7 @@ import Wire
 
     /// A node must never skip an entry that it doesn't understand.
     @Test func anUnknownCommandOrLevelStopsTheNode() {
-        let empty = CommandBatch(stamp: WallTime(1), level: .first, commands: [])
+        let empty = CommandBatch(stamp: WallTime(1), level: .v1, commands: [])
         let unknownCommand = empty.encoded() + [99, 0, 0]
         let unknownLevel = CommandBatch(
             stamp: WallTime(1), level: FeatureLevel(rawValue: FeatureLevel.current.rawValue + 1),

@@ -80,7 +80,7 @@ import Testing
 
     /// Members that aren't upgraded yet don't check the order's user.
     @Test func olderMembersExchangeAsBefore() throws {
-        var checkout = Checkout { $0.featureLevel = .eighth }
+        var checkout = Checkout { $0.featureLevel = .v8 }
         checkout.commit()
         var hold = NewHold(
             event: checkout.sale.event, user: "v", key: "x", seats: ["B-1"], ttlSeconds: nil,
@@ -92,7 +92,7 @@ import Testing
 
     /// Shops may always have sent a reference, and must keep selling during an upgrade.
     @Test func olderMembersLeaveReferencesOut() {
-        for (level, reference) in [(.fifth, nil), (.current, "Order 17")]
+        for (level, reference) in [(.v5, nil), (.current, "Order 17")]
             as [(FeatureLevel, String?)]
         {
             var cluster = NodeCluster(nodes: 3) { $0.featureLevel = level }
@@ -111,7 +111,7 @@ import Testing
     }
 
     @Test func olderMembersRefuseOnlyWhatTheyCannotRead() {
-        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .eighth }
+        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .v8 }
         let sale = cluster.openSale()
         let pick = Self.hold(sale, key: "k") { $0.pick = SeatPick(quantity: 2, accessibleCount: 1) }
         #expect(cluster.answer(to: pick).summary == "membersAreOlder")
@@ -124,7 +124,7 @@ import Testing
 
     /// A member that is not updated yet could not read these commands.
     @Test func picksWaitForOlderMembers() {
-        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .seventh }
+        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .v7 }
         let sale = cluster.openSale()
         let pick = Self.hold(sale, key: "k") { $0.pick = SeatPick(quantity: 2) }
         #expect(cluster.answer(to: pick).summary == "membersAreOlder")

@@ -18,7 +18,7 @@ import Testing
         }
         let summaries = requests.map { (cluster.replies[$0]?.answer).summary }
         #expect(summaries == ["none", "none", "none", "none", "overloaded", "overloaded"])
-        #expect(cluster.core(leader).requestsUnderWay == 4)
+        #expect(cluster.core(leader).requestsInFlight == 4)
         // Operators and local readers are not kept out.
         let status = cluster.submit(.administer(.status), to: leader)
         #expect(cluster.replies[status]?.answer.summary == "status")
@@ -183,7 +183,7 @@ import Testing
         #expect(requests.allSatisfy { cluster.replies[$0]?.answer.summary == "event" })
         let entries = cluster.core(leader).raft.lastPosition.index.distance(from: before)
         #expect(2...10 ~= entries)
-        #expect(cluster.core(leader).requestsUnderWay == 0)
+        #expect(cluster.core(leader).requestsInFlight == 0)
     }
 
     @Test func aCommandThatNoEntryCanCarryIsRefused() {

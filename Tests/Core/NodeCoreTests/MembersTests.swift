@@ -22,7 +22,7 @@ import Testing
         #expect(cluster.core(try #require(cluster.leader)).raft.voterSets.voters.count == 2)
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1))?.summary == "held")
         let contact = Contact(raftAddress: "a:1", httpURL: "http://a:2")
-        let back = Member(id: odd, incarnation: .zero, contact: contact, prospect: .voter)
+        let back = Member(id: odd, incarnation: .zero, contact: contact, pendingPromotion: .voter)
         #expect(try Self.change(.add(back), &cluster)?.summary == "done")
         let hasVoted = cluster.run(atMost: .seconds(10)) { $0.core(odd).raft.isVoter }
         #expect(hasVoted)
@@ -125,7 +125,7 @@ import Testing
             cluster.start(victim)
             let isBack = cluster.run(atMost: .seconds(10)) { cluster in
                 cluster.core(victim).raft.isVoter
-                    && cluster.core(victim).raft.membership.names(
+                    && cluster.core(victim).raft.membership.hasMember(
                         NodeInstance(victim, Incarnation(1)))
             }
             #expect(isBack)

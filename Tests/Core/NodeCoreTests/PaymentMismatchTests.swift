@@ -15,7 +15,7 @@ import Testing
         deadline: Milliseconds = .seconds(60)
     ) -> Checkout {
         var checkout = Checkout { $0.paymentDeadline = deadline }
-        checkout.cluster.provider.plant(
+        checkout.cluster.provider.storeForeignPayment(
             checkout.sale.paymentID(2), amount: amount, currency: currency, status: status)
         _ = checkout.beginPurchase()
         return checkout
@@ -61,7 +61,7 @@ import Testing
     @Test func paymentContinuesOnceTheMismatchIsFixed() {
         var checkout = Self.checkout()
         checkout.cluster.run(for: .seconds(5))
-        checkout.cluster.provider.plant(
+        checkout.cluster.provider.storeForeignPayment(
             checkout.sale.paymentID(2), amount: 5_000, currency: "EUR",
             status: .requiresConfirmation)
         checkout.cluster.run(for: .seconds(5))

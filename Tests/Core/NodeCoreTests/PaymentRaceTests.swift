@@ -94,7 +94,7 @@ import Testing
     /// A cluster whose past event, with one declined payment, has just been archived.
     private static func archived() -> (NodeCluster, NodeSale) {
         var cluster = NodeCluster(nodes: 3) {
-            $0.retirement = Retirement(
+            $0.retirement = RetentionPolicy(
                 archiveAge: .seconds(5), purgeAge: .seconds(10), stepMax: 10)
         }
         cluster.timings.logSyncMicroseconds = 8_000...12_000
@@ -356,7 +356,7 @@ import Testing
             _ = checkout.beginPurchase(token: "tok_slow_3000")
             for _ in 0..<200 {
                 checkout.cluster.run(for: Milliseconds(50))
-                #expect(checkout.cluster[checkout.leader].callsUnderWay <= 1)
+                #expect(checkout.cluster[checkout.leader].callsInFlight <= 1)
             }
             checkout.cluster.timings.answersLostPermille = 0
             checkout.cluster.timings.callsLostPermille = 0

@@ -109,7 +109,7 @@ struct Checkout {
             _ = checkout.beginPurchase(token: "tok_slow_6000")
             checkout.cluster.run(for: Milliseconds(100))
         }
-        #expect(checkout.cluster.core(checkout.leader).requestsUnderWay == 4)
+        #expect(checkout.cluster.core(checkout.leader).requestsInFlight == 4)
         let hold = checkout.sale.hold([2], key: "other", number: 9)
         #expect(checkout.cluster.answer(to: hold).summary == "held")
     }

@@ -46,7 +46,7 @@ import Testing
 
     /// A member that can't read the reason would have to stop.
     @Test func declineReasonIsOmittedWhileAMemberIsOlder() {
-        var checkout = Self.checkout(oldest: .eighth)
+        var checkout = Self.checkout(oldest: .v8)
         #expect(Self.cause(checkout.commit(token: "tok_declined")) == .declined)
     }
 
@@ -80,7 +80,7 @@ import Testing
 
     /// A provider gives up on a webhook that is refused for a day.
     @Test func disputeIsKeptAsUnmatchedWhileAMemberIsOlder() {
-        var checkout = Self.checkout(oldest: .eighth)
+        var checkout = Self.checkout(oldest: .v8)
         checkout.commit()
         let answer = checkout.cluster.answer(to: Self.dispute(checkout, .open))
         #expect(answer.summary == "done")
@@ -88,7 +88,7 @@ import Testing
     }
 
     @Test(arguments: [
-        (FeatureLevel.eleventh, ProviderDispute.Status.lost, ProviderDispute.Status.won),
+        (FeatureLevel.v11, ProviderDispute.Status.lost, ProviderDispute.Status.won),
         (.current, .won, .lost),
     ])
     func decisionThatAClosedDisputeCannotTakeIsKeptAsUnmatched(
@@ -104,7 +104,7 @@ import Testing
 
     /// Both notices pass the leader's check, and only the log shows that the second comes too late.
     @Test func winRightBehindALossIsNotAcknowledgedAtLevel11() {
-        var checkout = Self.checkout(oldest: .eleventh)
+        var checkout = Self.checkout(oldest: .v11)
         checkout.commit()
         checkout.cluster.submit(Self.dispute(checkout, .lost), to: checkout.leader)
         let win = Self.dispute(checkout, .won)
@@ -114,13 +114,14 @@ import Testing
     }
 
     /// The buyer has the money twice, which the ledger or an operator must learn.
-    @Test(arguments: [(FeatureLevel.tenth, false), (.current, false), (.current, true)])
+    @Test(arguments: [(FeatureLevel.v10, false), (.current, false), (.current, true)])
     func providersRefundAfterAPayoutIsRecordedOrKept(level: FeatureLevel, isRestored: Bool) {
         var checkout = Checkout { ($0.featureLevel, $0.beganWithBackup) = (level, isRestored) }
         checkout.cluster.run(for: .seconds(6))
         checkout.commit()
         let payment = checkout.sale.paymentID(2)
-        checkout.cluster.provider.plant(payment, amount: 5_000, currency: "EUR", status: .cancelled)
+        checkout.cluster.provider.storeForeignPayment(
+            payment, amount: 5_000, currency: "EUR", status: .cancelled)
         _ = checkout.cluster.answer(to: .cancelOrder(checkout.sale.orderID(2), refundBits: 9))
         checkout.cluster.run(for: .seconds(2))
         let payout = WriteOperation.payOutRefund(payment.refund, reference: "box office: cash")

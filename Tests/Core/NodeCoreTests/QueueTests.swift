@@ -132,33 +132,33 @@ import Wire
         var digests = Self.digests(2)
         digests.claim(Self.claim(40, 280), by: NodeID(2))
         digests.claim(Self.claim(100, 700), by: NodeID(3))
-        #expect(digests.judge() == .nothing)
+        #expect(digests.compare() == .nothing)
     }
 
     @Test func aMajorityThatDiffersIsADivergence() {
         var digests = Self.digests(2)
         digests.claim(Self.claim(40, 1), by: NodeID(2))
-        #expect(digests.judge() == .disputed(LogIndex(40)))
+        #expect(digests.compare() == .disputed(LogIndex(40)))
         digests.claim(Self.claim(50, 2), by: NodeID(3))
-        #expect(digests.judge() == .diverged(LogIndex(40), own: 280, others: 1))
+        #expect(digests.compare() == .diverged(LogIndex(40), own: 280, others: 1))
     }
 
     @Test func peerThatDiffersFromTheMajorityRaisesNoFinding() {
         var digests = Self.digests(2)
         digests.claim(Self.claim(50, 350), by: NodeID(3))
         digests.claim(Self.claim(40, 1), by: NodeID(2))
-        #expect(digests.judge() == .nothing)
+        #expect(digests.compare() == .nothing)
         digests.claim(Self.claim(60, 420), by: NodeID(2))
-        #expect(digests.judge() == .nothing)
+        #expect(digests.compare() == .nothing)
     }
 
     @Test func twoDifferingDigestsStayDisputedUntilTheyAgree() {
         var digests = Self.digests(1)
         digests.claim(Self.claim(40, 1), by: NodeID(2))
-        #expect(digests.judge() == .disputed(LogIndex(40)))
-        #expect(digests.judge() == .disputed(LogIndex(40)))
+        #expect(digests.compare() == .disputed(LogIndex(40)))
+        #expect(digests.compare() == .disputed(LogIndex(40)))
         digests.claim(Self.claim(41, 287), by: NodeID(2))
-        #expect(digests.judge() == .nothing)
+        #expect(digests.compare() == .nothing)
     }
 
     @Test func digestClaimWaitsUntilItsIndexIsApplied() {
@@ -166,11 +166,11 @@ import Wire
         digests.claim(Self.claim(150, 1), by: NodeID(2))
         // Later claims don't replace it, because they would always be ahead too.
         digests.claim(Self.claim(160, 2), by: NodeID(2))
-        #expect(digests.judge() == .nothing)
+        #expect(digests.compare() == .nothing)
         for index in 101...155 as ClosedRange<UInt64> {
             digests.record(LogIndex(index), digest: index * 7)
         }
-        #expect(digests.judge() == .disputed(LogIndex(150)))
+        #expect(digests.compare() == .disputed(LogIndex(150)))
     }
 
     @Test func claimsForForgottenIndexesAreNotCompared() {
@@ -180,8 +180,8 @@ import Wire
         }
         digests.claim(Self.claim(50, 1), by: NodeID(2))
         digests.claim(Self.claim(0, 1), by: NodeID(2))
-        #expect(digests.judge() == .nothing)
+        #expect(digests.compare() == .nothing)
         digests.claim(Self.claim(8_999, 1), by: NodeID(2))
-        #expect(digests.judge() == .disputed(LogIndex(8_999)))
+        #expect(digests.compare() == .disputed(LogIndex(8_999)))
     }
 }

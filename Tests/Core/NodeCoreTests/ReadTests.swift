@@ -167,7 +167,7 @@ import Testing
         #expect(cluster.replies[read] == nil)
         cluster.run(for: .seconds(1))
         #expect(cluster.replies[read]?.answer.summary == "noLeader")
-        #expect(cluster.core(follower).requestsUnderWay == 0)
+        #expect(cluster.core(follower).requestsInFlight == 0)
     }
 
     @Test func theCatalogIsReadInPages() {

@@ -60,10 +60,10 @@ import Testing
         season.cancelAll()
         season.cluster.run(for: .seconds(1))
         #expect(season.dueCount == 90)
-        #expect(1...16 ~= season.leader.callsUnderWay)
+        #expect(1...16 ~= season.leader.callsInFlight)
         let sale = NodeSale(shardCount: season.cluster.shardCount)
         #expect(season.buy([0], of: sale).summary == "under way")
-        #expect(season.leader.callsUnderWay <= 17)
+        #expect(season.leader.callsInFlight <= 17)
         season.cluster.run(for: .seconds(30))
         #expect(season.dueCount == 0)
         #expect(season.asked.count == 90 && Set(season.asked).count == 90)
@@ -127,7 +127,7 @@ import Testing
         var season = Season(events: 1)
         let sale = NodeSale(shardCount: season.cluster.shardCount, key: "show 0")
         // The provider has lost the payment, and says each time that it can't refund it.
-        season.cluster.provider.plant(
+        season.cluster.provider.storeForeignPayment(
             sale.paymentID(1), amount: 2_500, currency: "EUR", status: .cancelled)
         season.cancelAll()
         season.cluster.run(for: .seconds(60))
@@ -141,7 +141,7 @@ import Testing
     @Test func refundThatTheProviderRefusesIsConfirmedByHand() {
         var season = Season(events: 1)
         let sale = NodeSale(shardCount: season.cluster.shardCount, key: "show 0")
-        season.cluster.provider.plant(
+        season.cluster.provider.storeForeignPayment(
             sale.paymentID(1), amount: 2_500, currency: "EUR", status: .cancelled)
         season.cluster.provider.isDown = true
         season.cancelAll()
@@ -163,7 +163,7 @@ import Testing
         var season = Season(events: 1)
         let sale = NodeSale(shardCount: season.cluster.shardCount, key: "show 0")
         for number in 1..<NodeSale.seatCount {
-            season.cluster.provider.plant(
+            season.cluster.provider.storeForeignPayment(
                 sale.paymentID(number), amount: 2_500, currency: "EUR", status: .cancelled)
         }
         season.cancelAll()

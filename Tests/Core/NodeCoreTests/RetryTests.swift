@@ -20,7 +20,7 @@ import Testing
                 rows: [LayoutRow(id: "A", seats: .range(first: 1, last: count))])
         ]
         let layout = LayoutCodec.encode(sections)
-        let parts = ImportVenuePart.cut(layout, of: NodeSale.venue)
+        let parts = ImportVenuePart.split(layout, of: NodeSale.venue)
         let venue = PublishVenue(
             venue: NodeSale.venue, owner: "o", name: "Arena", partCount: UInt32(parts.count),
             layoutHash: LayoutCodec.hash(ofEncoded: layout), bodyHash: 1)

@@ -24,7 +24,7 @@ struct ScheduledCancellationTests {
     }
 
     @Test func schedulingWaitsForOlderMembersButSendingAnEventBackDoesNot() {
-        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .ninth }
+        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .v9 }
         let sale = cluster.openSale()
         let time = NodeCluster.epoch + .seconds(600)
         #expect(cluster.answer(to: Self.change(sale, to: time)).summary == "membersAreOlder")

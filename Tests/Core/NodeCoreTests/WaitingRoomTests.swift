@@ -94,7 +94,7 @@ import Testing
 
     /// A member that is not updated yet could not read these commands.
     @Test func waitingRoomCommandsWaitForOlderMembers() {
-        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .fifth }
+        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .v5 }
         let sale = cluster.openSale()
         #expect(cluster.answer(to: Self.open(sale, rate: 4)).summary == "membersAreOlder")
         #expect(cluster.answer(to: Self.join(sale, 1)).summary == "membersAreOlder")

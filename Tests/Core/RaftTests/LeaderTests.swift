@@ -98,7 +98,7 @@ struct LeaderTests {
         let before = bench.raft.peers
         bench.receive(.accepted(1, 3), from: 3)
         #expect(bench.raft.commitIndex == .zero)
-        #expect(bench.raft.peers.map(\.match) == before.map(\.match))
+        #expect(bench.raft.peers.map(\.matchIndex) == before.map(\.matchIndex))
         bench.receive(.accepted(2, 3), from: 3)
         #expect(bench.raft.commitIndex == LogIndex(3))
     }
@@ -200,12 +200,12 @@ struct LeaderTests {
 
     @Test func aLeaderSendsAHeartbeatAsSoonAsALinkIsBack() throws {
         var bench = try Bench()
-        #expect(bench.perform { $0.noteLink(to: NodeID(3), effects: &$1) }.isEmpty)
+        #expect(bench.perform { $0.peerDidConnect(NodeID(3), effects: &$1) }.isEmpty)
         bench.lead()
         bench.receive(.accepted(1, 1), from: 2)
-        let sent = bench.perform { $0.noteLink(to: NodeID(3), effects: &$1) }
+        let sent = bench.perform { $0.peerDidConnect(NodeID(3), effects: &$1) }
         #expect(sent == [Outbound(3, .heartbeat(1))])
-        #expect(bench.perform { $0.noteLink(to: NodeID(9), effects: &$1) }.isEmpty)
+        #expect(bench.perform { $0.peerDidConnect(NodeID(9), effects: &$1) }.isEmpty)
     }
 
     @Test func heartbeatsCarryNoMoreCommitThanTheFollowerHolds() throws {
@@ -301,8 +301,8 @@ struct LeaderTests {
         bench.receive(.accepted(1, 1), from: 2)
         #expect(
             bench.raft.peers == [
-                PeerStatus(id: NodeID(2), match: LogIndex(1), health: .healthy),
-                PeerStatus(id: NodeID(3), match: .zero, health: .silent),
+                PeerStatus(id: NodeID(2), matchIndex: LogIndex(1), health: .healthy),
+                PeerStatus(id: NodeID(3), matchIndex: .zero, health: .silent),
             ])
     }
 

@@ -19,8 +19,9 @@ struct MembersTests {
         return cluster
     }
 
-    private func new(_ id: NodeID, _ prospect: Member.Prospect = .voter) -> MembershipChange {
-        .add(Member(id: id, incarnation: .zero, prospect: prospect))
+    private func new(_ id: NodeID, _ prospect: Member.PendingPromotion = .voter) -> MembershipChange
+    {
+        .add(Member(id: id, incarnation: .zero, pendingPromotion: prospect))
     }
 
     private func expect(
@@ -186,7 +187,7 @@ struct MembersTests {
         var cluster = try cluster()
         cluster.isolate(ids[0])
         _ = try cluster.change(ids[0], new(fourth))
-        expect(.underWay, of: .remove(ids[2]), in: &cluster)
+        expect(.changeInProgress, of: .remove(ids[2]), in: &cluster)
         cluster.healNetwork()
         cluster.run(ticks: 5)
         #expect(try cluster.change(ids[0], new(fourth)) == nil)
@@ -201,9 +202,9 @@ struct MembersTests {
         var cluster = RaftCluster(try VoterSets(voters: ids))
         cluster.crash(ids[2])
         cluster.elect(ids[0])
-        expect(.underWay, of: .remove(ids[1]), in: &cluster)
+        expect(.changeInProgress, of: .remove(ids[1]), in: &cluster)
         cluster.run(ticks: 5)
-        expect(.underWay, of: .remove(ids[1]), in: &cluster)
+        expect(.changeInProgress, of: .remove(ids[1]), in: &cluster)
         cluster.run(ticks: 20)
         expect(.noQuorum(silent: [ids[2]], skewed: []), of: .remove(ids[1]), in: &cluster)
     }
@@ -213,7 +214,7 @@ struct MembersTests {
         var bench = try Bench()
         bench.lead()
         bench.perform { raft, effects in
-            #expect(throws: MembershipChangeError.underWay) {
+            #expect(throws: MembershipChangeError.changeInProgress) {
                 try raft.change(.remove(NodeID(3)), effects: &effects)
             }
         }
@@ -332,7 +333,7 @@ struct MembersTests {
             .add(
                 Member(
                     id: fourth, incarnation: Incarnation(7), contact: contact,
-                    prospect: .successor(of: ids[1]))))
+                    pendingPromotion: .successor(of: ids[1]))))
         let membership = cluster.raft(ids[0]).membership
         #expect(membership[fourth]?.contact == contact)
         #expect(ClusterMembership(decoding: membership.encoded) == membership)
@@ -386,10 +387,10 @@ struct IncarnationTests {
         cluster.crash(member)
         let former = NodeInstance(member, Incarnation(99))
         cluster.step(leader) { raft, _ in
-            raft.noteConnection(with: former, bootstrapNode: hasLog ? NodeInstance(ids[0]) : nil)
+            raft.recordHandshake(with: former, bootstrapNode: hasLog ? NodeInstance(ids[0]) : nil)
         }
         cluster.run(ticks: ticks)
-        #expect(cluster.raft(leader).membership.names(former) == isIn)
+        #expect(cluster.raft(leader).membership.hasMember(former) == isIn)
     }
 
     /// Two of three nodes: one never received the first entries, and one has forgotten them.
@@ -440,7 +441,7 @@ struct IncarnationTests {
         cluster.restart(victim)
         cluster.run(ticks: 60)
         #expect(cluster.leader == leader)
-        #expect(cluster.raft(leader).membership.names(NodeInstance(victim, Incarnation(1))))
+        #expect(cluster.raft(leader).membership.hasMember(NodeInstance(victim, Incarnation(1))))
         #expect(cluster.raft(leader).voterSets.voters == ids)
         #expect(cluster.raft(victim).isVoter)
         #expect(cluster.raft(victim).lastPosition == cluster.raft(leader).lastPosition)

@@ -86,7 +86,7 @@ struct PreVoteTests {
     @Test func aFollowerWhoseLeaderDisconnectedVotesAndSoonCampaigns() throws {
         var bench = try Bench(term: 1) { $0.disconnectTicks = 3 }
         bench.receive(.heartbeat(1), from: 2)
-        bench.raft.noteDisconnection(from: NodeID(2))
+        bench.raft.peerDidDisconnect(NodeID(2))
         let answer = bench.receive(.ask(.preVote, 2, last: .zero), from: 3)
         #expect(answer.to(3) == [.preVoteGrant(2)])
         #expect(bench.tick(2) == [])
@@ -98,7 +98,7 @@ struct PreVoteTests {
             ($0.id, $0.disconnectTicks) = (NodeID(4), 3)
         }
         bench.receive(.heartbeat(1), from: 2)
-        bench.raft.noteDisconnection(from: NodeID(2))
+        bench.raft.peerDidDisconnect(NodeID(2))
         #expect(bench.tick(6) == [])
         #expect(bench.tick().count == 4)
     }
@@ -107,7 +107,7 @@ struct PreVoteTests {
     func aDisconnectionChangesNothingWhileTheLeaderIsHeard(peer: UInt16) throws {
         var bench = try Bench(term: 1) { $0.disconnectTicks = 3 }
         bench.receive(.heartbeat(1), from: 2)
-        bench.raft.noteDisconnection(from: NodeID(peer))
+        bench.raft.peerDidDisconnect(NodeID(peer))
         if peer == 2 { bench.receive(.heartbeat(1), from: 2) }
         #expect(bench.tick(9) == [])
         let answer = bench.receive(.ask(.preVote, 2, last: .zero), from: 3)

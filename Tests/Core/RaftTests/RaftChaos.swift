@@ -95,7 +95,7 @@ struct RaftChaos: Sendable {
         case 5...18: restart(id)
         case 19...22:
             if id != other { cluster.cut(from: id, to: other) }
-            cluster.step(other) { raft, _ in raft.noteDisconnection(from: id) }
+            cluster.step(other) { raft, _ in raft.peerDidDisconnect(id) }
         case 23: cluster.isolate(id)
         case 24...31: cluster.healNetwork()
         case 32: cluster.step(id) { $0.stepDown(effects: &$1) }
@@ -115,10 +115,10 @@ struct RaftChaos: Sendable {
         guard let leader = cluster.leader,
             cluster.raft(leader).voterSets.voters.allSatisfy({ cluster[$0].raft != nil })
         else { return }
-        let prospect: [Member.Prospect] = [.none, .voter, .voter, .successor(of: other)]
+        let prospect: [Member.PendingPromotion] = [.none, .voter, .voter, .successor(of: other)]
         let member = Member(
             id: id, incarnation: cluster[id].configuration.incarnation,
-            prospect: prospect[random.next(in: 0...3)])
+            pendingPromotion: prospect[random.next(in: 0...3)])
         let removes = random.next(below: 3) == 0
         _ = try? cluster.change(leader, removes ? .remove(id) : .add(member))
     }

@@ -12,7 +12,7 @@ struct SnapshotTests {
     private func compactedLeader() throws -> Bench {
         var bench = try Bench(terms: [1, 1, 1, 1, 1], committed: 3)
         bench.lead()
-        bench.raft.cut(to: at(1, 3))
+        bench.raft.compact(to: at(1, 3))
         return bench
     }
 
@@ -41,7 +41,7 @@ struct SnapshotTests {
         #expect(bench.receive(.rejected(2, 5, hint: at(1, 1)), from: 3).isEmpty)
         let fetch = try #require(bench.fetches.last)
         #expect(fetch.from == LogIndex(2))
-        bench.raft.cut(to: at(1, 3))
+        bench.raft.compact(to: at(1, 3))
         let nothing = bench.perform { $0.fetched(fetch, entries: [], effects: &$1) }
         #expect(nothing.isEmpty)
         #expect(bench.receive(.beat(2), from: 3).to(3) == [Self.offer(2, after: at(1, 3))])
@@ -96,7 +96,7 @@ struct SnapshotTests {
         for base in UInt64(1)...6 {
             var bench = try Bench(terms: [1, 1, 2, 2, 2, 4], committed: 6)
             let terms = bench.raft.terms
-            bench.raft.cut(to: at(terms[Int(base) - 1], base))
+            bench.raft.compact(to: at(terms[Int(base) - 1], base))
             for index in UInt64(1)...6 {
                 let term = bench.raft.term(at: LogIndex(index))
                 #expect(

@@ -102,7 +102,7 @@ struct DrawingTests {
         let reversed = try read("Section,Row,Seat\nS,A,\"2,1\"").plan.sections
         #expect(try text(drawing.body(for: reversed)["seats"]) == #"{"S":{"A":[[2.5,1],[1,1]]}}"#)
         let longer = try read("Section,Row,Seat\nS,A,1-3").plan.sections
-        #expect(throws: PlanFaults.self) { try drawing.body(for: longer) }
+        #expect(throws: PlanErrors.self) { try drawing.body(for: longer) }
         #expect(
             errorMessages(venue.replacing("[1, 1], ", with: ""))
                 == ["drawing.seats.S.A: must have 2 positions, one for each seat"])

@@ -19,11 +19,11 @@ func sections(_ text: String) throws -> String {
 func errorMessages(_ text: String) -> [String] { errorMessages(Array(text.utf8)) }
 
 func errorMessages(_ bytes: [UInt8]) -> [String] {
-    do throws(PlanFaults) {
+    do throws(PlanErrors) {
         _ = try PlanFile(bytes)
         return []
     } catch {
-        return error.faults.map(\.description)
+        return error.errors.map(\.description)
     }
 }
 

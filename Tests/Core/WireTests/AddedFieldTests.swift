@@ -15,11 +15,11 @@ private struct LaterCommand: CommandRecord, Equatable {
 
     mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) { try released.visitFields(of: kind, &visitor) }
+    ) throws(Visitor.Failure) { try released.visitFields(of: kind, &visitor) }
 
     mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.added(1, "note", &note, since: .current)
         try visitor.added(2, "limit", &limit, since: Self.level)
     }
@@ -61,19 +61,19 @@ private func reader(of bytes: some Sequence<UInt8>) throws -> CommandReader {
     @Test func omittedFieldIsLeftOutOnlyBelowItsLevel() {
         var report = SettlePayment(payment: .blank, isPaid: true, reference: "", method: "cash")
         report.expectedAmount = 1
-        #expect(report.readable(at: .eleventh) == report)
-        #expect(report.readable(at: .tenth).method == nil)
-        #expect(report.readable(at: .tenth).expectedAmount == 1)
-        #expect(LaterCommand(note: "a").readable(at: .first).note == "a")
+        #expect(report.readable(at: .v11) == report)
+        #expect(report.readable(at: .v10).method == nil)
+        #expect(report.readable(at: .v10).expectedAmount == 1)
+        #expect(LaterCommand(note: "a").readable(at: .v1).note == "a")
     }
 
     @Test func lenientFieldIsIgnoredOnlyBelowItsLevel() {
         var payment = BeginPayment.blank
         payment.isPayLater = true
-        #expect(!FeatureLevel.tenth.ignoresField(of: .beginPayment(payment)))
+        #expect(!FeatureLevel.v10.ignoresField(of: .beginPayment(payment)))
         payment.expectedAmount = 1
-        #expect(FeatureLevel.eleventh.ignoresField(of: .beginPayment(payment)))
-        #expect(!FeatureLevel.twelfth.ignoresField(of: .beginPayment(payment)))
+        #expect(FeatureLevel.v11.ignoresField(of: .beginPayment(payment)))
+        #expect(!FeatureLevel.v12.ignoresField(of: .beginPayment(payment)))
     }
 
     @Test(arguments: [.none, .some(nil), 6] as [UInt32??])

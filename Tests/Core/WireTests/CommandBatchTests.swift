@@ -5,7 +5,7 @@ import Testing
 import Wire
 
 private func batch(_ commands: [Command]) -> CommandBatch {
-    CommandBatch(stamp: WallTime(1_234_567_890_123), level: .third, commands: commands)
+    CommandBatch(stamp: WallTime(1_234_567_890_123), level: .v3, commands: commands)
 }
 
 private func error(_ bytes: [UInt8]) -> CommandCodecError? {

@@ -30,7 +30,7 @@ struct GoldenFile {
 
 @Suite struct GoldenCommandTests {
     private static func batch(_ command: Command) -> CommandBatch {
-        CommandBatch(stamp: WallTime(1_234_567_890_123), level: .first, commands: [command])
+        CommandBatch(stamp: WallTime(1_234_567_890_123), level: .v1, commands: [command])
     }
 
     @Test func everyCommandHasTheBytesThatReleasesWrite() throws {

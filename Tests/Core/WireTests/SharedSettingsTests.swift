@@ -6,7 +6,7 @@ import Testing
 @testable import Wire
 
 private let settings = SharedSettings(
-    times: KeepingTimes(
+    times: RetentionTimes(
         liveEventSeconds: 1, eventSeconds: 2, changeSeconds: 3, endedHoldSeconds: 4),
     lacksTimes: true, digests: [5])
 

@@ -9,11 +9,11 @@ func paymentsThatAllFailAreAnIncidentUntilOneSucceeds(status: Int) {
     var failures = CallFailures()
     let times = [0, 20, 40].map { MonotonicTime.zero + .seconds($0) }
     for time in times {
-        failures.note(.createPayment, status, at: time)
-        failures.note(.fetchPayment, 200, at: time)
-        failures.note(.confirmPayment, 400, at: time)
+        failures.record(.createPayment, status, at: time)
+        failures.record(.fetchPayment, 200, at: time)
+        failures.record(.confirmPayment, 400, at: time)
     }
     #expect(failures.incident(at: times[2]) != nil)
-    failures.note(.createPayment, 200, at: times[2])
+    failures.record(.createPayment, 200, at: times[2])
     #expect(failures.incident(at: times[2]) == nil)
 }

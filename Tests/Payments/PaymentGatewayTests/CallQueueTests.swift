@@ -65,7 +65,7 @@ struct CallQueueTests {
         var order: [String] = []
         for now in 0..<3_000 { queue.next(at: time(UInt64(now))).map { order.append($0) } }
         #expect(order == ["first", "second", "new", "look", "refund"])
-        #expect(queue.opensAt == nil)
+        #expect(queue.nextCallAt == nil)
     }
 
     /// This includes operations that payments need too. A slow provider answers none of them.
@@ -76,7 +76,7 @@ struct CallQueueTests {
         queue.add("refund", for: .createRefund, ofRefund: true)
         for _ in 1...3 { #expect(queue.next(at: time(1_000)) == "refund") }
         #expect(queue.next(at: time(9_000)) == nil)
-        #expect(queue.opensAt == nil)
+        #expect(queue.nextCallAt == nil)
         queue.add("payment", for: .listTries)
         #expect(queue.next(at: time(9_000)) == "payment")
         queue.endRefundCall()
@@ -105,14 +105,14 @@ struct CallQueueTests {
         #expect(CallLimits(adapter, operationsPerSecond: 5).connectionsMax == 50)
         #expect(CallLimits(adapter, operationsPerSecond: 100).connectionsMax == 200)
         #expect(CallLimits(adapter, operationsPerSecond: 2_000).connectionsMax == 4_000)
-        #expect(CallLimits(adapter, callsAtOnce: 10_000).underWayMax > 10_000)
+        #expect(CallLimits(adapter, callsAtOnce: 10_000).conversationsMax > 10_000)
         #expect(CallLimits(adapter, callsAtOnce: 20).connectionsMax == 20)
         #expect(CallLimits(adapter, callsAtOnce: 20).refundCallsMax == 2)
     }
 
     @Test func pausesGrowAndHaveJitter() {
-        let pauses = (1...6).map { limits.pause(afterTries: $0, share: 0).rawValue }
+        let pauses = (1...6).map { limits.pause(afterTries: $0, random: 0).rawValue }
         #expect(pauses == [500, 1_000, 2_000, 4_000, 5_000, 5_000])
-        #expect(limits.pause(afterTries: 1, share: 249).rawValue == 251)
+        #expect(limits.pause(afterTries: 1, random: 249).rawValue == 251)
     }
 }

@@ -178,7 +178,7 @@ struct GatewayTests {
 
     @Test func tooManyRequestsAreRefusedAtOnce() throws {
         provider.answer = { _ in .silence }
-        let fixture = try fixture { $0.underWayMax = 2 }
+        let fixture = try fixture { $0.conversationsMax = 2 }
         var statuses: [UInt16] = []
         for number in 1...3 {
             try fixture.send(

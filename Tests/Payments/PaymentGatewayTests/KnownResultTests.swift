@@ -69,7 +69,7 @@ struct KnownResultTests {
         try fixture.purchase()
         try awaitCalls(2)
         try deliver(event("succeeded")) {
-            try fixture.iterate { fixture.gateway.earlyNews.isUnderWay("pi_1") }
+            try fixture.iterate { fixture.gateway.earlyEvents.isInFlight("pi_1") }
             guard isAnswered else { return clock.advance(by: .seconds(1)) }
             provider.release(StubServer.intent("succeeded"))
         }

@@ -91,7 +91,7 @@ struct ReadRulesTests {
                 // Safe to skip: `tries` is checked below.
                 guard pauses.problem(of: refund, at: now) == nil else { continue }
                 tries += 1
-                pauses.note(.problem(problem), of: refund, at: now)
+                pauses.record(.problem(problem), of: refund, at: now)
             }
         }
         // Each try is two reads, and up to three calls that write.
@@ -100,7 +100,7 @@ struct ReadRulesTests {
         #expect(pauses.problem(of: terms("ref_1"), at: now) == nil)
         #expect(pauses.problem(of: terms("ref_2"), at: now) == problem)
         let made = ProviderRefund(id: "ref_1", reference: "re_1", paymentReference: "", amount: 1)
-        pauses.note(.refund(made), of: terms("ref_1"), at: now)
+        pauses.record(.refund(made), of: terms("ref_1"), at: now)
         #expect(pauses.problem(of: terms("ref_2"), at: now) == nil)
     }
 
@@ -109,23 +109,23 @@ struct ReadRulesTests {
         var pauses = RefundPauses()
         let problem = ProviderProblem(.paymentRequired, "balance_insufficient")
         let large = terms("ref_1", 90_000)
-        pauses.note(.problem(problem), of: large, at: .zero)
+        pauses.record(.problem(problem), of: large, at: .zero)
         #expect(pauses.problem(of: large, at: .zero) == problem)
         #expect(pauses.problem(of: terms("ref_2", 90_000, "USD"), at: .zero) == nil)
         let small = terms("ref_3", 20_000)
         #expect(pauses.problem(of: small, at: .zero) == nil)
         let made = ProviderRefund(
             id: "ref_3", reference: "re_3", paymentReference: "pi", amount: 20_000)
-        pauses.note(.refund(made), of: small, at: .zero)
+        pauses.record(.refund(made), of: small, at: .zero)
         #expect(pauses.problem(of: large, at: .zero) == problem)
         // Now 300 are left.
-        pauses.note(.problem(problem), of: terms("ref_4", 40_000), at: .zero)
+        pauses.record(.problem(problem), of: terms("ref_4", 40_000), at: .zero)
         #expect(pauses.problem(of: terms("ref_5", 40_000), at: .zero) == problem)
         #expect(pauses.problem(of: terms("ref_6", 30_000), at: .zero) == nil)
         // After a while, any waiting refund may probe what can be paid.
         let later = MonotonicTime.zero + .seconds(300)
         #expect(pauses.problem(of: large, at: later) == nil)
-        pauses.note(.problem(problem), of: large, at: later)
+        pauses.record(.problem(problem), of: large, at: later)
         #expect(pauses.problem(of: terms("ref_5", 40_000), at: later) == nil)
     }
 
@@ -138,12 +138,12 @@ struct ReadRulesTests {
         for step in 0..<360 {
             let now = MonotonicTime.zero + .seconds(240 * Int64(step))
             // Safe to skip: `reads` is checked below.
-            guard pauses.finding(of: terms("ref_1"), at: now) == nil else { continue }
+            guard pauses.cachedResult(of: terms("ref_1"), at: now) == nil else { continue }
             reads += 1
-            pauses.note(.refund(waiting), of: terms("ref_1"), at: now)
+            pauses.record(.refund(waiting), of: terms("ref_1"), at: now)
         }
         #expect((20...30).contains(reads))
-        #expect(pauses.finding(of: terms("ref_2"), at: .zero) == nil)
+        #expect(pauses.cachedResult(of: terms("ref_2"), at: .zero) == nil)
     }
 
     /// Several are in flight when the first one is refused.
@@ -151,7 +151,7 @@ struct ReadRulesTests {
         var pauses = RefundPauses()
         let problem = ProviderProblem(.paymentRequired, "balance_insufficient")
         for number in 1...16 {
-            pauses.note(.problem(problem), of: terms("ref_\(number)"), at: .zero)
+            pauses.record(.problem(problem), of: terms("ref_\(number)"), at: .zero)
         }
         #expect(pauses.problem(of: terms("ref_1"), at: .zero + .seconds(299)) == problem)
         #expect(pauses.problem(of: terms("ref_1"), at: .zero + .seconds(300)) == nil)
@@ -161,7 +161,7 @@ struct ReadRulesTests {
     @Test func aRefusedRefundWaitsAlone() {
         var pauses = RefundPauses()
         let problem = ProviderProblem(.unprocessableContent, "charge_disputed")
-        pauses.note(.problem(problem), of: terms("ref_1"), at: .zero)
+        pauses.record(.problem(problem), of: terms("ref_1"), at: .zero)
         #expect(pauses.problem(of: terms("ref_1"), at: .zero + .seconds(299)) == problem)
         #expect(pauses.problem(of: terms("ref_2"), at: .zero) == nil)
         #expect(pauses.problem(of: terms("ref_1"), at: .zero + .seconds(300)) == nil)
@@ -177,9 +177,9 @@ struct ReadRulesTests {
         for _ in 0..<3 * 86_400 {
             now = now + .seconds(1)
             // Safe to skip: `lookups` is checked below.
-            guard recent.resting("pi_1", at: now) == nil else { continue }
+            guard recent.freshPayment("pi_1", at: now) == nil else { continue }
             lookups += 1
-            recent.note(payment, at: now)
+            recent.record(payment, at: now)
         }
         #expect((50...250).contains(lookups))
     }
@@ -189,6 +189,6 @@ extension RefundPauses {
     fileprivate mutating func problem(of refund: RefundTerms, at now: MonotonicTime)
         -> ProviderProblem?
     {
-        if case .problem(let problem)? = finding(of: refund, at: now) { problem } else { nil }
+        if case .problem(let problem)? = cachedResult(of: refund, at: now) { problem } else { nil }
     }
 }

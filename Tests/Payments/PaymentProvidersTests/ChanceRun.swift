@@ -86,7 +86,7 @@ struct ChanceRun<Account: ProviderAccount> {
 
     private mutating func kill() {
         for case let webhook? in conversations.map(\.webhook) {
-            standIn.noteWebhookResponse(nil, to: webhook, at: now)
+            standIn.recordWebhookResponse(nil, to: webhook, at: now)
         }
         conversations = []
     }
@@ -176,7 +176,7 @@ struct ChanceRun<Account: ProviderAccount> {
                 violations.append("an optional field has cost a sale: \(finding)")
             }
             if let webhook = talk.webhook {
-                standIn.noteWebhookResponse(
+                standIn.recordWebhookResponse(
                     finding.problem == nil ? 200 : 503, to: webhook, at: now)
             }
         }
@@ -188,7 +188,7 @@ struct ChanceRun<Account: ProviderAccount> {
                 case .relevant(let conversation) = adapter.read(
                     webhook: webhook.body, webhook.headers, at: now)
             else {
-                standIn.noteWebhookResponse(200, to: webhook, at: now)
+                standIn.recordWebhookResponse(200, to: webhook, at: now)
                 continue
             }
             // The finding says which payment it belongs to.

@@ -128,7 +128,7 @@ struct RazorpayTests {
     }
 
     /// Orders have no idempotency keys.
-    @Test(arguments: [Fault.answerLost, .failed(.afterEffect), .failed(.stillUnderWay)])
+    @Test(arguments: [Fault.answerLost, .failed(.afterEffect), .failed(.stillInFlight)])
     func anOrderWhoseAnswerIsLostIsFound(fault: Fault) {
         var driver = Self.driver(Misbehaviour(nil, fault))
         #expect(driver.ask(.create(terms)).status == .requiresAction)

@@ -237,7 +237,7 @@ struct StripeRefundTests {
     @Test mutating func theReviewFindsUndeliveredEvents() throws {
         let (reference, _) = driver.pay(token: "pm_card_visa")
         for webhook in driver.standIn.takeWebhooks(at: driver.now) {
-            driver.standIn.noteWebhookResponse(503, to: webhook, at: driver.now)
+            driver.standIn.recordWebhookResponse(503, to: webhook, at: driver.now)
         }
         let since = WallTime(driver.now.rawValue - driver.adapter.reviewSpan.rawValue)
         let call = driver.adapter.reviewCall(since: since, at: driver.now, page: nil)

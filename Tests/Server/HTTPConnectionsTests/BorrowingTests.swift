@@ -20,7 +20,7 @@ struct BorrowingTests {
         try server.iterate { server.outcomes.count == 3 }
         #expect((0..<300).count { _ in allowance.take() } == 2)
         #expect(server.loop.registrationCount == 1)
-        #expect(server.client?.requestsUnderWay == 6)
+        #expect(server.client?.requestsInFlight == 6)
     }
 
     @Test func serverWaitsForALentDescriptorAndClosesNoClient() throws {

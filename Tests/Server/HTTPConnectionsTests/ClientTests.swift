@@ -16,10 +16,10 @@ struct ClientTests {
         for number in 1...3 {
             try server.send(.post, "/\(number)", body: "b")
             try server.iterate { server.peers.first?.text.hasSuffix("\r\n\r\nb") == true }
-            #expect(server.client?.requestsUnderWay == 1)
+            #expect(server.client?.requestsInFlight == 1)
             try server.peers[0].send(ok)
             try server.iterate { server.outcomes.count == number }
-            #expect(server.client?.requestsUnderWay == 0)
+            #expect(server.client?.requestsInFlight == 0)
         }
         #expect(server.labels == ["200 ok", "200 ok", "200 ok"])
         #expect(server.peers.count == 1)
@@ -32,7 +32,7 @@ struct ClientTests {
         try server.iterate {
             server.peers.count == 2 && server.peers.allSatisfy { !$0.text.isEmpty }
         }
-        #expect(server.client?.requestsUnderWay == 5)
+        #expect(server.client?.requestsInFlight == 5)
         try server.pass(Milliseconds(10))
         #expect(server.peers.count == 2)
         while server.outcomes.count < 5 {
@@ -71,7 +71,7 @@ struct ClientTests {
         }
         while reasons.count < 3 { loop.iterate(waitingAtMost: .seconds(10)) }
         #expect(reasons.allSatisfy { $0.contains("refused") })
-        #expect(client.requestsUnderWay == 0)
+        #expect(client.requestsInFlight == 0)
     }
 
     /// Nothing listens at one other address, and a link-local one without a scope is unreachable.
@@ -113,7 +113,7 @@ struct ClientTests {
         #expect(server.outcomes.isEmpty)
         try server.pass(sweep)
         #expect(server.labels == ["not sent"])
-        #expect(server.client?.requestsUnderWay == 1)
+        #expect(server.client?.requestsInFlight == 1)
     }
 
     @Test func waitingForAConnectionDoesNotShortenTheResponseTimeout() throws {
@@ -261,7 +261,7 @@ struct ClientTests {
         }
         again()
         while failures < 2_000 { loop.iterate(waitingAtMost: .seconds(10)) }
-        #expect(client.requestsUnderWay == 0)
+        #expect(client.requestsInFlight == 0)
     }
 
     @Test func aReleasedClientLeavesNothingOnTheLoop() throws {

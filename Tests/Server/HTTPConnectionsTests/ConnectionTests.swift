@@ -198,10 +198,10 @@ struct ConnectionTests {
     private final class AbandoningService: HTTPService {
         weak var server: HTTPServer<AbandoningService>?
         var count = 0
-        func screen(_ head: RequestHead, on _: ConnectionID) -> Screening {
+        func validateHead(_ head: RequestHead, on _: ConnectionID) -> HeadDecision {
             .accept(bodyBytesMax: 0)
         }
-        func respond(to request: IncomingRequest, at slot: ResponsePlace) {
+        func respond(to request: IncomingRequest, at slot: ResponseSlot) {
             count += 1
             server?.abandon(slot)
         }

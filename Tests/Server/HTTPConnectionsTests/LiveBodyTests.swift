@@ -7,7 +7,7 @@ import Testing
 @testable import HTTPConnections
 
 extension TestServer {
-    fileprivate func beginLive(at slot: ResponsePlace) -> Bool {
+    fileprivate func beginLive(at slot: ResponseSlot) -> Bool {
         guard let server, server.reserveLive() else { return false }
         return server.begin(at: slot, with: HTTPResponse(.ok))
     }

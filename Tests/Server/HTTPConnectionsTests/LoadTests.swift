@@ -30,7 +30,7 @@ struct LoadTests {
                 }
             }
         }
-        server.iterate { client.requestsUnderWay == 0 }
+        server.iterate { client.requestsInFlight == 0 }
         #expect(answered.allSatisfy { $0 == 1 })
         #expect(wrong == 0)
         #expect(server.connectionCount == 50)
@@ -60,7 +60,7 @@ struct LoadTests {
                 if response.body == Array("/large".utf8) + body { equal += 1 }
             }
         }
-        server.iterate { client.requestsUnderWay == 0 }
+        server.iterate { client.requestsInFlight == 0 }
         #expect(equal == 3)
     }
 }

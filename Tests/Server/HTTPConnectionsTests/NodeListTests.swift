@@ -5,9 +5,10 @@ import Testing
 
 /// When a program says that its list of nodes is running out. Node N's address is `nN:1`.
 struct NodeListTests {
-    private typealias Survey = [NodeList.Sighting]
+    private typealias Survey = [NodeList.ProbeResult]
 
-    private func node(_ id: Int, of members: [Int], down: [Int] = []) throws -> NodeList.Sighting {
+    private func node(_ id: Int, of members: [Int], down: [Int] = []) throws -> NodeList.ProbeResult
+    {
         let list = members.map {
             #"{"node_id":"\#($0)","http_url":"http://n\#($0):1","healthy":\#(!down.contains($0))}"#
         }
@@ -23,7 +24,7 @@ struct NodeListTests {
     private func shortage(of names: [String], _ states: Survey...) -> NodeShortage? {
         var list = NodeList(names)
         for state in states {
-            for _ in 0..<12 { list.note(state) }
+            for _ in 0..<12 { list.record(state) }
         }
         return list.shortage
     }
@@ -74,7 +75,7 @@ struct NodeListTests {
 
     @Test func aPassingShortageIsNotReported() throws {
         var list = NodeList(names)
-        list.note([.nothing, .nothing, try node(3, of: [3, 4, 5])])
+        list.record([.nothing, .nothing, try node(3, of: [3, 4, 5])])
         #expect(list.shortage == nil)
     }
 

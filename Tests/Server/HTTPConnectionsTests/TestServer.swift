@@ -22,10 +22,10 @@ final class TestServer: HTTPService {
     /// How long each request takes on the loop's thread.
     var workSpan = Milliseconds.zero
     /// The result of `validateHead` by path. Other paths may have a body of up to 1,000 bytes.
-    var headDecisions: [String: Screening] = [:]
+    var headDecisions: [String: HeadDecision] = [:]
     /// The body of immediate responses, in place of the path and the request's body.
     var answerBody: [UInt8]?
-    var requests: [(request: IncomingRequest, slot: ResponsePlace)] = []
+    var requests: [(request: IncomingRequest, slot: ResponseSlot)] = []
     /// The paths of requests with an error; nil where the head could not be read.
     private(set) var refusedPaths: [String?] = []
     /// The path that was validated last, by its connection's slot.
@@ -90,14 +90,14 @@ final class TestServer: HTTPService {
 
     // MARK: HTTPService
 
-    func screen(_ head: RequestHead, on connection: ConnectionID) -> Screening {
+    func validateHead(_ head: RequestHead, on connection: ConnectionID) -> HeadDecision {
         let path = String(decoding: head.path, as: UTF8.self)
         validated[connection.slot] = path
         if head.method == .unknown { return .reject(HTTPResponse(.notImplemented)) }
         return headDecisions[path] ?? .accept(bodyBytesMax: 1_000)
     }
 
-    func respond(to request: IncomingRequest, at slot: ResponsePlace) {
+    func respond(to request: IncomingRequest, at slot: ResponseSlot) {
         requests.append((request, slot))
         validatedPaths.append(validated[slot.connection.slot] ?? "")
         clock.advance(by: workSpan)

@@ -46,7 +46,7 @@ struct TunnelTests {
             }
         }
         #expect(client.connectingCount == 8)
-        try loop.iterate { client.requestsUnderWay == 0 }
+        try loop.iterate { client.requestsInFlight == 0 }
         #expect(answered == 40)
         #expect(server.requests.count == 40)
     }

@@ -86,7 +86,7 @@ struct ChargeFileTests {
             (ownHead + "ch_1,1,50,EUR,", "line 2"),
         ])
     func missingColumnOrValueIsAnError(_ text: String, _ reason: String) {
-        let error = #expect(throws: CommandFailure.self) { try read(text) }
+        let error = #expect(throws: CommandError.self) { try read(text) }
         #expect(error?.reason.contains(reason) == true, "\(error?.reason ?? "")")
     }
 }

@@ -92,7 +92,7 @@ struct DeclarationTests {
         ] as [(String, [String?])])
     func theURLWordMayComeFromTheEnvironment(_ line: String, _ values: [String?]) throws {
         let arguments = try parse("holdfast \(line)", cluster).arguments
-        #expect([arguments.words[0], arguments.keyFile] == values)
+        #expect([arguments.positionals[0], arguments.keyFile] == values)
     }
 
     @Test func emptyVariablesAreUnset() throws {

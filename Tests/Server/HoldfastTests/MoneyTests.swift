@@ -24,7 +24,7 @@ struct MoneyTests {
             ("EUR", "10000000000.01"), ("EUR", "99999999999999999999"), ("EUR", "1e2"),
         ])
     func invalidAmountIsRefused(_ code: String, _ text: String) {
-        #expect(throws: CommandFailure.self) { try Currency(code).minorUnits(of: text) }
+        #expect(throws: CommandError.self) { try Currency(code).minorUnits(of: text) }
     }
 
     @Test(
@@ -47,7 +47,7 @@ struct MoneyTests {
             ("EUR", ""), ("JPY", ""), ("EUR", ",,"), ("EUR", "-45,00"),
         ])
     func anAmbiguousAmountOfATableIsRefused(_ code: String, _ text: String) {
-        #expect(throws: CommandFailure.self) { try Currency(code).minorUnits(inTable: text) }
+        #expect(throws: CommandError.self) { try Currency(code).minorUnits(inTable: text) }
     }
 
     @Test func amountsAreWrittenAsTheyAreRead() {
@@ -73,7 +73,7 @@ struct MoneyTests {
             ("16.01.2027 19:30", "is not a time"), ("", "is not a time"),
         ])
     func aTimeNeedsItsZone(_ text: String, _ reason: String) {
-        let error = #expect(throws: CommandFailure.self) { try moment(text, "--starts") }
+        let error = #expect(throws: CommandError.self) { try moment(text, "--starts") }
         #expect(error?.reason.contains(reason) == true)
     }
 }

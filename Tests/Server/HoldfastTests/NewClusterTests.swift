@@ -114,6 +114,6 @@ struct NewClusterTests {
             ["--node", "a", "--payments", "cash"],
         ])
     func invalidNewClusterArgumentsAreRefused(_ argumentList: [String]) {
-        #expect(throws: CommandFailure.self) { try cluster(argumentList) }
+        #expect(throws: CommandError.self) { try cluster(argumentList) }
     }
 }

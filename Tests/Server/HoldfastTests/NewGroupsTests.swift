@@ -64,7 +64,7 @@ struct NewGroupsTests {
             nodes(7...9) + ["--beside", oldFile, "--payments", "stripe"],
         ]
         for argumentList in refused {
-            #expect(throws: CommandFailure.self) { try groups(argumentList) }
+            #expect(throws: CommandError.self) { try groups(argumentList) }
         }
     }
 
@@ -76,7 +76,7 @@ struct NewGroupsTests {
         let beside = (0...1).map {
             ["--beside", folder.file("all/group-\($0)/node-1/holdfast/node.json")]
         }
-        #expect(throws: CommandFailure.self) { try groups(nodes(3...3) + beside[0]) }
+        #expect(throws: CommandError.self) { try groups(nodes(3...3) + beside[0]) }
         #expect(try groups(nodes(3...3) + beside[0] + beside[1]).groups.map(\.group) == [2])
     }
 
@@ -94,7 +94,7 @@ struct NewGroupsTests {
             ["--shop", "example.org", "--payments", "simulated", "--groups", "2"],
         ])
     func invalidGroupArgumentsAreRefused(_ argumentList: [String]) {
-        #expect(throws: CommandFailure.self) { try groups(argumentList) }
+        #expect(throws: CommandError.self) { try groups(argumentList) }
     }
 
     private func groups(_ argumentList: [String]) throws -> NewGroups {

@@ -72,7 +72,7 @@ import Testing
     /// The bit may be in a header, the manifest, a file, or a block's padding.
     @Test func aBackupWithAFlippedBitIsRefused() throws {
         var random = PRNG(seed: 3)
-        let opening = BackupArchive(Self.manifest).opening.count
+        let opening = BackupArchive(Self.manifest).preamble.count
         var offsets = Array(stride(from: 0, to: opening + 1_024, by: 37))
         for _ in 0..<20 { offsets.append(random.next(in: 0...Self.archive.count - 1)) }
         offsets += [Self.archive.count - 1, Self.archive.count - 1_025]

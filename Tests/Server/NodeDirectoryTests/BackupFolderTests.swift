@@ -13,7 +13,7 @@ private let source = LogSource(cluster: ClusterID(0xC1), history: HistoryID(0xA1
 /// Entry `n` is made at second `n`.
 private func entries(_ indexes: ClosedRange<UInt64>) -> [Entry] {
     indexes.map { index in
-        let batch = CommandBatch(stamp: WallTime(Int64(index) * 1_000), level: .first, commands: [])
+        let batch = CommandBatch(stamp: WallTime(Int64(index) * 1_000), level: .v1, commands: [])
         return Entry(index: LogIndex(index), term: Term(2), kind: .commands, data: batch.encoded())
     }
 }
@@ -157,7 +157,9 @@ private func bytes(_ indexes: ClosedRange<UInt64>, from source: LogSource = sour
             + LogFile.records(of: entries(4...5), from: source) + Array("HFCLOSED".utf8)
         for count in 0...whole.count {
             try addLog(4...5) { $0 = Array(whole.prefix(count)) }
-            #expect(try folder.way(to: .end).end.index == LogIndex(count == whole.count ? 5 : 3))
+            #expect(
+                try folder.restorePlan(to: .end).end.index == LogIndex(count == whole.count ? 5 : 3)
+            )
         }
     }
 

@@ -60,7 +60,7 @@ import Wire
             }
         }
 
-        guard case .made = try directory.initialise(as: .joiner) else {
+        guard case .created = try directory.initialise(as: .joiner) else {
             throw StartError.distrusted
         }
         let identity = try directory.identity()
@@ -72,7 +72,8 @@ import Wire
         let logger = Logger(level: .error, node: nil, now: { .zero }, sink: { _ in })
         #expect(try directory.recover(identity, logger).identity == identity)
         // The operator need not know whether this is the first start.
-        guard case .wasThere("to join a cluster") = try directory.initialise(as: .bootstrapNode)
+        guard
+            case .alreadyExists("to join a cluster") = try directory.initialise(as: .bootstrapNode)
         else {
             throw StartError.distrusted
         }

@@ -54,7 +54,7 @@ struct SnapshotDownloadTests {
     private func expectWhole(_ download: Download, _ source: Source) throws {
         var disk = download.disk
         #expect(download.whole == source.manifest.position)
-        #expect(download.wanted == nil)
+        #expect(download.nextPart == nil)
         #expect(try disk.list(directory: "incoming").contains("whole"))
         for (file, bytes) in zip(source.manifest.files, source.contents) {
             #expect(try disk.readFile("incoming/\(file.name)") == bytes)
@@ -66,8 +66,8 @@ struct SnapshotDownloadTests {
         var download = try open(SimulatedDisk())
         var progress = Download.Progress.more
         var pieces = 0
-        while let part = download.wanted {
-            progress = try download.take(source.piece(part))
+        while let part = download.nextPart {
+            progress = try download.store(source.piece(part))
             pieces += 1
         }
         #expect(progress == .arrived(source.manifest.position))
@@ -80,24 +80,24 @@ struct SnapshotDownloadTests {
         let source = Source(index: 70, seed: 1)
         var download = try open(SimulatedDisk())
         let early = SnapshotPart.file(ShardID(0), snapshot: LogIndex(70), offset: 0)
-        #expect(try download.take(source.piece(early)) == .ignored)
-        #expect(try download.take(SnapshotPiece(part: .manifest, content: .notReady)) == .later)
+        #expect(try download.store(source.piece(early)) == .ignored)
+        #expect(try download.store(SnapshotPiece(part: .manifest, content: .notReady)) == .later)
         var foreign = source.manifest
         foreign.cluster = ClusterID(0xC2)
         let other = SnapshotPiece(part: .manifest, content: .bytes(foreign.text))
-        #expect(try download.take(other) == .ignored)
-        #expect(try download.take(source.piece(.manifest)) == .more)
-        let first = source.piece(try #require(download.wanted))
-        #expect(try download.take(first) == .more)
-        #expect(try download.take(first) == .ignored)
-        #expect(try download.take(source.piece(.manifest)) == .ignored)
+        #expect(try download.store(other) == .ignored)
+        #expect(try download.store(source.piece(.manifest)) == .more)
+        let first = source.piece(try #require(download.nextPart))
+        #expect(try download.store(first) == .more)
+        #expect(try download.store(first) == .ignored)
+        #expect(try download.store(source.piece(.manifest)) == .ignored)
     }
 
     @Test func aDownloadRestartsWithTheNextSnapshotIfTheFirstIsGone() throws {
         let (first, second) = (Source(index: 70, seed: 1), Source(index: 90, seed: 2))
         var download = try open(SimulatedDisk())
-        for _ in 0..<3 { _ = try download.take(first.piece(try #require(download.wanted))) }
-        while let part = download.wanted { _ = try download.take(second.piece(part)) }
+        for _ in 0..<3 { _ = try download.store(first.piece(try #require(download.nextPart))) }
+        while let part = download.nextPart { _ = try download.store(second.piece(part)) }
         try expectWhole(download, second)
     }
 
@@ -105,11 +105,11 @@ struct SnapshotDownloadTests {
     @Test func aDownloadRestartsIfAnotherSourceHasOtherFiles() throws {
         let (first, second) = (Source(index: 70, seed: 1), Source(index: 70, seed: 2))
         var download = try open(SimulatedDisk())
-        for _ in 0..<2 { _ = try download.take(first.piece(try #require(download.wanted))) }
+        for _ in 0..<2 { _ = try download.store(first.piece(try #require(download.nextPart))) }
         for _ in 0..<20 {
             // Safe to skip: the download must be whole below.
-            guard let part = download.wanted else { break }
-            _ = try download.take(second.piece(part))
+            guard let part = download.nextPart else { break }
+            _ = try download.store(second.piece(part))
         }
         try expectWhole(download, second)
     }
@@ -118,7 +118,7 @@ struct SnapshotDownloadTests {
         let source = Source(index: 70, seed: 1)
         var download = try open(SimulatedDisk())
         var isDamaged = false
-        while let part = download.wanted {
+        while let part = download.nextPart {
             var piece = source.piece(part)
             if !isDamaged, case .file(ShardID(1), _, _) = part,
                 case .bytes(var bytes) = piece.content
@@ -127,7 +127,7 @@ struct SnapshotDownloadTests {
                 piece.content = .bytes(bytes)
                 isDamaged = true
             }
-            _ = try download.take(piece)
+            _ = try download.store(piece)
         }
         try expectWhole(download, source)
     }
@@ -139,16 +139,16 @@ struct SnapshotDownloadTests {
                 var disk = SimulatedDisk()
                 disk.faults.losesPowerAt = operation
                 if var download = try? open(disk) {
-                    while let part = download.wanted {
+                    while let part = download.nextPart {
                         // Safe to skip: the power is cut, and the download resumes below.
-                        guard (try? download.take(source.piece(part))) != nil else { break }
+                        guard (try? download.store(source.piece(part))) != nil else { break }
                     }
                     disk = download.disk
                 }
                 var random = PRNG(seed: seed)
                 disk.crash(random: &random)
                 var download = try open(disk)
-                while let part = download.wanted { _ = try download.take(source.piece(part)) }
+                while let part = download.nextPart { _ = try download.store(source.piece(part)) }
                 try expectWhole(download, source)
             }
         }
@@ -158,15 +158,15 @@ struct SnapshotDownloadTests {
     @Test func dataThatFailedToSyncIsRequestedAgain() throws {
         let source = Source(index: 70, seed: 1)
         var download = try open(SimulatedDisk())
-        for _ in 0..<2 { _ = try download.take(source.piece(try #require(download.wanted))) }
+        for _ in 0..<2 { _ = try download.store(source.piece(try #require(download.nextPart))) }
         var disk = download.disk
         disk.faults.nextSyncFails = 5
         download = try open(disk)
-        let last = source.piece(try #require(download.wanted))
+        let last = source.piece(try #require(download.nextPart))
         var hasFailed = false
-        do { _ = try download.take(last) } catch { hasFailed = true }
+        do { _ = try download.store(last) } catch { hasFailed = true }
         #expect(hasFailed)
-        while let part = download.wanted { _ = try download.take(source.piece(part)) }
+        while let part = download.nextPart { _ = try download.store(source.piece(part)) }
         disk = download.disk
         var random = PRNG(seed: 1)
         disk.crash(random: &random)

@@ -11,7 +11,7 @@ import Wire
     /// A member may connect from an address where it does not listen, so replying is not enough.
     @Test func aJoiningNodeDialsTheConfiguredMembers() throws {
         let addresses = MemberAddresses(try sampleConfiguration())
-        let targets = addresses.places(of: .unknown)
+        let targets = addresses.targets(of: .unknown)
         #expect(targets.map(\.node) == [NodeID(1), NodeID(3)])
         #expect(targets.map(\.strings) == [["a:9101"], ["c:9103"]])
     }
@@ -34,7 +34,7 @@ import Wire
         let addresses = MemberAddresses(try sampleConfiguration())
         let moved = Contact(raftAddress: "elsewhere:9101", httpURL: "http://elsewhere:8101")
         let same = Contact(raftAddress: "c:9103", httpURL: "http://c:8103")
-        let targets = addresses.places(
+        let targets = addresses.targets(
             of: try .bootstrap([NodeID(1): moved, NodeID(2): moved, NodeID(3): same]))
         #expect(targets.map(\.strings) == [["elsewhere:9101", "a:9101"], ["c:9103"]])
     }

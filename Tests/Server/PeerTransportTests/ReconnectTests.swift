@@ -260,18 +260,18 @@ struct BackoffTests {
         var backoff = Backoff(from: Milliseconds(50), to: .seconds(2))
         var random = PRNG(seed: 1)
         for whole: Int64 in [50, 100, 200, 400, 800, 1_600, 2_000, 2_000] {
-            let wait = backoff.wait(&random)
+            let wait = backoff.nextDelay(&random)
             #expect((whole / 2...whole).contains(wait.rawValue))
         }
         backoff.reset()
-        #expect(backoff.wait(&random) <= Milliseconds(50))
+        #expect(backoff.nextDelay(&random) <= Milliseconds(50))
     }
 
     @Test func waitsAreSpread() {
         var random = PRNG(seed: 2)
         let waits = (0..<100).map { _ in
             var backoff = Backoff(from: .seconds(1), to: .seconds(2))
-            return backoff.wait(&random)
+            return backoff.nextDelay(&random)
         }
         #expect(Set(waits).count > 50)
     }
@@ -279,6 +279,6 @@ struct BackoffTests {
     @Test func theShortestWaitIsNeverZero() {
         var backoff = Backoff(from: Milliseconds(1), to: Milliseconds(1))
         var random = PRNG(seed: 3)
-        #expect((0..<10).allSatisfy { _ in backoff.wait(&random) == Milliseconds(1) })
+        #expect((0..<10).allSatisfy { _ in backoff.nextDelay(&random) == Milliseconds(1) })
     }
 }

@@ -4,14 +4,14 @@ import Testing
 /// The command lines that all programs accept and refuse.
 struct CommandLineTests {
     private static let syntax = CommandSyntax(
-        words: ["FILE", "[SEAT…]"], options: ["--name", "--count"], repeatable: ["--node"],
+        positionals: ["FILE", "[SEAT…]"], options: ["--name", "--count"], repeatable: ["--node"],
         flags: ["--json"])
 
     /// The parsed arguments, in one line.
     private static func read(_ line: [String]) -> String {
         do throws(UsageError) {
             let parsed = try ParsedArguments(line, syntax)
-            var parts = parsed.words
+            var parts = parsed.positionals
             if let name = parsed.value("--name") { parts.append("name=\(name)") }
             if let count = try parsed.integer("--count", in: 1...9) {
                 parts.append("count=\(count)")
@@ -60,7 +60,7 @@ struct CommandLineTests {
             try ParsedArguments(["--json", "x"], CommandSyntax(flags: ["--json"]))
         }
         #expect(throws: UsageError("expected FILE")) {
-            try ParsedArguments(["f", "x"], CommandSyntax(words: ["FILE"]))
+            try ParsedArguments(["f", "x"], CommandSyntax(positionals: ["FILE"]))
         }
     }
 

@@ -19,7 +19,7 @@ import Testing
         try copy.writeCopy(to: directory.file("copy.sqlite")) {
             // Writes continue while the copy is made.
             _ = try? store.write([model.nextDelta()])
-            return .goOn
+            return .proceed
         }
         #expect(
             try SQLShell(directory.file("copy.sqlite"))
@@ -73,7 +73,9 @@ import Testing
         try store.write([delta(5, shard: ShardID(0)), delta(5, shard: .system)])
         let other = try TemporaryDirectory()
         for shard in store.shards {
-            try shard.beginCopy().writeCopy(to: other.file("\(shard.shard.name).sqlite")) { .goOn }
+            try shard.beginCopy().writeCopy(to: other.file("\(shard.shard.name).sqlite")) {
+                .proceed
+            }
         }
         let adopter = identity(node: 3, incarnation: 78, shardCount: 1)
         #expect(throws: StoreError.self) {

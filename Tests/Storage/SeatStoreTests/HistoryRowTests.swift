@@ -6,14 +6,14 @@ import Testing
 
 /// Rows of format 13: forgotten events, orders' past seats and holders, and former histories.
 @Suite struct HistoryRowTests {
-    private func order(_ moments: [PastMoment]) -> OrderRow {
+    private func order(_ moments: [OrderHistoryEntry]) -> OrderRow {
         var row = OrderRow(
             number: 1, id: OrderID(group: .first, shard: sampleShard, bits: 1), holdNumber: 1,
             hold: HoldID(group: .first, shard: sampleShard, bits: 1), eventNumber: 1, user: "ann",
             seats: [SeatIndex(0)], status: .cancelled, amount: 0, createdAt: .zero,
             confirmedAt: nil, cancelledAt: nil)
         row.terms = OrderTerms()
-        row.terms?.past = moments
+        row.terms?.history = moments
         return row
     }
 
@@ -21,8 +21,8 @@ import Testing
         let directory = try TemporaryDirectory()
         let store = try openShard(directory)
         let moments = [
-            PastMoment(.handedOver("ann"), at: WallTime(5)),
-            PastMoment(.seatsCancelled([SeatIndex(3), SeatIndex(1)]), at: WallTime(6)),
+            OrderHistoryEntry(.handedOver("ann"), at: WallTime(5)),
+            OrderHistoryEntry(.seatsCancelled([SeatIndex(3), SeatIndex(1)]), at: WallTime(6)),
         ]
         try store.write([
             delta(1) {

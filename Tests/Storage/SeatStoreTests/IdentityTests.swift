@@ -7,9 +7,9 @@ import Testing
 
 @Suite struct SQLiteVersionTests {
     @Test func sqliteWithoutStrictTablesIsRejected() throws {
-        #expect(SQLiteVersion(number: 3_037_000).fault == nil)
+        #expect(SQLiteVersion(number: 3_037_000).tooOldMessage == nil)
         let words = "SQLite 3.37.0 or later is required, but libsqlite3 is 3.36.2"
-        #expect(SQLiteVersion(number: 3_036_002).fault == words)
+        #expect(SQLiteVersion(number: 3_036_002).tooOldMessage == words)
     }
 }
 

@@ -107,7 +107,7 @@ private func webhook(_ hash: UInt128, _ body: String, at time: Int64 = 1) -> Web
         try store.write([delta(1, shard: .system) { $0.webhooks = [webhook(7, "a")] }])
         #expect(try store.load().level == nil)
         #expect(try shell() == ["\(FileFormat.released)"])
-        for (index, level) in [FeatureLevel.ninth, FeatureLevel(rawValue: 99)].enumerated() {
+        for (index, level) in [FeatureLevel.v9, FeatureLevel(rawValue: 99)].enumerated() {
             try store.write([delta(UInt64(index + 2), shard: .system) { $0.level = level }])
             #expect(try openShard(directory, shard: .system).load().level == level)
         }

@@ -21,7 +21,7 @@ struct CompactionTests {
     @Test func noEntryAtOrAboveTheFloorIsCompacted() throws {
         for floor in UInt64(1)...80 {
             var log = try longLog()
-            try log.cut(below: LogIndex(floor))
+            try log.compact(below: LogIndex(floor))
             #expect(log.base.index < LogIndex(floor))
             let entries = try log.allEntries()
             #expect(entries.last?.index == LogIndex(80))
@@ -32,7 +32,7 @@ struct CompactionTests {
 
     @Test func baseTermAndVoteSurviveTheSegmentsThatHeldThem() throws {
         var log = try longLog()
-        try log.cut(below: LogIndex(70))
+        try log.compact(below: LogIndex(70))
         #expect(log.base.index > LogIndex(40))
         let restored = try Fixture.open(log.disk, committed: LogIndex(75)).restored
         #expect(restored.terms.base == log.base)
@@ -45,7 +45,7 @@ struct CompactionTests {
 
     @Test func readsBelowTheBaseSayThatASnapshotIsNeeded() throws {
         var log = try longLog()
-        try log.cut(below: LogIndex(50))
+        try log.compact(below: LogIndex(50))
         #expect(throws: WALError.compacted(log.base)) {
             try log.read(from: log.base.index, bytesMax: 100)
         }
@@ -55,22 +55,22 @@ struct CompactionTests {
     @Test func optionalEntriesAreCompactedOnlyAboveTheSizeLimit() throws {
         var log = try longLog()
         let bytes = log.bytes
-        try log.cut(shouldGo: .zero, mayGo: LogIndex(70), bytesMax: bytes)
+        try log.compact(targetIndex: .zero, safeIndex: LogIndex(70), bytesMax: bytes)
         #expect(log.base == .zero)
-        try log.cut(shouldGo: .zero, mayGo: LogIndex(70), bytesMax: bytes - 1)
+        try log.compact(targetIndex: .zero, safeIndex: LogIndex(70), bytesMax: bytes - 1)
         #expect(log.base.index > .zero && log.bytes < bytes)
         let base = log.base.index
         #expect(base < LogIndex(40), "no more than there is room for")
-        try log.cut(shouldGo: LogIndex(50), mayGo: LogIndex(70), bytesMax: bytes)
+        try log.compact(targetIndex: LogIndex(50), safeIndex: LogIndex(70), bytesMax: bytes)
         #expect(log.base.index > base && log.base.index <= LogIndex(50))
-        try log.cut(shouldGo: LogIndex(50), mayGo: LogIndex(70), bytesMax: 0)
+        try log.compact(targetIndex: LogIndex(50), safeIndex: LogIndex(70), bytesMax: 0)
         #expect(log.base.index > LogIndex(50) && log.base.index <= LogIndex(70))
         #expect(try log.allEntries().last?.index == LogIndex(80))
     }
 
     @Test func theCurrentSegmentIsNeverCompacted() throws {
         var log = try longLog()
-        try log.cut(below: LogIndex(1_000))
+        try log.compact(below: LogIndex(1_000))
         #expect(log.segments.count == 1)
         try log.commit(Fixture.write(2, [Fixture.entry(81, term: 5)]))
         #expect(
@@ -87,7 +87,7 @@ struct CompactionTests {
                 Fixture.write(
                     2, term: 2, truncateFrom: base - 2,
                     Fixture.entries((base - 2)...40, term: 2, bytes: 100)))
-            try log.cut(below: LogIndex(floor))
+            try log.compact(below: LogIndex(floor))
             let expected = try log.allEntries()
             var (reopened, restored) = try Fixture.open(log.disk, committed: LogIndex(40))
             #expect(restored.terms.base == log.base)
@@ -107,7 +107,7 @@ struct CompactionTests {
                         Fixture.entries((base - 2)...60, term: 2, bytes: 100)))
                 let expected = try log.allEntries()
                 log.losePower(after: operation)
-                _ = try? log.cut(below: LogIndex(60))
+                _ = try? log.compact(below: LogIndex(60))
                 var disk = log.disk
                 var random = PRNG(seed: seed)
                 disk.crash(random: &random)
@@ -126,7 +126,7 @@ struct CompactionTests {
         try log.commit(Fixture.write(1, term: 1, Fixture.entries(1...40, bytes: 52)))
         while try log.prepareSpare() != .ready {}
         try log.commit(Fixture.write(2, Fixture.entries(41...60, bytes: 52)))
-        try log.cut(below: LogIndex(60))
+        try log.compact(below: LogIndex(60))
         guard case .ready = log.spare else {
             Issue.record("no segment was recycled")
             return

@@ -16,7 +16,7 @@ struct DoubtTests {
         try log.commit(Fixture.write(1, term: 1, Fixture.entries(1...40, bytes: 52)))
         while try log.prepareSpare() != .ready {}
         try log.commit(Fixture.write(2, Fixture.entries(41...60, bytes: 52)))
-        try log.cut(below: LogIndex(60))
+        try log.compact(below: LogIndex(60))
         let count = log.segments.count
         var next: UInt64 = 61
         while log.segments.count == count {

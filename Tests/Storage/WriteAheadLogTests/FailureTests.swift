@@ -31,7 +31,7 @@ struct FailureTests {
         #expect(throws: WALError.stopped(cause)) { try log.sync() }
         #expect(throws: WALError.stopped(cause)) { try log.appendIdleMarkAnyway() }
         #expect(throws: WALError.stopped(cause)) { try log.prepareSpare() }
-        #expect(throws: WALError.stopped(cause)) { try log.cut(below: LogIndex(1)) }
+        #expect(throws: WALError.stopped(cause)) { try log.compact(below: LogIndex(1)) }
         #expect(throws: WALError.stopped(cause)) { try log.read(from: LogIndex(1), bytesMax: 9) }
         #expect(log.disk.operations == operations, "nothing is tried again")
     }

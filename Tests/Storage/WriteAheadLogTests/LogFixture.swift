@@ -86,8 +86,8 @@ enum LogFixture {
 
 extension WriteAheadLog {
     /// Removes the segments that have only entries below `index`.
-    mutating func cut(below index: LogIndex) throws(WALError) {
-        try cut(shouldGo: index.previous, mayGo: index.previous, bytesMax: .max)
+    mutating func compact(below index: LogIndex) throws(WALError) {
+        try compact(targetIndex: index.previous, safeIndex: index.previous, bytesMax: .max)
     }
 
     /// Appends one write and syncs it.

@@ -59,7 +59,7 @@ struct LogWorkload {
         default:
             guard committed > .zero, random.next(in: 0...3) == 0 else { return }
             cutBelow = max(cutBelow, LogIndex(UInt64(random.next(in: 1...Int(committed.rawValue)))))
-            try log.cut(below: cutBelow)
+            try log.compact(below: cutBelow)
         }
     }
 

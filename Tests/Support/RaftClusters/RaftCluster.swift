@@ -202,7 +202,7 @@ extension RaftCluster {
             raft.voterSets.outgoingVoters.isEmpty
         else { return false }
         let keepers = raft.voterSets.voters.filter {
-            $0 != id && raft.membership.names(self[$0].configuration.instance)
+            $0 != id && raft.membership.hasMember(self[$0].configuration.instance)
                 && self[$0].disk.holds(last)
         }
         return keepers.count * 2 > raft.voterSets.voters.count
@@ -212,8 +212,8 @@ extension RaftCluster {
     private mutating func introduce(_ slot: Int) {
         let instances = nodes.map(\.configuration.instance)
         for other in nodes.indices where other != slot {
-            nodes[other].raft?.noteInstance(instances[slot])
-            nodes[slot].raft?.noteInstance(instances[other])
+            nodes[other].raft?.recordIncarnation(instances[slot])
+            nodes[slot].raft?.recordIncarnation(instances[other])
         }
     }
 
@@ -283,7 +283,7 @@ extension RaftCluster {
     fileprivate func disks(countedBy raft: Raft) -> [(NodeID, RaftDisk)] {
         nodes.flatMap { node in
             let id = node.configuration.id
-            let isNamed = raft.membership.names(node.configuration.instance)
+            let isNamed = raft.membership.hasMember(node.configuration.instance)
             return [(id, node.disk)] + (isNamed ? [] : node.lostDisk.map { [(id, $0)] } ?? [])
         }
     }

@@ -155,7 +155,7 @@ extension VenueID {
     /// The commands that import and publish a venue with this layout.
     package func publication(of sections: [LayoutSection], by owner: String) -> [Command] {
         let layout = LayoutCodec.encode(sections)
-        let parts = ImportVenuePart.cut(layout, of: self)
+        let parts = ImportVenuePart.split(layout, of: self)
         let venue = PublishVenue(
             venue: self, owner: owner, name: "Arena", partCount: UInt32(parts.count),
             layoutHash: LayoutCodec.hash(ofEncoded: layout), bodyHash: 1)

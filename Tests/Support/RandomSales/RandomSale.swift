@@ -152,7 +152,7 @@ package struct RandomSale {
         let party = SeatPick(quantity: UInt32(1 + pick(3)), isTogether: happens(70))
         let wish = MakeWish(
             event: event, user: "u\(pick(4 * clients.count))", pick: party,
-            validUntil: happens(30) ? wallTime + .seconds(4) : nil, bits: nextBits())
+            validUntil: happens(30) ? wallTime + .seconds(4) : nil, randomBits: nextBits())
         let command: ShardCommand =
             happens(30) ? .feature(.wishes(.make(wish))) : .expireDue(ExpireDue(limit: 3))
         apply(.shard(event.shard, command))
@@ -330,7 +330,7 @@ package struct RandomSale {
 
     @discardableResult
     private mutating func apply(_ command: Command) -> Outcome {
-        let predicted = plan.isAudited ? inventory.judge(command, at: wallTime, by: .current) : nil
+        let predicted = plan.isAudited ? inventory.dryRun(command, at: wallTime, by: .current) : nil
         index = index.next
         inventory.beginEntry(index, stamp: wallTime, level: .current)
         let outcome = inventory.apply(command)

@@ -33,7 +33,7 @@ package final class StubServer: HTTPService {
     /// The answer to each probe.
     package var probeAnswer = Answer.json(.notFound, "")
     private var server: HTTPServer<StubServer>?
-    private var silent: [ResponsePlace] = []
+    private var silent: [ResponseSlot] = []
 
     package init(loop: EventLoop, answer: @escaping (IncomingRequest) -> Answer) throws {
         self.loop = loop
@@ -49,11 +49,11 @@ package final class StubServer: HTTPService {
         return server.address
     }
 
-    package func screen(_ head: RequestHead, on _: ConnectionID) -> Screening {
+    package func validateHead(_ head: RequestHead, on _: ConnectionID) -> HeadDecision {
         .accept(bodyBytesMax: 1 << 20)
     }
 
-    package func respond(to request: IncomingRequest, at slot: ResponsePlace) {
+    package func respond(to request: IncomingRequest, at slot: ResponseSlot) {
         guard request.head.fields.text("user-agent") != "holdfast-probe" else {
             probeCount += 1
             return respond(probeAnswer, at: slot)
@@ -70,7 +70,7 @@ package final class StubServer: HTTPService {
         for slot in slots { respond(answer, at: slot) }
     }
 
-    private func respond(_ answer: Answer, at slot: ResponsePlace) {
+    private func respond(_ answer: Answer, at slot: ResponseSlot) {
         switch answer {
         case .json(let status, let text):
             respond(.response(HTTPResponse(status, body: Array(text.utf8))), at: slot)

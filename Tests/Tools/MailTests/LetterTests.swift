@@ -107,7 +107,7 @@ struct LetterTests {
             #""user_id":"u","holder":{"email":"Ann@example.org","language":"\#(language)"}"#
         _ = try buy(by: "reservation", holder)
         let letter = try only("\(Theatre.languages.wording(for: language).reserved): Hamlet")
-        #expect(letter.words.language == language && letter.paragraphs[0].contains("80\u{A0}€"))
+        #expect(letter.wording.language == language && letter.paragraphs[0].contains("80\u{A0}€"))
     }
 
     // MARK: dates
@@ -141,7 +141,7 @@ struct LetterTests {
             "new": KnownStart(time: now, zone: "Europe/Rome", details: details, isAnnounced: true),
             "released": KnownStart(time: now, zone: nil),
         ]
-        try file.note(starts, at: now)
+        try file.record(starts, at: now)
         #expect(try KnownStartsFile(folder.file("starts"), at: now).starts == starts)
     }
 

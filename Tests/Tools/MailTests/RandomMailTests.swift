@@ -65,7 +65,7 @@ private struct Readers {
             for seat in seats { codes[[letter.mailbox, "\(seat)"]] = nil }
         }
         for ticket in letter.tickets { codes[[letter.mailbox, ticket.seat]] = ticket.code }
-        guard letter.heading != letter.words.refund else { return }
+        guard letter.heading != letter.wording.refund else { return }
         for line in letter.sections.flatMap(\.lines) { latest[[letter.mailbox, line]] = letter }
     }
 

@@ -16,7 +16,7 @@ final class Theatre {
     private let folder: TemporaryDirectory
     private var outbox: Outbox
     private var known: KnownStartsFile
-    private var told = Told()
+    private var told = SentMailCache()
     private var cursor = ""
     private var (counter, seatsSold) = (0, 0)
     /// As if the program were restarted after each letter.
@@ -137,30 +137,30 @@ final class Theatre {
     /// The letters about all changes since the last call, except those that have to wait. Expects
     /// the same letters if changes are read again, or if an attempt is repeated.
     func mail() throws -> [Letter] {
-        let sender = try #require(Correspondent(typed: "box@localhost"))
-        let lookup = Lookup(sender, Self.languages, read: read)
+        let sender = try #require(MailSender(typed: "box@localhost"))
+        let lookup = FactsReader(sender, Self.languages, read: read)
         var again = cursor
-        let jobs = try changes(after: &cursor).flatMap(Notice.all)
-        #expect(try changes(after: &again).flatMap(Notice.all) == jobs)
+        let jobs = try changes(after: &cursor).flatMap(MailJob.all)
+        #expect(try changes(after: &again).flatMap(MailJob.all) == jobs)
         for job in jobs where job.subject.isEmpty {
-            try lookup.address(job) { try outbox.add($0) }
+            try lookup.expandToOrders(job) { try outbox.add($0) }
         }
         try outbox.add(jobs.filter { !$0.subject.isEmpty })
         var letters: [Letter] = []
         for job in outbox.due(at: .zero) {
-            let facts = try lookup.facts(for: job, starts: known.starts, unsent: outbox.notices)
+            let facts = try lookup.facts(for: job, starts: known.starts, unsent: outbox.jobs)
             func writer() -> LetterWriter {
                 LetterWriter(
                     notice: job, facts: facts, told: told, shopURL: "", now: stage.now.wall)
             }
             do {
                 let letter = try writer().letter()
-                try known.note(writer().knownStarts(after: letter), at: .zero)
+                try known.record(writer().knownStarts(after: letter), at: .zero)
                 if let letter {
-                    told.note(letter, for: job)
+                    told.record(letter, for: job)
                     #expect(try writer().letter()?.text == letter.text)
                     letters.append(letter)
-                    if forgetsEachLetter { told = Told() }
+                    if forgetsEachLetter { told = SentMailCache() }
                 }
                 try outbox.remove(job)
             } catch is LetterWriter.TooEarly {}

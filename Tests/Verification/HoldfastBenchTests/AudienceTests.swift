@@ -55,7 +55,7 @@ final class AudienceTests {
     @Test func aPolledMapIsAsOldAsTheFirstHoldThatItLacks() {
         let audience = visitor(stream: .answer(.serviceUnavailable))
         for revision in 6...9 {
-            audience.history.noteChange(to: revision, at: .zero + .seconds(Int64(revision)))
+            audience.history.recordChange(to: revision, at: .zero + .seconds(Int64(revision)))
         }
         advance(audience, toSecond: 20)
         #expect(audience.measure().oldestMap == Nanoseconds(12_000_000_000))
@@ -63,8 +63,8 @@ final class AudienceTests {
 
     @Test func aVisitorWithAStreamNeverPollsAndHasItsLastRevision() {
         let audience = visitor(stream: .answer(.ok, body: "id: 8-3f2a91c4\n\nid: 9-3f2a91c4\n\n"))
-        audience.history.noteChange(to: 9, at: now)
-        audience.history.noteChange(to: 10, at: .zero + .seconds(19))
+        audience.history.recordChange(to: 9, at: now)
+        audience.history.recordChange(to: 10, at: .zero + .seconds(19))
         advance(audience, toSecond: 20)
         #expect(requests == ["seatmap": 1, "stream": 1])
         #expect(audience.measure().oldestMap == Nanoseconds(1_000_000_000))

@@ -6,7 +6,7 @@ import Testing
 /// A cluster's account of a sale of four seats: two confirmed orders and a cancelled one.
 private struct AuditedSale {
     let hall = Stadium(sections: 1, rowsPerSection: 1, seatsPerRow: 4)
-    var promises: [Promise] = []
+    var promises: [AcknowledgedOrder] = []
     var shown: [OrderReceipt] = []
     var charges: [Charge] = []
     var booked = [0, 1, 2, 3]
@@ -17,12 +17,12 @@ private struct AuditedSale {
         add("ord_3", [2, 3], .confirmed)
     }
 
-    mutating func add(_ id: String, _ numbers: [Int], _ ending: Promise.Ending) {
+    mutating func add(_ id: String, _ numbers: [Int], _ ending: AcknowledgedOrder.Ending) {
         let seats = numbers.map(SeatNumber.init)
         var order = OrderReceipt(
             orderID: id, holdID: "hold-of-\(id)", userID: "fan", seats: seats,
             status: "confirmed", amount: hall.price(of: seats))
-        promises.append(Promise(order: order, ending: ending))
+        promises.append(AcknowledgedOrder(order: order, ending: ending))
         if ending == .cancelled { order.status = "cancelled" }
         order.payments = ["declined", "succeeded"].map {
             .init(paymentID: "\($0)-of-\(id)", status: $0, amount: order.amount)
@@ -39,7 +39,7 @@ private struct AuditedSale {
             var bytes: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 0, 4, 0, 0, 0, 0]
             for seat in booked { bytes[12] |= 2 << UInt8(seat * 2) }
             let map = try #require(SeatMap(bytes, seatCount: 4))
-            let evidence = Evidence(
+            let evidence = AuditEvidence(
                 orders: [("fan", shown)], maps: [map, map], charges: charges)
             return SaleAudit(evidence, promises, in: hall)
         }

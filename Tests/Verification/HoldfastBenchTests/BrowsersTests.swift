@@ -52,7 +52,7 @@ struct BrowsersTests {
         let purchases = PurchaseWorkload(holds())
         let tokens = try (0..<3).map { try next(of: purchases, on: $0).token }
         let answer = Array(#"{"hold_id":"hold_1"}"#.utf8)
-        _ = purchases.judge(201, answer.span, on: 1)
+        _ = purchases.classify(201, answer.span, on: 1)
         let commit = try next(of: purchases, on: 1)
         #expect(commit.token == tokens[1])
         #expect(commit.body["idempotency_key"]?.text == "pay-hold_1-0")

@@ -6,14 +6,15 @@ import Testing
 
 struct CallOutcomeTests {
     @Test(arguments: [
-        (TryResult.status(200), CallOutcome.definite), (.status(201), .definite),
+        (AttemptResult.status(200), CallOutcome.definite), (.status(201), .definite),
         (.status(202), .definite), (.status(204), .definite), (.status(402), .definite),
         (.status(404), .definite), (.status(409), .definite), (.status(410), .definite),
         (.status(422), .definite), (.status(500), .definite), (.status(307), .redirected),
-        (.status(503), .elsewhere), (.status(429), .again), (.status(504), .again),
-        (.unreachable, .elsewhere), (.lost, .elsewhere),
+        (.status(503), .retryElsewhere), (.status(429), .retrySameNode),
+        (.status(504), .retrySameNode),
+        (.unreachable, .retryElsewhere), (.lost, .retryElsewhere),
     ])
-    func anAnswerIsDefiniteOrTheCallIsRepeated(result: TryResult, outcome: CallOutcome) {
+    func anAnswerIsDefiniteOrTheCallIsRepeated(result: AttemptResult, outcome: CallOutcome) {
         #expect(CallOutcome(result) == outcome)
     }
 
@@ -23,7 +24,7 @@ struct CallOutcomeTests {
         #expect(CallOutcome.redirected.pause(afterAttempt: 3) > .zero)
     }
 
-    @Test(arguments: [CallOutcome.elsewhere, .again])
+    @Test(arguments: [CallOutcome.retryElsewhere, .retrySameNode])
     func pausesGrowUpToALimit(outcome: CallOutcome) {
         let pauses = (1...40).map { outcome.pause(afterAttempt: $0) }
         #expect(pauses[0] == Milliseconds(5))
@@ -33,7 +34,7 @@ struct CallOutcomeTests {
 
     @Test func attemptsAreCountedByReason() {
         var tally = CallTally()
-        let results: [TryResult] = [
+        let results: [AttemptResult] = [
             .status(307), .status(503), .status(429), .status(504), .lost, .unreachable, .lost,
         ]
         for result in results { tally.count(result) }
@@ -55,9 +56,9 @@ struct ClusterNodesTests {
 
     @Test func aLocationNamesTheLeader() {
         nodes.follow(location: "http://127.0.0.1:8103/events/evt_1/reservations")
-        #expect(nodes.leader == NodePlace(2))
+        #expect(nodes.leader == NodeIndex(2))
         nodes.follow(location: "http://127.0.0.1:8102")
-        #expect(nodes.leader == NodePlace(1))
+        #expect(nodes.leader == NodeIndex(1))
     }
 
     @Test(arguments: [
@@ -65,17 +66,17 @@ struct ClusterNodesTests {
     ])
     func anUnknownLocationChangesNothing(location: String) {
         nodes.follow(location: location)
-        #expect(nodes.leader == NodePlace(0))
+        #expect(nodes.leader == NodeIndex(0))
     }
 
     @Test func aSuspectedLeaderIsReplacedByTheNextNode() {
-        nodes.suspect(NodePlace(0))
-        #expect(nodes.leader == NodePlace(1))
+        nodes.suspect(NodeIndex(0))
+        #expect(nodes.leader == NodeIndex(1))
         // A late report about a node that is already suspected.
-        nodes.suspect(NodePlace(0))
-        #expect(nodes.leader == NodePlace(1))
-        nodes.suspect(NodePlace(1))
-        nodes.suspect(NodePlace(2))
-        #expect(nodes.leader == NodePlace(0))
+        nodes.suspect(NodeIndex(0))
+        #expect(nodes.leader == NodeIndex(1))
+        nodes.suspect(NodeIndex(1))
+        nodes.suspect(NodeIndex(2))
+        #expect(nodes.leader == NodeIndex(0))
     }
 }

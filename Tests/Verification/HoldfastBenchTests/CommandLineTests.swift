@@ -32,17 +32,17 @@ struct CommandLineTests {
         #expect(options.keyFile == "k" && options.progressFile == "p")
         #expect(options.provider == .ipv4(0x7F00_0001, port: 3))
         #expect(options.buyers == 7 && options.thinkMax == .zero && options.seed == 9)
-        #expect(options.limit == .seconds(60) && options.stadium == .small)
+        #expect(options.timeLimit == .seconds(60) && options.stadium == .small)
         let load = try holds("--connections", "8", "--count", "500", "--watch", "5,6")
         let paced = try LoadOptions(kind: .purchase).parse(
             ["--rate", "50", "--seconds", "2", "--seats", "4", "--ttl", "9"]
         ).0
         #expect(paced.kind == .purchase && paced.pace == .perSecond(50) && paced.holdsMax == 150)
-        #expect(paced.offer.seatsPerHold == 4 && paced.ttlSeconds == 9)
-        let many = try holds("--event-seats", "1000", "--events", "16").offer
+        #expect(paced.seatsOnSale.seatsPerHold == 4 && paced.ttlSeconds == 9)
+        let many = try holds("--event-seats", "1000", "--events", "16").seatsOnSale
         #expect(many.stadium.seatCount == 1_000 && many.eventsAtOnce == 16)
         let sellout = try LoadOptions(kind: .sellout).parse(["--seats", "10"]).0
-        #expect(sellout.length == .count(8_250) && sellout.offer.stadium == .full)
+        #expect(sellout.length == .count(8_250) && sellout.seatsOnSale.stadium == .full)
         #expect(load.watched == [ProcessNumber(5), ProcessNumber(6)])
         #expect(load.connections == 8 && load.length == .count(500) && load.holdsMax == 500)
     }

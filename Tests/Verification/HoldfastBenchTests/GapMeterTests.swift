@@ -15,56 +15,56 @@ struct GapMeterTests {
     }
 
     @Test mutating func theGapRunsFromSuccessToSuccess() {
-        meter.ask(at: at(0))
-        meter.ask(at: at(1))
-        meter.success(at: at(10))
-        meter.answer(at: at(10))
-        meter.ask(at: at(12))
-        meter.success(at: at(50))
-        meter.answer(at: at(50))
+        meter.writeDidStart(at: at(0))
+        meter.writeDidStart(at: at(1))
+        meter.writeDidSucceed(at: at(10))
+        meter.writeDidEnd(at: at(10))
+        meter.writeDidStart(at: at(12))
+        meter.writeDidSucceed(at: at(50))
+        meter.writeDidEnd(at: at(50))
         #expect(meter.longest == span(40))
     }
 
     @Test mutating func timeWithoutRequestsIsNotAGap() {
-        meter.ask(at: at(0))
-        meter.success(at: at(5))
-        meter.answer(at: at(5))
-        meter.ask(at: at(1_000))
-        meter.success(at: at(1_007))
-        meter.answer(at: at(1_007))
+        meter.writeDidStart(at: at(0))
+        meter.writeDidSucceed(at: at(5))
+        meter.writeDidEnd(at: at(5))
+        meter.writeDidStart(at: at(1_000))
+        meter.writeDidSucceed(at: at(1_007))
+        meter.writeDidEnd(at: at(1_007))
         #expect(meter.longest == span(7))
     }
 
     @Test mutating func aRefusalDoesNotEndAGap() {
-        meter.ask(at: at(0))
-        meter.ask(at: at(0))
-        meter.answer(at: at(20))
-        meter.ask(at: at(20))
-        meter.success(at: at(90))
+        meter.writeDidStart(at: at(0))
+        meter.writeDidStart(at: at(0))
+        meter.writeDidEnd(at: at(20))
+        meter.writeDidStart(at: at(20))
+        meter.writeDidSucceed(at: at(90))
         #expect(meter.longest == span(90))
     }
 
     @Test mutating func refusingTheLastOpenRequestEndsAGap() {
-        meter.ask(at: at(0))
-        meter.answer(at: at(30))
+        meter.writeDidStart(at: at(0))
+        meter.writeDidEnd(at: at(30))
         #expect(meter.longest == span(30))
     }
 
     @Test mutating func aSuccessOfAnotherKindAlsoEndsAGap() {
-        meter.ask(at: at(0))
-        meter.success(at: at(40))
-        meter.success(at: at(70))
-        meter.success(at: at(80))
-        meter.answer(at: at(80))
+        meter.writeDidStart(at: at(0))
+        meter.writeDidSucceed(at: at(40))
+        meter.writeDidSucceed(at: at(70))
+        meter.writeDidSucceed(at: at(80))
+        meter.writeDidEnd(at: at(80))
         #expect(meter.longest == span(40))
     }
 
     @Test mutating func nothingCountsAfterTheMeterCloses() {
-        meter.ask(at: at(0))
+        meter.writeDidStart(at: at(0))
         meter.close(at: at(15))
-        meter.success(at: at(500))
-        meter.answer(at: at(500))
-        meter.ask(at: at(600))
+        meter.writeDidSucceed(at: at(500))
+        meter.writeDidEnd(at: at(500))
+        meter.writeDidStart(at: at(600))
         meter.close(at: at(900))
         #expect(meter.longest == span(15))
     }

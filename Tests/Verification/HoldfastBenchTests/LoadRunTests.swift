@@ -118,7 +118,7 @@ struct LoadRunTests {
                 bytes.appendRequest("GET", "/healthz")
                 return .leader
             }
-            func judge(_: UInt16, _: Span<UInt8>, on connection: Int) -> Judgement { .good }
+            func classify(_: UInt16, _: Span<UInt8>, on connection: Int) -> AnswerVerdict { .good }
         }
         let node = try StubServer(loop: loop) { _ in .answer(.ok) }
         var options = LoadOptions()
@@ -159,7 +159,7 @@ struct LoadRunTests {
         var options = options(200, connections: 2)
         options.pace = .perSecond(1_000)
         let report = try run(options, eventIDs: ["evt_1"], at: node)
-        #expect(report.figures.good == 200 && report.figures.unasked == 0)
+        #expect(report.figures.good == 200 && report.figures.unsent == 0)
         // The request that waited for the client's timeout was late, and delayed no other.
         #expect(report.latency.longest >= Nanoseconds(1_000_000_000))
         #expect(report.latency.p95 < Nanoseconds(1_000_000_000))
@@ -241,7 +241,7 @@ struct LoadRunTests {
         options.length = .seconds(1)
         options.spans = 2
         options.pace = .perSecond(500)
-        options.offer.whenSoldOut = .sameSeats
+        options.seatsOnSale.whenSoldOut = .sameSeats
         var reports: [LoadReport] = []
         let holds = HoldWorkload(options, eventIDs: ["evt_1"], run: "r")
         LoadRun(try Driver(at: [node]), options: options, workload: holds).run {
@@ -282,7 +282,7 @@ struct ReadRoundTests {
     private let clock = ManualClock()
     private let noOrders = StubServer.Answer.answer(.ok, body: #"{"data":[]}"#)
 
-    private func readOrders(of users: [String], at nodes: [StubServer]) throws -> Evidence {
+    private func readOrders(of users: [String], at nodes: [StubServer]) throws -> AuditEvidence {
         let auditor = Auditor(
             driver: try Driver(at: nodes), provider: nodes[0].address, hall: .small,
             eventID: "evt_1", earlierCharges: [])

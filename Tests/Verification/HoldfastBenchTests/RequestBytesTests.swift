@@ -39,7 +39,7 @@ struct RequestBytesTests {
     }
 
     @Test func theHoldWriterWritesACompleteRequest() throws {
-        var writer = HoldWriter(Offer(), eventIDs: ["evt_1", "evt_2"], run: "run")
+        var writer = HoldWriter(SeatsOnSale(), eventIDs: ["evt_1", "evt_2"], run: "run")
         var bytes: [UInt8] = []
         writer.append(number: 12, event: 1, seat: SeatNumber(48), to: &bytes)
         let request = try #require(parse(bytes))

@@ -26,8 +26,8 @@ struct SaleTests {
         options.buyers = 12
         options.thinkMax = Milliseconds(5)
         options.holdTTL = ttl
-        options.limit = limit
-        options.refundsLimit = Milliseconds(100)
+        options.timeLimit = limit
+        options.refundTimeout = Milliseconds(100)
         options.progressFile = progressFile
         let driver = try Driver(at: cluster.nodes)
         let door = DirectVisitorSource(options, run: driver.name)

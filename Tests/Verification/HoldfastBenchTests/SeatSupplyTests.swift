@@ -4,7 +4,7 @@ import Testing
 
 struct SeatSupplyTests {
     @Test(arguments: 1...10) func everyGroupOfSeatsIsOfferedOnceWhateverItsSize(size: Int) {
-        let offer = Offer(seatsPerHold: size)
+        let offer = SeatsOnSale(seatsPerHold: size)
         var supply = SeatSupply(offer, eventCount: 1)
         var seen = Set<Int>()
         while let next = supply.next() {
@@ -16,7 +16,7 @@ struct SeatSupplyTests {
 
     @Test(arguments: [1_000, 9_999, 82_500, 1_000_000], [1, 3])
     func everySeatOfEveryEventIsOfferedOnce(_ seats: Int, _ atOnce: Int) {
-        let offer = Offer(stadium: Stadium(about: seats), eventsAtOnce: atOnce)
+        let offer = SeatsOnSale(stadium: Stadium(about: seats), eventsAtOnce: atOnce)
         let seatCount = offer.stadium.seatCount
         #expect(seatCount > seats * 9 / 10 && seatCount <= seats)
         var supply = SeatSupply(offer, eventCount: 3)
@@ -32,7 +32,7 @@ struct SeatSupplyTests {
     }
 
     @Test func aPairIsTwoNeighboursOfOneRow() throws {
-        let offer = Offer()
+        let offer = SeatsOnSale()
         var supply = SeatSupply(offer, eventCount: 1)
         for _ in 0..<1_000 {
             let seat = try #require(supply.next()?.seat.rawValue)
@@ -42,7 +42,7 @@ struct SeatSupplyTests {
     }
 
     @Test func consecutiveOffersAreFarApart() {
-        var supply = SeatSupply(Offer(), eventCount: 1)
+        var supply = SeatSupply(SeatsOnSale(), eventCount: 1)
         var last = supply.next()?.seat.rawValue ?? 0
         for _ in 0..<1_000 {
             let seat = supply.next()?.seat.rawValue ?? 0
@@ -52,7 +52,7 @@ struct SeatSupplyTests {
     }
 
     @Test func theSameSeatsAreOfferedAgainIfConfigured() {
-        var offer = Offer(stadium: Stadium(about: 1_000), eventsAtOnce: 2)
+        var offer = SeatsOnSale(stadium: Stadium(about: 1_000), eventsAtOnce: 2)
         offer.whenSoldOut = .sameSeats
         #expect(offer.eventsNeeded(holds: 1_000_000) == 2)
         var supply = SeatSupply(offer, eventCount: 2)
@@ -63,7 +63,7 @@ struct SeatSupplyTests {
     }
 
     @Test func enoughEventsArePlannedForTheHolds() {
-        var offer = Offer()
+        var offer = SeatsOnSale()
         #expect(offer.eventsNeeded(holds: 1) == 1)
         #expect(offer.eventsNeeded(holds: offer.holdsPerEvent) == 1)
         #expect(offer.eventsNeeded(holds: offer.holdsPerEvent + 1) == 2)

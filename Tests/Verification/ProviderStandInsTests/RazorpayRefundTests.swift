@@ -63,7 +63,7 @@ struct RazorpayRefundTests {
 
     @Test mutating func aRefundInProgressLocksItsKey() {
         let payment = captured()
-        shop.razorpay.misbehaviour = Misbehaviour(.failed(.stillUnderWay))
+        shop.razorpay.misbehaviour = Misbehaviour(.failed(.stillInFlight))
         #expect(shop.refund(payment, key: "ref_000001").status == 0)
         #expect(shop.refund(payment, key: "ref_000001").status == 409)
         shop.pass(2)

@@ -145,7 +145,7 @@ struct RazorpayTests {
         let webhook = try #require(shop.razorpay.takeWebhooks(at: shop.now).first)
         let code = HMACSHA256.authenticate(webhook.body, key: Array("hook".utf8))
         #expect(webhook.headers["x-razorpay-signature"] == Hex.encode(code))
-        shop.razorpay.noteWebhookResponse(500, to: webhook, at: shop.now)
+        shop.razorpay.recordWebhookResponse(500, to: webhook, at: shop.now)
         shop.pass(1)
         #expect(shop.razorpay.takeWebhooks(at: shop.now) == [webhook])
     }

@@ -23,7 +23,7 @@ struct ReplayTests {
             if random.next(below: 2) == 0 { _ = shop.refund(id, "&amount=100") }
             for webhook in shop.stripe.takeWebhooks(at: shop.now) {
                 let status = random.next(below: 3) == 0 ? 500 : 200
-                shop.stripe.noteWebhookResponse(status, to: webhook, at: shop.now)
+                shop.stripe.recordWebhookResponse(status, to: webhook, at: shop.now)
             }
         }
     }
@@ -60,7 +60,7 @@ struct ReplayTests {
         let id = shop.create()
         _ = shop.confirm(id, "pm_card_visa_chargeDeclined")
         let first = try #require(shop.stripe.takeWebhooks(at: shop.now).first)
-        shop.stripe.noteWebhookResponse(200, to: first, at: shop.now)
+        shop.stripe.recordWebhookResponse(200, to: first, at: shop.now)
         _ = shop.confirm(id)
         #expect(shop.stripe.takeWebhooks(at: shop.now).count == 1)
         var later = try StripeShop()

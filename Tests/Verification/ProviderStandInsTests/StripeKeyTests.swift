@@ -59,7 +59,7 @@ struct StripeKeyTests {
     }
 
     @Test mutating func aRequestInProgressLocksItsKey() {
-        shop.stripe.misbehaviour = Misbehaviour(.failed(.stillUnderWay))
+        shop.stripe.misbehaviour = Misbehaviour(.failed(.stillInFlight))
         #expect(create("k").status == 0)
         let refused = create("k")
         #expect(refused.status == 409)

@@ -54,7 +54,7 @@ struct StripeListTests {
         let missed = "\(path)&delivery_success=false"
         #expect(shop.call("GET", missed).ids.count == 2)
         for webhook in shop.stripe.takeWebhooks(at: shop.now) {
-            shop.stripe.noteWebhookResponse(200, to: webhook, at: shop.now)
+            shop.stripe.recordWebhookResponse(200, to: webhook, at: shop.now)
         }
         #expect(shop.call("GET", missed).ids == [])
         let events = shop.call("GET", path)

@@ -38,7 +38,7 @@ struct WebhookTests {
             #expect(
                 webhook.headers["stripe-signature"]?.hasPrefix("t=\(shop.now.rawValue / 1_000),")
                     == true)
-            shop.stripe.noteWebhookResponse(status, to: webhook, at: shop.now)
+            shop.stripe.recordWebhookResponse(status, to: webhook, at: shop.now)
             #expect(shop.stripe.takeWebhooks(at: shop.now).isEmpty)
             shop.pass(Int64(pause))
         }
@@ -50,7 +50,7 @@ struct WebhookTests {
         pay()
         let begin = shop.now
         while let webhook = shop.stripe.takeWebhooks(at: shop.now).first {
-            shop.stripe.noteWebhookResponse(nil, to: webhook, at: shop.now)
+            shop.stripe.recordWebhookResponse(nil, to: webhook, at: shop.now)
             shop.pass(4_096)
         }
         let days = (shop.now - begin).rawValue / (24 * 3_600 * 1_000)

@@ -41,8 +41,8 @@ import Storage
         cluster.submitEvent(1, to: cluster.leader ?? id)
         cluster.run(for: .seconds(1))
         #expect(!cluster[id].isUp)
-        guard case .disk(_)? = cluster[id].logFailure else {
-            Issue.record("\(cluster[id].logFailure as Any)")
+        guard case .disk(_)? = cluster[id].logError else {
+            Issue.record("\(cluster[id].logError as Any)")
             return
         }
         cluster.start(id)
@@ -102,8 +102,8 @@ import Storage
         var run = SimulationRun(scenario)
         #expect(run.run().violations == [])
         #expect(!run.cluster[NodeID(2)].isUp)
-        guard case .damaged(_, _, _)? = run.cluster[NodeID(2)].logFailure else {
-            Issue.record("\(run.cluster[NodeID(2)].logFailure as Any)")
+        guard case .damaged(_, _, _)? = run.cluster[NodeID(2)].logError else {
+            Issue.record("\(run.cluster[NodeID(2)].logError as Any)")
             return
         }
     }

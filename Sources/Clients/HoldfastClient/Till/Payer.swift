@@ -47,8 +47,8 @@ private struct Payout: Decodable {
 /// Pays the refunds that the ledger lists as owed for this till's charges.
 ///
 /// If 45 EUR are owed for the refund `R`, the payer saves a record with the key `R-4500`, reports
-/// the payout under that key, refunds 45 EUR through the till, and marks the record done. The report
-/// comes before the money, so the cluster refuses a refund that staff have already paid.
+/// the payout under that key, refunds 45 EUR through the till, and marks the record done. The
+/// report comes before the money, so the cluster refuses a refund that staff have already paid.
 private struct Payer {
     let client: HoldfastClient
     let till: any Till

@@ -10,7 +10,7 @@ extension RouteGroup {
         routes: [
             Route(
                 .setAllotment, .put, "/events/{id}/allotments/{name}",
-                [.id(EventID.self), .text().such(as: "fanclub")], for: .organizer,
+                [.id(EventID.self), .text().withExample("fanclub")], for: .organizer,
                 "Set who may hold the seats of an allotment", body: .json(.allotmentChange),
                 answers: [.json(.ok, .allotment)], refusals: [.eventArchived, .limitExceeded]
             ) { request, _ throws(Problem) in
@@ -22,7 +22,8 @@ extension RouteGroup {
             },
             Route(
                 .listAllotments, .get, "/events/{id}/allotments", for: .organizer,
-                "List an event's allotments", [.read, .long], answers: [.json(.ok, .allotmentList)]
+                "List an event's allotments", [.read, .largeResponse],
+                answers: [.json(.ok, .allotmentList)]
             ) { request, _ throws(Problem) in
                 try request.read(.allotments(try request.id(.event)))
             },
@@ -47,16 +48,17 @@ extension RouteGroup {
 /// `"then": "public"` puts the remaining seats on public sale when the allotment closes.
 extension SetAllotment: RequestBody {
     mutating func visitFields(_ fields: inout BodyReader) {
-        fields.settable("code", &code, .id)
-        fields.settable("opens_at", &opensAt, .time)
-        fields.settable("closes_at", &closesAt, .time)
-        fields.added {
-            $0.settable("then", &then, .choice([("public", AllotmentEnd.public)], "must be public"))
+        fields.removable("code", &code, .id)
+        fields.removable("opens_at", &opensAt, .time)
+        fields.removable("closes_at", &closesAt, .time)
+        fields.ignoringIfInvalid {
+            $0.removable(
+                "then", &afterClosing, .choice([("public", AllotmentEnd.public)], "must be public"))
         }
     }
 }
 
-extension HoldOptionFault {
+extension HoldOptionError {
     /// Nil for errors that have nothing to do with allotments.
     fileprivate func allotmentProblem(at endpoint: Endpoint) -> Problem? {
         switch self {
@@ -89,7 +91,7 @@ extension NamedSchema {
         fields.nullable("closes_at", view?.closesAt)
         fields.always("seats", view?.seatCount)
         fields.always("available", view?.freeCount)
-        fields.nullable("then", view?.then.map { "\($0)" })
+        fields.nullable("then", view?.afterClosing.map { "\($0)" })
     }
 
     fileprivate static let allotmentList = allotment.list("AllotmentList")

@@ -24,10 +24,11 @@ extension RouteGroup {
             Route(
                 .readCertificate, .get, "/events/{id}/certificates/{name}",
                 [.id(EventID.self), .id(CertificateID.self)], for: .open, also: .otherEvents,
-                limit: .reads, "Read a certificate", [.read, .long], answers: [.other("text/plain")]
+                limit: .reads, "Read a certificate", [.read, .largeResponse],
+                answers: [.other("text/plain")]
             ) { request, _ throws(Problem) in
                 let (event, name) = try request.incoming.eventAndName()
-                guard let id = CertificateID(name) else { throw CertificateFault.notFound.problem }
+                guard let id = CertificateID(name) else { throw CertificateError.notFound.problem }
                 return try request.read(.feature(.certificate(id, of: event, from: 0)))
             },
         ],
@@ -52,7 +53,7 @@ extension NamedSchema {
     }
 }
 
-extension CertificateFault {
+extension CertificateError {
     fileprivate var problem: Problem {
         switch self {
         case .saleNotFinished:

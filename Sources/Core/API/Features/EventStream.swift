@@ -56,7 +56,7 @@ package struct EventStream: Sendable {
 
     /// The current state of everything but the seats, such as the waiting room.
     private func featureMessages() -> [UInt8] {
-        RouteGroup.all.flatMap { $0.news(nil, bodies.view) ?? [] }
+        RouteGroup.all.flatMap { $0.streamMessages(nil, bodies.view) ?? [] }
     }
 
     private mutating func snapshot() -> [UInt8] {
@@ -74,11 +74,13 @@ package struct EventStream: Sendable {
         }
         var piece = view.event.revision > before.event.revision ? changes(to: view) : []
         // A change of the venue's time zone or address gives the event no new revision.
-        if view.event.revision == before.event.revision, view.event.place != before.event.place {
+        if view.event.revision == before.event.revision,
+            view.event.venueLocation != before.event.venueLocation
+        {
             bodies = SeatMapBodies(of: view)
             piece = Self.piece(of: view.event)
         }
-        for message in RouteGroup.all.compactMap({ $0.news(before, view) }) {
+        for message in RouteGroup.all.compactMap({ $0.streamMessages(before, view) }) {
             if piece.isEmpty { bodies = SeatMapBodies(of: view) }
             piece += message
         }
@@ -90,7 +92,7 @@ package struct EventStream: Sendable {
         bodies = SeatMapBodies(of: view)
         var eventMessage: [UInt8] = []
         if before.event.content.changedAt != view.event.content.changedAt
-            || before.event.place != view.event.place
+            || before.event.venueLocation != view.event.venueLocation
         {
             eventMessage = Self.piece(of: view.event)
         }

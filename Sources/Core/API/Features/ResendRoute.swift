@@ -24,7 +24,7 @@ private struct ResendBody: RequestBody {
     var email = ""
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        fields.required("email", &email, .text(.word))
+        fields.required("email", &email, .text(.string))
     }
 }
 

@@ -9,8 +9,9 @@ extension RouteGroup {
         routes: [
             Route(
                 .readSeatHistory, .get, "/events/{id}/seats/{seat}/history",
-                [.id(EventID.self), .text().such(as: "STALLS-A-1")], for: .organizer,
-                "Read a seat's history", [.read, .long], answers: [.json(.ok, .seatHistory)]
+                [.id(EventID.self), .text().withExample("STALLS-A-1")], for: .organizer,
+                "Read a seat's history", [.read, .largeResponse],
+                answers: [.json(.ok, .seatHistory)]
             ) { request, _ throws(Problem) in
                 let (event, seat) = try request.incoming.eventAndName()
                 return try request.read(.seatHistory(seat: seat, of: event))
@@ -28,7 +29,7 @@ extension NamedSchema {
         history, fields in
         let state = history.map { SeatClass($0.state) }
         fields.always("seat_id", history.map { $0.event.content.layout.seatName($0.seat) })
-        fields.always("state", state?.word, as: .oneOf(SeatClass.allCases.map(\.word)))
+        fields.always("state", state?.apiName, as: .oneOf(SeatClass.allCases.map(\.apiName)))
         fields.list("data", history?.moments, .moment)
     }
 
@@ -37,6 +38,6 @@ extension NamedSchema {
         fields.always("type", moment?.change.rawValue, as: .oneOf(SeatHistoryView.Change.self))
         fields.always("hold_id", moment?.hold)
         fields.always("user_id", moment?.user)
-        fields.maybe("order_id", moment?.order)
+        fields.optional("order_id", moment?.order)
     }
 }

@@ -9,12 +9,12 @@ extension RouteGroup {
         routes: [
             Route(
                 .readSeatingPlan, .post, "/seating-plans", for: .organizer,
-                "Convert a table of seats or a pretix plan", [.anyNode, .long],
+                "Convert a table of seats or a pretix plan", [.anyNode, .largeResponse],
                 body: .json(.planText), answers: [.json(.ok, .seatingPlan)],
                 refusals: [.limitExceeded]
             ) { request, _ throws(Problem) in
                 let file = try request.body(PlanText()).file()
-                return .respond(request.incoming.report(.seatingPlan, file))
+                return .respond(request.incoming.uncachedJSON(.seatingPlan, file))
             }
         ],
         documents: [.planText, .seatingPlan, .plannedVenue])
@@ -31,7 +31,7 @@ private struct PlanText: RequestBody {
     init() {}
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        fields.required("text", &text, .text(.word.such(as: "Row,Seat\nA,1-20")))
+        fields.required("text", &text, .text(.string.withExample("Row,Seat\nA,1-20")))
     }
 
     func file() throws(Problem) -> PlanFile {
@@ -42,7 +42,7 @@ private struct PlanText: RequestBody {
         }
         do { return try PlanFile(Array(text.utf8)) } catch {
             var problem = Problem.unprocessable("text", "can't be read as a seating plan")
-            problem.errors = error.faults.prefix(Self.errorCountMax).map {
+            problem.errors = error.errors.prefix(Self.errorCountMax).map {
                 Problem.FieldError(field: "text", message: $0.description)
             }
             throw problem
@@ -52,7 +52,7 @@ private struct PlanText: RequestBody {
 
 extension PlanFile {
     /// Reads a file, and checks its drawing by the rules of `PUT /venues/{id}/drawing`.
-    package init(_ bytes: [UInt8], overrides: [ColumnOverride] = []) throws(PlanFaults) {
+    package init(_ bytes: [UInt8], overrides: [ColumnOverride] = []) throws(PlanErrors) {
         try self.init(bytes, overrides: overrides) { drawing in
             var body = DrawingBody()
             do throws(Problem) { try body.read(drawing) } catch { return error.detail }
@@ -69,7 +69,7 @@ extension NamedSchema {
 
     fileprivate static let plannedVenue = NamedSchema(
         "PlannedVenue",
-        [.maybe("name", .word), .always("sections", .list(of: .named(.newSection)))])
+        [.optional("name", .string), .always("sections", .list(of: .named(.newSection)))])
 
     fileprivate static let seatingPlan = ResponseBody<PlanFile>("SeatingPlan") { file, fields in
         let venue = file.map { JSONFragment($0.plan.body(name: $0.plan.name)) }

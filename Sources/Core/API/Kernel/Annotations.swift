@@ -17,16 +17,16 @@ struct AnnotationFields {
     ///   email address makes the whole holder invalid, because the name alone would replace a
     ///   holder that has a good address.
     mutating func visit(_ fields: inout BodyReader, isChange: Bool = false) {
-        fields.added {
-            $0.settable("reference", &reference, ReferenceKind())
-            $0.settable("metadata", &metadata, MetadataKind())
-            $0.settable("holder", &holder, HolderKind(isChange: isChange))
+        fields.ignoringIfInvalid {
+            $0.removable("reference", &reference, ReferenceKind())
+            $0.removable("metadata", &metadata, MetadataKind())
+            $0.removable("holder", &holder, HolderKind(isChange: isChange))
         }
     }
 
     /// Visits only `holder`, for a route that takes no other annotation.
     mutating func visitHolder(_ fields: inout BodyReader, isChange: Bool = false) {
-        fields.settable("holder", &holder, HolderKind(isChange: isChange))
+        fields.removable("holder", &holder, HolderKind(isChange: isChange))
     }
 
     var areGiven: Bool { reference != nil || metadata != nil || holder != nil }
@@ -102,7 +102,7 @@ struct LanguageKind: FieldKind {
             }
         }
         if !isPlain || !(2...Self.bytesMax ~= tag.utf8.count) {
-            body.note(.invalid(name, "must be a language tag, such as de or de-CH"))
+            body.reject(.invalid(name, "must be a language tag, such as de or de-CH"))
         }
         return tag
     }
@@ -110,7 +110,7 @@ struct LanguageKind: FieldKind {
 
 /// An object of strings. Numbers and Booleans are stored as strings, and `null` is dropped.
 private struct MetadataKind: FieldKind {
-    var schema: Schema { .map(to: .word).with("maxProperties", .integer(Int64(Self.countMax))) }
+    var schema: Schema { .map(to: .string).with("maxProperties", .integer(Int64(Self.countMax))) }
 
     private static let countMax = 20
     private static let bytesMax = 2_048
@@ -135,18 +135,18 @@ private struct MetadataKind: FieldKind {
                 values[key] = String(decoding: text, as: UTF8.self)
             }
             guard !key.isPrintable(bytesMax: FieldRule.idBytesMax) else { continue }
-            body.note(
+            body.reject(
                 .invalid(
                     "metadata",
                     "must have keys of 1 to \(FieldRule.idBytesMax) bytes of printable UTF-8"))
         }
         let bytes = values.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count }
         if values.count > Self.countMax {
-            body.note(
+            body.reject(
                 .unprocessable(
                     "metadata", "has \(values.count) keys; the limit is \(Self.countMax)"))
         } else if bytes > Self.bytesMax {
-            body.note(
+            body.reject(
                 .unprocessable(
                     "metadata",
                     "has \(bytes) bytes in keys and values; the limit is \(Self.bytesMax)"))
@@ -168,7 +168,7 @@ private struct HolderBody: RequestBody {
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("name", &name, HolderNameKind())
         fields.nullable("email", &email, .text(Self.emailSchema))
-        fields.added { $0.nullable("language", &language, LanguageKind()) }
+        fields.ignoringIfInvalid { $0.nullable("language", &language, LanguageKind()) }
     }
 
     var holder: TicketHolder {
@@ -187,7 +187,7 @@ private struct HolderBody: RequestBody {
         let wasAccepted =
             text.isPrintable(bytesMax: EmailAddress.bytesMax)
             && text.withUTF8(Self.passesOldAddressRule)
-        guard wasAccepted || holder.name != nil && !isChange else { return body.note(problem) }
+        guard wasAccepted || holder.name != nil && !isChange else { return body.reject(problem) }
         ignoresAddress = true
         body.ignored.addInvalid("email", problem, wasAccepted: wasAccepted)
     }
@@ -213,14 +213,14 @@ extension NamedSchema {
     static let holder = NamedSchema("Holder") { _ in HolderBody().schema }
 
     static let shownHolder = ResponseBody<TicketHolder>(holder.name) { holder, fields in
-        fields.maybe("name", holder?.name)
-        fields.maybe("email", holder?.email)
-        fields.maybe("language", holder?.language)
+        fields.optional("name", holder?.name)
+        fields.optional("email", holder?.email)
+        fields.optional("language", holder?.language)
     }
 }
 
 struct Metadata: EncodedValue {
-    static var schema: Schema { .map(to: .word) }
+    static var schema: Schema { .map(to: .string) }
     let entries: [MetadataEntry]
 
     func appendJSON(to bytes: inout [UInt8]) {
@@ -243,7 +243,8 @@ extension RouteGroup {
         routes: [
             Route(
                 .erasePersonalData, .delete, "/users/{id}/personal-data", [.text()],
-                for: .organizer, "Erase a user's names, email addresses and metadata", [.anyName],
+                for: .organizer, "Erase a user's names, email addresses and metadata",
+                [.anyPathValue],
                 answers: [.empty]
             ) { request, _ throws(Problem) in
                 let user = request.incoming.parameter

@@ -10,9 +10,9 @@ extension RouteGroup {
         routes: [
             Route(
                 .listChanges, .get, "/changes", for: .seller, limit: .orders,
-                "Follow orders, payments and refunds", [.read, .long],
+                "Follow orders, payments and refunds", [.read, .largeResponse],
                 query: [
-                    DescribedParameter("after", .word),
+                    DescribedParameter("after", .string),
                     DescribedParameter("rewind", .oneOf(["restore"])),
                     .limit(QueryParameters.orderCounts),
                     DescribedParameter("wait_seconds", .integer(QueryParameters.waits)),
@@ -27,7 +27,7 @@ extension RouteGroup {
                 var after = try query.text("after")
                 // Accept `cursor` instead of `after` too, because all other lists use that name.
                 if after ?? "" == "", let cursor = try? query.text("cursor"),
-                    FeedCursor.place(cursor, in: group) != nil
+                    FeedCursor.position(cursor, in: group) != nil
                 {
                     (after, request.hasFeedCursor) = (cursor, true)
                 }
@@ -53,7 +53,7 @@ extension QueryParameters {
         case nil, ""?: return FeedQuery(start: .oldest, limit: limit)
         case "latest"?: return FeedQuery(start: .latest, limit: limit)
         case let text?:
-            guard let position = FeedCursor.place(text, in: group) else {
+            guard let position = FeedCursor.position(text, in: group) else {
                 throw .invalid(
                     "after",
                     "must be latest, or a next or cursor value from this group's earlier responses")
@@ -72,28 +72,28 @@ extension NamedSchema {
         let seats = change.seats == [] ? nil : SeatNames(change.seats, layout)
         fields.always("cursor", cursor)
         fields.always("at", change.at)
-        fields.always("type", change.kind.word, as: .oneOf(FeedKind.words))
-        fields.maybe("order", change.order, .order)
-        fields.maybe(
+        fields.always("type", change.kind.apiName, as: .oneOf(FeedKind.apiNames))
+        fields.optional("order", change.order, .order)
+        fields.optional(
             "reason", change.movedTo == nil ? nil : "exchanged", as: .oneOf(["exchanged"]))
-        fields.maybe("moved_to", change.movedTo)
-        fields.maybe("event", change.event, .event)
-        fields.maybe("seat_ids", seats)
-        fields.maybe("blocked", seats == nil ? nil : change.kind == .seatsBlocked)
+        fields.optional("moved_to", change.movedTo)
+        fields.optional("event", change.event, .event)
+        fields.optional("seat_ids", seats)
+        fields.optional("blocked", seats == nil ? nil : change.kind == .seatsBlocked)
         fields.ifTrue("tickets_changed", change.changesTickets)
-        fields.maybe("former_starts_at", change.formerStart)
+        fields.optional("former_starts_at", change.formerStart)
         fields.ifTrue("ends_at_changed", change.changesEnd)
         fields.ifTrue("venue_changed", change.changesVenue)
-        fields.maybe("allotment", change.allotment)
-        fields.maybe("wish", both(change.offer, layout), .wishOffer)
-        fields.maybe("payment_id", change.payment)
-        fields.maybe("outcome", change.kind.outcome, as: .oneOf(["won", "lost"]))
-        fields.maybe("refund", change.refundAtChange, .refund)
-        fields.maybe("refunded_order_id", change.refundedOrder)
-        fields.maybe("creditor", change.creditor, .creditor)
+        fields.optional("allotment", change.allotment)
+        fields.optional("wish", both(change.offer, layout), .wishOffer)
+        fields.optional("payment_id", change.payment)
+        fields.optional("outcome", change.kind.outcome, as: .oneOf(["won", "lost"]))
+        fields.optional("refund", change.refundAtChange, .refund)
+        fields.optional("refunded_order_id", change.refundedOrder)
+        fields.optional("creditor", change.creditor, .creditor)
         let seller = change.seller.map { Owner($0) }
-        fields.maybe("seller", seller?.name)
-        fields.maybe("seller_organization", seller?.organization)
+        fields.optional("seller", seller?.name)
+        fields.optional("seller_organization", seller?.organization)
     }
 
     fileprivate static let changePage = ResponseBody<(FeedPage, GroupID)>("ChangePage") {
@@ -131,7 +131,7 @@ extension FeedChange {
     }
 
     fileprivate func withCursor(_ history: HistoryID, _ group: GroupID) -> (Self, String) {
-        (self, FeedCursor.text(FeedPlace(history: history, position: position), in: group))
+        (self, FeedCursor.text(FeedReaderPosition(history: history, position: position), in: group))
     }
 
     /// The refund as it was at the time of this change. For `refund.due`, that leaves out how the
@@ -150,10 +150,10 @@ extension FeedChange {
 extension FeedKind {
     /// The names of the types of changes, each once. A won and a lost dispute share a name, and so
     /// do blocked and unblocked seats.
-    static let words = allCases.filter { $0 != .disputeLost && $0 != .seatsUnblocked }
-        .map(\.word)
+    static let apiNames = allCases.filter { $0 != .disputeLost && $0 != .seatsUnblocked }
+        .map(\.apiName)
 
-    var word: String {
+    var apiName: String {
         switch self {
         case .orderConfirmed: "order.confirmed"
         case .orderCancelled: "order.cancelled"

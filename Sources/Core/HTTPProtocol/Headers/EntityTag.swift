@@ -17,7 +17,7 @@ package struct EntityTag: Hashable, Sendable {
 
     /// Whether an `If-None-Match` names this tag by weak comparison or is `*`, so that the client
     /// already has the representation. Reading stops at the first element that isn't a tag.
-    package func isNamed(ifNoneMatch values: [ArraySlice<UInt8>]) -> Bool {
+    package func matches(ifNoneMatch values: [ArraySlice<UInt8>]) -> Bool {
         values.contains { value in
             var cursor = HeaderListCursor(value)
             cursor.skipToElement()

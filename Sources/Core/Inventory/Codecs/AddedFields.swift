@@ -10,25 +10,25 @@ import Primitives
 
 /// Visits the fields that were added to a command.
 package protocol NumberedFieldVisitor {
-    associatedtype Fault: Error
+    associatedtype Failure: Error
     /// - Parameters:
     ///   - number: 1 for the command's first added field, and so on up to 127. It never changes.
     ///   - level: the feature level that added the field.
     mutating func added<Value: FieldValue>(
         _ number: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel
-    ) throws(Fault)
+    ) throws(Failure)
     /// The same, for a field whose request isn't refused while some members are too old for it.
     /// `fallback` says what happens instead.
     mutating func added<Value: FieldValue>(
         _ number: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel,
-        before fallback: FieldFallback) throws(Fault)
+        before fallback: FieldFallback) throws(Failure)
 }
 
 extension NumberedFieldVisitor {
     package mutating func added<Value: FieldValue>(
         _ number: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel,
         before _: FieldFallback
-    ) throws(Fault) { try added(number, name, &value, since: level) }
+    ) throws(Failure) { try added(number, name, &value, since: level) }
 }
 
 /// The byte that precedes an added field in the log, after the command's other fields. No
@@ -39,19 +39,19 @@ func tag(ofAddedField number: UInt8) -> UInt8 { 0x80 + number }
 /// Visits the fields that were added to a row. Files store them by name, so they need no number.
 package protocol AddedFieldVisitor: NumberedFieldVisitor {
     mutating func added<Value: FieldValue>(
-        _ name: StaticString, _ value: inout Value?, since level: FeatureLevel) throws(Fault)
+        _ name: StaticString, _ value: inout Value?, since level: FeatureLevel) throws(Failure)
 }
 
 extension AddedFieldVisitor {
     /// Ignores the number, so that a row that stores a command can reuse the command's list.
     package mutating func added<Value: FieldValue>(
         _: UInt8, _ name: StaticString, _ value: inout Value?, since level: FeatureLevel
-    ) throws(Fault) { try added(name, &value, since: level) }
+    ) throws(Failure) { try added(name, &value, since: level) }
 
     /// An empty list counts as no list.
     mutating func added<Value: FieldValue>(
         _ name: StaticString, _ values: inout [Value], since level: FeatureLevel
-    ) throws(Fault) {
+    ) throws(Failure) {
         var present = values.isEmpty ? nil : values
         try added(name, &present, since: level)
         values = present ?? []
@@ -59,7 +59,7 @@ extension AddedFieldVisitor {
 
     mutating func added(
         _ name: StaticString, nonzero value: inout Int64, since level: FeatureLevel
-    ) throws(Fault) {
+    ) throws(Failure) {
         var present = value == 0 ? nil : value
         try added(name, &present, since: level)
         value = present ?? 0
@@ -86,7 +86,7 @@ extension FieldValue {
 
 /// Sums one hash for each added field that is set.
 private struct AddedFieldsSum: AddedFieldVisitor {
-    typealias Fault = Never
+    typealias Failure = Never
     let table: StaticString
     let key: RowKey
     var value: UInt64 = 0
@@ -111,7 +111,7 @@ private struct AddedFieldsSum: AddedFieldVisitor {
 
 /// Adds fields to a hash.
 private struct FieldHash: FieldVisitor {
-    typealias Fault = Never
+    typealias Failure = Never
     var state: StableHash
 
     init(_ state: StableHash) { self.state = state }
@@ -138,7 +138,7 @@ private struct FieldHash: FieldVisitor {
         state.combine(UInt64(value.count))
         for seat in value { state.combine(UInt64(seat.rawValue)) }
     }
-    mutating func word<Case: RawRepresentable<UInt8>>(_: StaticString, _ value: inout Case) {
+    mutating func enumCase<Case: RawRepresentable<UInt8>>(_: StaticString, _ value: inout Case) {
         state.combine(UInt64(value.rawValue))
     }
     mutating func optional<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {

@@ -133,15 +133,15 @@ package enum CommandKind: UInt8, Sendable {
         case .importVenuePart, .publishVenue, .keepWebhook, .expireSystem, .createEvent,
             .setBlocked, .hold, .amendHold, .releaseHold, .beginPayment, .observePayment,
             .cancelOrder, .observeRefund, .expireShard:
-            .first
-        case .archiveEvent, .purgeEvent: .second
-        case .expireHolds: .third
+            .v1
+        case .archiveEvent, .purgeEvent: .v2
+        case .expireHolds: .v3
         case .pricedHold, .beginCheckout, .bookPaid, .trackPayment, .settlePayment, .cancelSeats,
             .settleRefund, .expireAll:
-            .fifth
-        case .setQueue, .joinQueue, .admitNext, .admittedHold: .sixth
-        case .amendEvent: .seventh
-        case .holdWithOptions, .growHold, .allotSeats, .setAllotment, .giveOrder: .eighth
+            .v5
+        case .setQueue, .joinQueue, .admitNext, .admittedHold: .v6
+        case .amendEvent: .v7
+        case .holdWithOptions, .growHold, .allotSeats, .setAllotment, .giveOrder: .v8
         case .issueKey, .revokeKey, .amendVenue, .publishZonedVenue, .drawingPart, .handoverHold,
             .bySeller, .setDraw, .declinePayment, .observeDispute, .createEventWithTerms,
             .amendShow, .createHoldWithDetails, .amendHoldDetails, .annotatedPayment,
@@ -149,12 +149,12 @@ package enum CommandKind: UInt8, Sendable {
             .annotateOrder, .erasePersonalData, .cancelOrderFor, .cancelSeatsFor, .signed,
             .pledgeSeats, .releasePledge, .finishMove, .refundMove, .admitGuests, .letOut,
             .setWishes, .makeWish, .withdrawWish, .setRejoin, .issueCertificate:
-            .ninth
-        case .issueEventKey: .tenth
+            .v9
+        case .issueEventKey: .v10
         case .scheduleCancellation, .reissueOrder, .refundOrder, .typedExchange, .pledgeForPayment,
             .bookPledged, .passGoodwill, .namedWish, .resendTickets, .publishAddressedVenue,
             .addressVenue, .setShop, .createDescribedEvent, .describeEvent, .setAllotmentEnd:
-            .tenth
+            .v10
         }
     }
 }

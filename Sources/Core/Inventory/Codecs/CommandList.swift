@@ -12,20 +12,20 @@ package protocol CommandRecord: Sendable {
     static var blank: Self { get }
     /// Passes the fields of this kind to the visitor, in the log's order.
     mutating func visitFields<Visitor: FieldVisitor>(
-        of kind: CommandKind, _ visitor: inout Visitor) throws(Visitor.Fault)
+        of kind: CommandKind, _ visitor: inout Visitor) throws(Visitor.Failure)
     /// Lists the fields that the command has gained since its kinds were released.
     mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
-        _ visitor: inout Visitor) throws(Visitor.Fault)
+        _ visitor: inout Visitor) throws(Visitor.Failure)
 }
 
 extension CommandRecord {
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _: inout Visitor
-    ) throws(Visitor.Fault) {}
+    ) throws(Visitor.Failure) {}
 }
 
 /// A visitor that receives a command's kind and then its fields.
-package protocol CommandVisitor: FieldVisitor, NumberedFieldVisitor where Fault == Never {
+package protocol CommandVisitor: FieldVisitor, NumberedFieldVisitor where Failure == Never {
     mutating func begin(_ kind: CommandKind, of shard: ShardID)
 }
 
@@ -43,7 +43,7 @@ extension Command {
         case .system(.expireDue(let step)): visitor.visit(step, as: .expireSystem, .system)
         case .system(.feature(.keys(let command))): command.visit(&visitor)
         case .system(.feature(.setShop(let shop))): visitor.visit(shop, .system)
-        case .signed(var owner, let shard, let command):
+        case .attributed(var owner, let shard, let command):
             visitor.begin(.signed, of: shard)
             visitor.field("key", &owner)
             Command.shard(shard, command).visit(&visitor)
@@ -80,7 +80,7 @@ extension Command {
 
 extension CommandReader {
     /// Reads the fields of a command whose kind is known.
-    mutating func command(_ kind: CommandKind, of shard: ShardID) throws(Fault) -> Command {
+    mutating func command(_ kind: CommandKind, of shard: ShardID) throws(Failure) -> Command {
         switch kind {
         case .importVenuePart: .system(.importVenuePart(try read(kind)))
         case .publishVenue, .publishZonedVenue, .publishAddressedVenue:
@@ -165,7 +165,7 @@ extension CommandReader {
     ///   one encoding.
     mutating func read<Record: CommandRecord>(
         _ kind: CommandKind, isOwnKind: Bool = true
-    ) throws(Fault) -> Record {
+    ) throws(Failure) -> Record {
         var record = Record.blank
         try record.visitFields(of: kind, &self)
         try record.visitAddedFields(&self)

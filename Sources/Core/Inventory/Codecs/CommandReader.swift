@@ -4,7 +4,7 @@ package import Primitives
 /// *batch*: a version, a feature level, a stamp, and then the commands. Invalid bytes throw an
 /// error that says what was wrong.
 package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
-    package typealias Fault = CommandCodecError
+    package typealias Failure = CommandCodecError
 
     /// Limits texts and byte strings to what fits an entry. Memory is allocated only for bytes that
     /// are there.
@@ -34,8 +34,9 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
     }
 
     /// Reads the feature level and the stamp, which follow the version.
-    package mutating func head() throws(CommandCodecError) -> (level: FeatureLevel, stamp: WallTime)
-    {
+    package mutating func batchHeader() throws(CommandCodecError) -> (
+        level: FeatureLevel, stamp: WallTime
+    ) {
         let level = try read { input throws(ByteReaderError) in try input.u16() }
         let stamp = try read { input throws(ByteReaderError) in try input.i64() }
         return (FeatureLevel(rawValue: level), WallTime(stamp))
@@ -52,7 +53,7 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
         guard kind != .signed, case .shard(prefixShard, let command) = try unsignedCommand() else {
             throw .invalidValue(kind: CommandKind.signed.rawValue)
         }
-        return .signed(by: owner, prefixShard, command)
+        return .attributed(by: owner, prefixShard, command)
     }
 
     /// The rest of a command whose kind has been read.
@@ -205,7 +206,7 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
         return count
     }
 
-    package mutating func word<Case: RawRepresentable<UInt8>>(
+    package mutating func enumCase<Case: RawRepresentable<UInt8>>(
         _: StaticString, _ value: inout Case
     ) throws(CommandCodecError) {
         var byte: UInt8 = 0

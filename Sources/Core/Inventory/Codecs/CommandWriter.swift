@@ -9,7 +9,7 @@ package import Primitives
 /// kind. Ids are written without their group and shard. A command without ids has the first group.
 /// Numbers of 32 bits, lengths and seats are varints. Larger numbers have a fixed width.
 struct CommandWriter: CommandVisitor {
-    typealias Fault = Never
+    typealias Failure = Never
 
     var output: ByteWriter
     private var shard = ShardID.system
@@ -73,7 +73,7 @@ struct CommandWriter: CommandVisitor {
         for seat in seats { output.varint(UInt64(seat.rawValue)) }
     }
 
-    mutating func word<Case: RawRepresentable<UInt8>>(_: StaticString, _ value: inout Case) {
+    mutating func enumCase<Case: RawRepresentable<UInt8>>(_: StaticString, _ value: inout Case) {
         output.u8(value.rawValue)
     }
 
@@ -96,13 +96,13 @@ struct CommandWriter: CommandVisitor {
 
 /// Measures how much space a command takes in an entry, and which level can read it.
 struct CommandMeasure: CommandVisitor {
-    typealias Fault = Never
+    typealias Failure = Never
 
     /// At least as many bytes as `CommandWriter` writes.
     private(set) var bytesMax = 0
-    private(set) var level = FeatureLevel.first
+    private(set) var level = FeatureLevel.v1
     /// The highest level of a field that is set, among those that are `ignoredWithWarning`.
-    private(set) var levelOfLenientFields = FeatureLevel.first
+    private(set) var levelOfLenientFields = FeatureLevel.v1
 
     mutating func begin(_ kind: CommandKind, of _: ShardID) {
         bytesMax += 3
@@ -142,7 +142,7 @@ struct CommandMeasure: CommandVisitor {
     mutating func details(_ value: inout HoldDetails) {
         bytesMax += value.withStrings { $0.count + $1.count } + value.seatList.count * 5 + 3 * 5
     }
-    mutating func word<Case: RawRepresentable<UInt8>>(_: StaticString, _: inout Case) {
+    mutating func enumCase<Case: RawRepresentable<UInt8>>(_: StaticString, _: inout Case) {
         bytesMax += 1
     }
     mutating func optional<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {
@@ -184,7 +184,7 @@ extension Command {
         if case .system(.importVenuePart(let part)) = self, part.part == 0,
             LayoutCodec.hasMarks(part.bytes)
         {
-            return .eighth
+            return .v8
         }
         return measure.level
     }

@@ -48,7 +48,7 @@ extension FeatureLevel {
 
 /// Sets the `omitted` fields to nil if they are too new for the level.
 private struct Omission: NumberedFieldVisitor {
-    typealias Fault = Never
+    typealias Failure = Never
     let level: FeatureLevel
 
     func added<Value: FieldValue>(_: UInt8, _: StaticString, _: inout Value?, since _: FeatureLevel)

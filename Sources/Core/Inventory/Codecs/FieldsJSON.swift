@@ -5,7 +5,7 @@ package import Primitives
 ///
 /// It is in this module so that Swift can specialise it for each record.
 package struct FieldsJSON: AddedFieldVisitor, FieldVisitor {
-    package typealias Fault = Never
+    package typealias Failure = Never
     package private(set) var text: [UInt8] = []
     /// False for a row whose type has no added fields yet.
     package private(set) var hasVisitedAny = false
@@ -120,7 +120,7 @@ package struct FieldsJSON: AddedFieldVisitor, FieldVisitor {
         var numbers = value.map(\.rawValue)
         list(name, &numbers, count: nil)
     }
-    package mutating func word<Case: RawRepresentable<UInt8>>(
+    package mutating func enumCase<Case: RawRepresentable<UInt8>>(
         _ name: StaticString, _ value: inout Case
     ) {
         var raw = value.rawValue

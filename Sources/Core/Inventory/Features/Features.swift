@@ -28,11 +28,11 @@ package enum FeatureOutcome: Sendable {
 
 package enum FeatureRefusal: Hashable, Sendable {
     case waitingRoom(WaitingRoomRefusal)
-    case draw(DrawFault)
+    case draw(DrawError)
     case keys(KeyRefusal)
     case drawing(DrawingRefusal)
     case wishes(WishRefusal)
-    case certificate(CertificateFault)
+    case certificate(CertificateError)
     /// A seller wants to undo a sale that another key has made.
     case soldByAnother
     case tooManyShops

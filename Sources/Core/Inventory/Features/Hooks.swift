@@ -16,12 +16,12 @@ import Primitives
 // MARK: commands
 
 extension EventShard {
-    mutating func judge(_ command: FeatureCommand, at now: WallTime) -> Outcome? {
+    mutating func dryRun(_ command: FeatureCommand, at now: WallTime) -> Outcome? {
         switch command {
         case .allotments(let command): features.allotments.decideAllotment(command, self).answer
-        case .waitingRoom(let command): features.waitingRooms.judge(command, at: now, self)
-        case .door(let command): features.doors.judge(command, at: now, self)
-        case .wishes(let command): with(\.wishes) { $0.judge(command, at: now, &$1) }
+        case .waitingRoom(let command): features.waitingRooms.dryRun(command, at: now, self)
+        case .door(let command): features.doors.dryRun(command, at: now, self)
+        case .wishes(let command): with(\.wishes) { $0.dryRun(command, at: now, &$1) }
         case .certificate(let command):
             Certificates.decideCertificate(command, at: now, self).answer
         case .resend(let command): features.resending.decideResending(command, self).answer
@@ -54,12 +54,12 @@ extension EventShard {
     }
 
     /// A command that names its key is about to be applied.
-    mutating func prepareSigned(_ command: ShardCommand) -> EventLogs.Intent {
+    mutating func prepareAttributed(_ command: ShardCommand) -> EventLogs.Intent {
         features.eventLogs.intent(of: command, self)
     }
 
     /// A command that names its key has been applied, and has changed something.
-    mutating func finishSigned(
+    mutating func finishAttributed(
         _ command: ShardCommand, _ intent: EventLogs.Intent, _ outcome: Outcome, at now: WallTime
     ) {
         with(\.eventLogs) { $0.record(command, intent, outcome, at: now, &$1) }
@@ -114,13 +114,13 @@ extension EventShard {
         if features.waitingRooms.hasLobby(atEvent: index)
             || features.wishes.hasLobby(atEvent: index)
         {
-            DrawnEvent.noteOpening(index, from: before, at: now, &self)
+            DrawnEvent.recordEarlyOpening(index, from: before, at: now, &self)
         }
         with(\.wishes) { $0.adjustWishes(ofEvent: index, from: before, at: now, &$1) }
     }
 
     /// The kernel has made a change that the organizer had scheduled.
-    mutating func noteScheduled(_ change: AmendEvent, at now: WallTime) {
+    mutating func didApplyScheduled(_ change: AmendEvent, at now: WallTime) {
         with(\.eventLogs) {
             $0.log(.eventChanged, .amendEvent(change), of: change.event, at: now, $1)
         }
@@ -173,7 +173,7 @@ extension EventShard {
     }
 
     /// These seats have moved to the command's pool.
-    mutating func noteMoved(
+    mutating func didMoveSeats(
         _ seats: [(seat: SeatIndex, from: UInt8)], toPool pool: UInt8, by command: SetBlocked,
         ofEvent index: EventIndex
     ) {
@@ -184,7 +184,7 @@ extension EventShard {
     }
 
     /// This many seats have gone on the public sale, or off it.
-    mutating func noteBlocking(
+    mutating func didChangeBlocking(
         of count: Int, as target: SetBlocked.Target, ofEvent index: EventIndex
     ) {
         Certificates.recordBlocking(of: count, as: target, ofEvent: index, &self)
@@ -227,7 +227,7 @@ extension EventShard {
 
     /// Refuses a new hold if other buyers come first.
     @inline(__always)
-    mutating func checkPrecedence(
+    mutating func checkNobodyIsAhead(
         of command: HoldSeats, _ plan: HoldPlan, at now: WallTime
     ) throws(Refusal) {
         if !features.wishes.lists.isEmpty {
@@ -240,7 +240,7 @@ extension EventShard {
     }
 
     /// The same for seats that are added to a hold.
-    func checkPrecedence(
+    func checkNobodyIsAhead(
         toAdd seats: [SeatIndex], keeping kept: [SeatIndex], to hold: HoldRow,
         having all: [SeatIndex], isBySeller: Bool, at now: WallTime
     ) throws(Refusal) {
@@ -258,15 +258,16 @@ extension EventShard {
         _ command: HoldSeats, _ plan: HoldPlan, isRequested: Bool, at now: WallTime
     ) -> AmendmentRecord? {
         Certificates.recordOpening(ofEvent: plan.eventIndex, at: now, &self)
-        return Certificates.entrance(of: command, plan, isRequested: isRequested, &self)?.note
+        return Certificates.admissionBasis(of: command, plan, isRequested: isRequested, &self)?
+            .featureRecord
     }
 
     /// The record that replaces the one from `prepareHold` when seats are added to the hold.
-    func note(
+    func featureRecord(
         forGrowing hold: HoldRow, adding seats: [SeatIndex], having count: Int, isBySeller: Bool
     ) -> AmendmentRecord? {
-        Certificates.entrance(
-            of: hold, adding: seats, having: count, isBySeller: isBySeller, self)?.note
+        Certificates.admissionBasis(
+            of: hold, adding: seats, having: count, isBySeller: isBySeller, self)?.featureRecord
     }
 
     /// The latest time at which the hold may expire once seats are added. Nil for no such limit.
@@ -275,9 +276,9 @@ extension EventShard {
     }
 
     /// The seat has become free for the public.
-    @inline(__always) mutating func noteFree(_ seat: SeatIndex, ofEvent index: EventIndex) {
+    @inline(__always) mutating func didFree(_ seat: SeatIndex, ofEvent index: EventIndex) {
         guard !features.wishes.lists.isEmpty else { return }
-        with(\.wishes) { $0.noteFreeForWishes(seat, ofEvent: index, $1) }
+        with(\.wishes) { $0.didFree(seat, ofEvent: index, $1) }
     }
 }
 
@@ -285,47 +286,47 @@ extension EventShard {
 
 extension EventShard {
     /// The hold has been paid.
-    mutating func noteBooking(ofHold slot: HoldSlot, order: OrderIndex, event index: EventIndex) {
+    mutating func didBook(ofHold slot: HoldSlot, order: OrderIndex, event index: EventIndex) {
         if !features.waitingRooms.rooms.isEmpty {
             with(\.waitingRooms) { $0.endAdmission(byHold: slot, ofEvent: index, $1) }
         }
         Certificates.recordOrigin(ofHold: slot, event: index, &self)
-        if !holdTerms.isEmpty { with(\.resending) { $0.noteAddress(ofOrder: order, $1) } }
+        if !holdTerms.isEmpty { with(\.resending) { $0.indexAddress(ofOrder: order, $1) } }
     }
 
     /// The order was booked or has lost seats. The hook may change the order's row directly,
     /// because the caller hashes the row afterwards.
-    mutating func noteSoldSeats(ofOrder index: OrderIndex, before: UInt32?) {
+    mutating func didChangeSoldSeats(ofOrder index: OrderIndex, before: UInt32?) {
         guard let seats = Certificates.keepCertified(before, ofOrder: index, &self) else { return }
         orders[index].row.origin.certified.append(seats)
     }
 
     /// The order belongs to another user than its buyer. Also called when the order is loaded.
-    mutating func noteHandover(of order: OrderRow) {
-        with(\.waitingRooms) { $0.noteHandedOverOrder(of: order, $1) }
+    mutating func didHandOver(of order: OrderRow) {
+        with(\.waitingRooms) { $0.recordHandover(of: order, $1) }
     }
 
-    mutating func noteNewAddress(ofOrder index: OrderIndex) {
-        with(\.resending) { $0.noteNewAddress(ofOrder: index, &$1) }
+    mutating func didChangeAddress(ofOrder index: OrderIndex) {
+        with(\.resending) { $0.didChangeAddress(ofOrder: index, &$1) }
     }
 
-    mutating func noteReissue(_ index: OrderIndex, of former: OrderIndex) {
+    mutating func didReissue(_ index: OrderIndex, of former: OrderIndex) {
         Certificates.recordReissue(index, of: former, &self)
     }
 
     /// In an exchange, the seat stays booked, but in another order.
-    mutating func noteKept(_ seat: SeatIndex, from former: OrderIndex, to order: OrderIndex) {
+    mutating func didKeep(_ seat: SeatIndex, from former: OrderIndex, to order: OrderIndex) {
         with(\.doors) { $0.passCheckIns(of: seat, from: former, to: order, $1) }
     }
 
-    mutating func noteExchange(
+    mutating func didExchange(
         of seats: [SeatIndex], ofOrder former: OrderIndex, for order: OrderIndex, at now: WallTime
     ) {
         with(\.eventLogs) { $0.logExchange(of: seats, ofOrder: former, for: order, at: now, $1) }
     }
 
     /// Seats of the order were exchanged for seats of another event.
-    mutating func noteMove(_ move: Move, ofOrder index: OrderIndex, at now: WallTime) {
+    mutating func didFinishMove(_ move: Move, ofOrder index: OrderIndex, at now: WallTime) {
         with(\.eventLogs) { $0.logMove(move, ofOrder: index, at: now, $1) }
     }
 
@@ -339,7 +340,7 @@ extension EventShard {
 
 extension EventShard {
     func describe(event index: EventIndex, in view: inout EventView) {
-        view.needsTicket = hasLine(atEvent: index)
+        view.needsTicket = hasWaitingRoom(atEvent: index)
     }
 
     func describe(event index: EventIndex, in map: inout SeatMapFeatures) {
@@ -383,8 +384,8 @@ extension EventShard {
 
     /// The lowest feature level at which the features' rows can have been written.
     var levelOfFeatures: FeatureLevel {
-        if !features.allotments.isEmpty { return .eighth }
-        return features.waitingRooms.rooms.isEmpty ? .first : .sixth
+        if !features.allotments.isEmpty { return .v8 }
+        return features.waitingRooms.rooms.isEmpty ? .v1 : .v6
     }
 
     /// A restore is about to release holds.
@@ -410,26 +411,26 @@ extension EventShard: AllotmentKernel, CertificateKernel, DoorKernel, EventLogKe
     }
 
     /// Whether buyers need a turn for the event's free seats.
-    @inline(__always) func hasLine(atEvent index: EventIndex) -> Bool {
-        features.waitingRooms.areNeeded(atEvent: index)
+    @inline(__always) func hasWaitingRoom(atEvent index: EventIndex) -> Bool {
+        features.waitingRooms.requiresAdmission(atEvent: index)
     }
 
     func areBuyersAhead(of user: String, atEvent index: EventIndex, at now: WallTime) -> Bool {
         features.waitingRooms.areBuyersAhead(of: user, atEvent: index, at: now, self)
     }
 
-    func turn(ofTicket bits: UInt128?, atEvent index: EventIndex) -> Entrance {
+    func turn(ofTicket bits: UInt128?, atEvent index: EventIndex) -> AdmissionBasis {
         let turn = features.waitingRooms.turn(atEvent: index) { bits.flatMap($0.place(ofTicket:)) }
-        return Entrance(number: turn.number, serving: turn.serving)
+        return AdmissionBasis(number: turn.number, serving: turn.serving)
     }
 
-    func turn(ofUser user: String, atEvent index: EventIndex) -> Entrance {
+    func turn(ofUser user: String, atEvent index: EventIndex) -> AdmissionBasis {
         let digest = QueuePlaceRow.digest(ofUser: user)
         let turn = features.waitingRooms.turn(atEvent: index) { $0.place(ofUser: digest) }
-        return Entrance(number: turn.number, serving: turn.serving)
+        return AdmissionBasis(number: turn.number, serving: turn.serving)
     }
 
-    mutating func keepStock(ofEvent index: EventIndex) { events[index].keepStock() }
+    mutating func keepStock(ofEvent index: EventIndex) { events[index].startCountingStock() }
 
     mutating func updateOrigin(ofOrder index: OrderIndex, _ change: (inout OrderOrigin) -> Void) {
         updateOrder(index) { change(&$0.origin) }

@@ -24,12 +24,14 @@ package struct ResendTickets: Hashable, Sendable {
 
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added(1, "address_key", &key, since: .eleventh, before: .omitted)
+    ) throws(Visitor.Failure) {
+        try visitor.added(1, "address_key", &key, since: .v11, before: .omitted)
     }
 
     /// The hash by which addresses are compared.
-    fileprivate func wanted(at level: FeatureLevel) -> UInt64 { readable(at: level).key ?? address }
+    fileprivate func addressHash(at level: FeatureLevel) -> UInt64 {
+        readable(at: level).key ?? address
+    }
 
     /// The least time between two requests for one address that have an effect.
     static let interval = Milliseconds.seconds(600)
@@ -78,14 +80,14 @@ extension Resending {
         _ command: ResendTickets, ofEvent index: EventIndex, at now: WallTime,
         _ kernel: inout some ResendingKernel
     ) -> Outcome {
-        let wanted = command.wanted(at: kernel.level)
+        let wanted = command.addressHash(at: kernel.level)
         let tag = UInt32(truncatingIfNeeded: wanted)
         let candidates = Set(
             (addresses[index] ?? []).filter { $0.tag == tag }.map { OrderIndex(packed: $0.order) })
         var found: [OrderIndex] = []
         for order in candidates.sorted(by: >) where found.count < ResendTickets.ordersMax {
             guard kernel.orders[order].row.status == .confirmed,
-                request(forOrder: order, kernel)?.wanted(at: kernel.level) == wanted
+                request(forOrder: order, kernel)?.addressHash(at: kernel.level) == wanted
             else { continue }
             found.append(order)
         }
@@ -93,13 +95,13 @@ extension Resending {
         if let last, now < last + ResendTickets.interval { return .done }
         for order in found.reversed() {
             kernel.updateOrigin(ofOrder: order) { $0.resentAt = now }
-            kernel.note(.ticketsRequested, ofOrder: order, subject: 0, at: now)
+            kernel.appendToFeed(.ticketsRequested, ofOrder: order, subject: 0, at: now)
         }
         return .done
     }
 
     /// Called when the order is booked or loaded, and when its holder has changed.
-    mutating func noteAddress(ofOrder index: OrderIndex, _ kernel: some ResendingKernel) {
+    mutating func indexAddress(ofOrder index: OrderIndex, _ kernel: some ResendingKernel) {
         guard !kernel.holdTerms.isEmpty, kernel.orders[index].row.status == .confirmed,
             !kernel.isArchived(order: index), let request = request(forOrder: index, kernel)
         else { return }
@@ -117,8 +119,9 @@ extension Resending {
 
     /// Indexes the order's new address, and lets it ask for the tickets without waiting for
     /// `interval`.
-    mutating func noteNewAddress(ofOrder index: OrderIndex, _ kernel: inout some ResendingKernel) {
-        noteAddress(ofOrder: index, kernel)
+    mutating func didChangeAddress(ofOrder index: OrderIndex, _ kernel: inout some ResendingKernel)
+    {
+        indexAddress(ofOrder: index, kernel)
         guard kernel.orders[index].row.origin.resentAt != nil else { return }
         kernel.updateOrigin(ofOrder: index) { $0.resentAt = nil }
     }
@@ -126,8 +129,8 @@ extension Resending {
     mutating func forgetAddresses(ofEvent index: EventIndex) { addresses[index] = nil }
 
     mutating func loadAddresses(_ kernel: some ResendingKernel) {
-        for event in kernel.events.places where !kernel.events[event].isArchived {
-            for order in kernel.events[event].orders { noteAddress(ofOrder: order, kernel) }
+        for event in kernel.events.presentIndices where !kernel.events[event].isArchived {
+            for order in kernel.events[event].orders { indexAddress(ofOrder: order, kernel) }
         }
     }
 

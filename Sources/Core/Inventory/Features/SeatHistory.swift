@@ -157,7 +157,7 @@ extension OrderRow {
             record(.transferred, time)
         }
         record(.booked, confirmedAt)
-        let past = terms?.past ?? []
+        let past = terms?.history ?? []
         for (offset, moment) in past.enumerated() {
             if let exchangedAt, moment.at > exchangedAt { break }
             switch moment.change {
@@ -182,7 +182,7 @@ extension OrderRow {
     }
 }
 
-extension ArraySlice<PastMoment> {
+extension ArraySlice<OrderHistoryEntry> {
     /// The user who held the order until the next handover.
     fileprivate var nextHolder: String? {
         lazy.compactMap { moment in

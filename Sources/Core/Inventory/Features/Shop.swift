@@ -19,8 +19,8 @@ package struct Shop: Hashable, Sendable {
     /// One list serves the command and the row.
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added(1, "language", &language, since: .eleventh)
+    ) throws(Visitor.Failure) {
+        try visitor.added(1, "language", &language, since: .v11)
     }
 }
 
@@ -46,7 +46,7 @@ struct Shops: Sendable {
     }
 
     /// The command's answer if it changes nothing.
-    func judge(_ shop: Shop) -> Outcome? {
+    func dryRun(_ shop: Shop) -> Outcome? {
         guard let former = self[shop.organization] else {
             return rows.count < Keyring.countMax ? nil : .refused(.feature(.tooManyShops))
         }

@@ -31,12 +31,12 @@ struct SystemFeatures: Sendable {
 
     var digest: UInt64 { keyring.digest &+ drawings.digest &+ shops.digest }
 
-    func judge(_ command: SystemFeatureCommand, _ venues: [VenueID: PublishedVenue]) -> Outcome? {
+    func dryRun(_ command: SystemFeatureCommand, _ venues: [VenueID: PublishedVenue]) -> Outcome? {
         switch command {
-        case .keys(let command): keyring.judge(command)
-        case .setShop(let shop): shops.judge(shops.row(after: shop))
+        case .keys(let command): keyring.dryRun(command)
+        case .setShop(let shop): shops.dryRun(shops.row(after: shop))
         case .drawingPart(let part):
-            venues[part.venue] == nil ? .refused(.notFound(.venue)) : drawings.judge(part)
+            venues[part.venue] == nil ? .refused(.notFound(.venue)) : drawings.dryRun(part)
         }
     }
 
@@ -48,7 +48,7 @@ struct SystemFeatures: Sendable {
         case .keys(let command): return keyring.apply(command, at: now, &changes.keys)
         case .setShop(let command):
             let shop = shops.row(after: command)
-            if let answer = shops.judge(shop) { return answer }
+            if let answer = shops.dryRun(shop) { return answer }
             shops.put(shop)
             changes.shops.append(shop)
             return .feature(.shop(shop))

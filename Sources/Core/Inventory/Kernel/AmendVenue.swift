@@ -38,7 +38,7 @@ extension VenueView {
 }
 
 /// The details of a venue that its events show.
-package struct VenuePlace: Hashable, Sendable {
+package struct VenueLocation: Hashable, Sendable {
     package var timeZone, address: String?
     package init(timeZone: String?, address: String? = nil) {
         self.timeZone = timeZone
@@ -49,12 +49,12 @@ package struct VenuePlace: Hashable, Sendable {
 extension Inventory {
     /// Adds the venue's time zone and address to the event's view. No rule depends on them, so
     /// event shards don't store them.
-    func withPlace(_ event: EventView) -> EventView {
+    func withVenueLocation(_ event: EventView) -> EventView {
         var event = event
         if let venue = system.venues[event.content.event.venue]?.row.content,
             venue.timeZone != nil || venue.address != nil
         {
-            event.place = VenuePlace(timeZone: venue.timeZone, address: venue.address)
+            event.venueLocation = VenueLocation(timeZone: venue.timeZone, address: venue.address)
         }
         return event
     }

@@ -25,7 +25,7 @@ extension EventShard {
     struct DisputePlan {
         var payment: PaymentIndex
         /// The index among the payment's disputes. One past the last if the dispute is new.
-        var place: Int
+        var disputeIndex: Int
     }
 
     /// The provider's messages can arrive twice, late or out of order. So a dispute only moves
@@ -39,7 +39,7 @@ extension EventShard {
         let known = disputes.firstIndex { $0.reference == command.dispute.reference }
         guard let disputeIndex = known else {
             return disputes.count < Dispute.countMax
-                ? .perform(DisputePlan(payment: index, place: disputes.count))
+                ? .perform(DisputePlan(payment: index, disputeIndex: disputes.count))
                 : .refuse(.limitExceeded(.disputes(max: UInt32(Dispute.countMax))))
         }
         let movesForward =
@@ -48,7 +48,7 @@ extension EventShard {
             case .lost: command.dispute.status == .won && level.reversesDisputes
             case .won: false
             }
-        if movesForward { return .perform(DisputePlan(payment: index, place: disputeIndex)) }
+        if movesForward { return .perform(DisputePlan(payment: index, disputeIndex: disputeIndex)) }
         if Mutant.earlyNoticeDropped.isPlanted { return .answer(.done) }
         let isKnown = command.dispute.status == .open || command.dispute == disputes[disputeIndex]
         return isKnown ? .answer(.done) : .refuse(.idempotencyKeyReused)
@@ -58,7 +58,7 @@ extension EventShard {
         _ command: ObserveDispute, _ plan: DisputePlan, at now: WallTime
     ) -> Outcome {
         let dispute = command.dispute
-        let former = payments[plan.payment].row.disputes.dropFirst(plan.place).first
+        let former = payments[plan.payment].row.disputes.dropFirst(plan.disputeIndex).first
         let regained = former?.status == .lost ? max(0, former?.amount ?? 0) : 0
         let covered = regained > 0 ? coveredRefunds(ofPayment: plan.payment) : []
         let isLost = dispute.status == .lost
@@ -67,8 +67,8 @@ extension EventShard {
             amount: isLost ? -max(0, dispute.amount) : regained, reference: dispute.reference)
         post(movement, to: plan.payment) { shard in
             shard.updatePayment(plan.payment) { row in
-                if plan.place < row.disputes.count {
-                    row.disputes[plan.place] = dispute
+                if plan.disputeIndex < row.disputes.count {
+                    row.disputes[plan.disputeIndex] = dispute
                 } else {
                     row.disputes.append(dispute)
                 }
@@ -80,7 +80,7 @@ extension EventShard {
             case .won: .disputeWon
             case .lost: .disputeLost
             }
-        note(
+        appendToFeed(
             kind, ofOrder: orderIndex(ofPayment: plan.payment),
             subject: payments[plan.payment].row.number, at: now)
         renew(covered, upTo: regained, ofPayment: plan.payment, at: now)
@@ -132,7 +132,7 @@ extension EventShard {
                 updateOrder(order) { $0.terms?.passedRefunds[passed].refunds.append(row.number) }
             }
             owe(row, at: now)
-            furtherRefunds.append(row.id)
+            derivedRefunds.append(row.id)
         }
     }
 }

@@ -28,7 +28,7 @@ extension Fare: FieldValue {
     package static var blank: Self { Fare(seat: SeatIndex(0), amount: 0) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("seat_no", &seat.rawValue)
         try visitor.field("amount", &amount)
         try visitor.field("ticket_type", &type)
@@ -52,7 +52,7 @@ extension FareChoice: FieldValue {
     package static var blank: Self { FareChoice(seat: SeatIndex(0)) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("seat_no", &seat.rawValue)
         try visitor.field("ticket_type", &type)
         try visitor.field("amount", &amount)
@@ -60,7 +60,7 @@ extension FareChoice: FieldValue {
 }
 
 /// Why a seat can't have the requested fare. Each case names the seat.
-package enum FareFault: Hashable, Sendable {
+package enum FareError: Hashable, Sendable {
     /// `known` has the ids of the event's ticket types.
     case unknownType(seat: String, known: [String])
     case seatNotHeld(seat: String, hasType: Bool)

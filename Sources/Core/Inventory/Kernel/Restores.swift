@@ -56,11 +56,11 @@ extension Inventory {
     /// Use this only on shards that are saved and reloaded before they answer any request.
     package mutating func pauseSales() -> [(id: EventID, name: String)] {
         var paused: [(id: EventID, name: String)] = []
-        let level = max(appliedLevel, .seventh)
+        let level = max(appliedLevel, .v7)
         for index in eventShards.indices {
             let scope = EntryScope(
                 index: eventShards[index].appliedIndex, level: level, venues: system.venues)
-            for eventIndex in eventShards[index].events.places {
+            for eventIndex in eventShards[index].events.presentIndices {
                 let event = eventShards[index].events[eventIndex]
                 let status = event.row.terms?.status ?? .onSale
                 guard status == .onSale, !event.isArchived, !event.row.isForgotten else { continue }

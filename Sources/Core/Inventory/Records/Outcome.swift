@@ -59,7 +59,7 @@ package enum Refusal: Error, Hashable, Sendable {
     case layoutIncomplete
     /// The seat is not in the event's layout, or not one of the hold's.
     case unknownSeat(SeatIndex)
-    case pricesInvalid(PriceFault)
+    case pricesInvalid(PriceError)
     /// The hold costs this much, but the seller reports another amount.
     case amountMismatch(Int64, String)
     /// This much is to be paid, for a hold or as a payout, but the caller expects another amount.
@@ -67,11 +67,11 @@ package enum Refusal: Error, Hashable, Sendable {
     /// The purchase needs a provider, but the shop takes all money itself.
     case noProvider
     case feature(FeatureRefusal)
-    case eventInvalid(EventFault)
+    case eventInvalid(EventChangeError)
     /// Only this many seats could be chosen in the requested way.
     case tooFewSeats(available: Int)
-    case optionRefused(HoldOptionFault)
-    case fareInvalid(FareFault)
+    case optionRefused(HoldOptionError)
+    case fareInvalid(FareError)
     /// At most this much can be refunded for the seats, in minor units.
     case refundTooHigh(max: Int64)
     /// The seats are already cancelled, and this much was refunded for them.
@@ -83,7 +83,7 @@ package enum Refusal: Error, Hashable, Sendable {
 }
 
 /// An error in an event's prices. Each case names the section or row.
-package enum PriceFault: Hashable, Sendable {
+package enum PriceError: Hashable, Sendable {
     /// The section has no price of its own, there is none for `*`, and not all of its rows have
     /// one.
     case missing(section: String)

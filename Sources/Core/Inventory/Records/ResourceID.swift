@@ -77,7 +77,7 @@ extension ResourceID {
     /// The beginning of `text`, for logs. It is enough to find the row in the node's files, or with
     /// `grep` in the output of `holdfast log dump`, but useless to a client. Anyone who knows a
     /// hold's or order's full id may act on it, so this leaves out 84 of its 128 random bits.
-    package var mark: String { String(text.prefix(Kind.prefix.utf8CodeUnitCount + 12)) }
+    package var redactedText: String { String(text.prefix(Kind.prefix.utf8CodeUnitCount + 12)) }
 
     /// Appends the bytes of `text`.
     package func append(to text: inout [UInt8]) {

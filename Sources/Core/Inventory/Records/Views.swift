@@ -58,7 +58,7 @@ package struct EventView: Sendable {
     /// Whether only users who were admitted from its waiting room may hold seats.
     package var needsTicket = false
     /// The details of the event's venue. Left out in the views of holds and orders.
-    @Rare package var place: VenuePlace?
+    @Rare package var venueLocation: VenueLocation?
     package init(
         content: EventContent, revision: Revision, refunds: RefundCounts = RefundCounts()
     ) {

@@ -78,7 +78,7 @@ extension NodeCore {
     }
 
     /// Adds what lets the hold pass a waiting room: that a seller asks, or the buyer's ticket.
-    func addClaims(of hold: NewHold, to command: inout HoldSeats) {
+    func addAdmission(of hold: NewHold, to command: inout HoldSeats) {
         command.isBySeller = isExempt(seller: hold.isBySeller)
         command.ticketBits = ticketBits(of: hold)
     }

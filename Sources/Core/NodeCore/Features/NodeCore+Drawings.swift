@@ -17,7 +17,7 @@ package struct NewDrawing: Sendable {
     private var counts: [(section: String, row: String?, count: Int)] = []
     /// Offsets in `counts`, by a hash of the ids' bytes. Comparing 20,000 ids as texts would take
     /// longer than a node's step may.
-    private var places: [UInt64: Int] = [:]
+    private var offsets: [UInt64: Int] = [:]
 
     package init(venue: VenueID, parts: [DrawingPart]) {
         self.venue = venue
@@ -43,14 +43,14 @@ package struct NewDrawing: Sendable {
     package mutating func add(_ count: Int, section: SectionID, row: String? = nil) -> Bool {
         let rowID = row?.normalized
         let key = Self.key(section.hashes.normalized, rowID)
-        let known = places[key]
+        let known = offsets[key]
         if known == nil { counts.append((section.normalized, rowID, 0)) }
         let offset = known ?? counts.count - 1
         counts[offset].count += count
-        places[key] = offset
+        offsets[key] = offset
         // Version 0.1 stored a layout's ids without normalizing them, so that spelling must be
         // found, too.
-        places[Self.key(section.hashes.sent, row)] = offset
+        offsets[Self.key(section.hashes.sent, row)] = offset
         return known != nil
     }
 
@@ -71,7 +71,7 @@ package struct NewDrawing: Sendable {
     fileprivate func difference(from layout: Layout) -> DrawingRefusal? {
         var isKnown = Array(repeating: false, count: counts.count)
         func count(_ section: StableHash, _ row: String?) -> Int {
-            guard let offset = places[Self.key(section, row)] else { return 0 }
+            guard let offset = offsets[Self.key(section, row)] else { return 0 }
             isKnown[offset] = true
             return counts[offset].count
         }
@@ -111,7 +111,9 @@ extension NodeCore {
             return .refuse(.feature(.drawing(mismatch)))
         }
         let commands = drawing.parts.map { Command.system(.drawingPart($0)) }
-        if let outcome = commands.first.flatMap({ judge($0) }) { return .answer(.outcome(outcome)) }
+        if let outcome = commands.first.flatMap({ dryRun($0) }) {
+            return .answer(.outcome(outcome))
+        }
         guard members.featureLevel.hasDrawings else {
             return .answer(.unavailable(.membersAreOlder))
         }

@@ -61,7 +61,7 @@ extension NodeCore {
         let stamp = clocks.log?.stamp(at: now.monotonic) ?? now.wall
         if Mutant.offerBeyondQuota.isPlanted { return plan }
         guard wish.isBeyondQuota, case .propose(let proposed) = plan,
-            judge(proposed, at: stamp) == nil,
+            dryRun(proposed, at: stamp) == nil,
             inventory.wouldServe(command, at: stamp, by: members.featureLevel)
         else { return plan }
         return .refuse(.feature(.wishes(.beyondQuota)))

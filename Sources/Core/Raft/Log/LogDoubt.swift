@@ -20,7 +20,7 @@ struct LogDoubt: Sendable {
     /// How long the node still waits for the others.
     fileprivate var ticksLeft: Int
     /// The last entry that each member has reported.
-    fileprivate var ends: [NodeID: LogPosition] = [:]
+    fileprivate var lastPositions: [NodeID: LogPosition] = [:]
 
     /// The number of terms that a node skips when it stops waiting. The lost records may include
     /// terms. A forced election must not reuse one of them, because its entries could then not be
@@ -63,7 +63,7 @@ extension Raft {
 
     /// Records where a member says that its log ends (its `lastPositionForVoting`).
     package mutating func record(logEnd: LogPosition, of member: NodeID) {
-        doubt?.ends[member] = logEnd
+        doubt?.lastPositions[member] = logEnd
     }
 
     mutating func tickDoubt(_ effects: inout RaftEffects) {
@@ -76,21 +76,21 @@ extension Raft {
     /// Whether the doubt, if any, lets this node vote for a log that ends at `last`.
     func doubtAllowsVote(for last: LogPosition) -> Bool {
         if Mutant.doubtIgnored.isPlanted { return true }
-        return !awaitsAllLogs || isNewestOfAll(last)
+        return !awaitsAllLogs || isAtLeastAsNewAsAllVoters(last)
     }
 
     /// Records a forced election if this node votes for a log that may not be the newest. Called
     /// when this node votes in the current term, for itself or for another.
     mutating func recordVote(for last: LogPosition) {
-        guard isInDoubt, !awaitsAllLogs, !isNewestOfAll(last) else { return }
+        guard isInDoubt, !awaitsAllLogs, !isAtLeastAsNewAsAllVoters(last) else { return }
         store(forcedElections + [ForcedElection(term: term, lastKept: last)])
     }
 
     /// Whether all other voters have reported their logs, and none of them ends after `last`.
-    private func isNewestOfAll(_ last: LogPosition) -> Bool {
+    private func isAtLeastAsNewAsAllVoters(_ last: LogPosition) -> Bool {
         voterSets.members.allSatisfy { member in
             member == id || !voterSets.isVoter(member)
-                || doubt?.ends[member].map { $0 <= last } ?? false
+                || doubt?.lastPositions[member].map { $0 <= last } ?? false
         }
     }
 

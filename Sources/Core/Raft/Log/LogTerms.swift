@@ -72,7 +72,7 @@ package struct LogTerms: Hashable, Sendable {
     }
 
     /// Log compaction (Raft paper §7): drops the entries up to and including `newBase`.
-    package mutating func cut(to newBase: LogPosition) {
+    package mutating func compact(to newBase: LogPosition) {
         guard newBase.index > base.index else { return }
         if newBase.index == last.index {
             runs.removeAll()

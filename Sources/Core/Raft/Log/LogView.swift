@@ -53,8 +53,8 @@ struct LogView: Sendable {
     }
 
     /// Log compaction: drops the entries up to and including `newBase`.
-    mutating func cut(to newBase: LogPosition) {
-        terms.cut(to: newBase)
+    mutating func compact(to newBase: LogPosition) {
+        terms.compact(to: newBase)
         release(through: base.index, bytesMax: 0)
     }
 

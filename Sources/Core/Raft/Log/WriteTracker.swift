@@ -37,8 +37,8 @@ struct WriteTracker: Sendable {
     }
 
     /// Once this write is synced, everything requested so far is on disk.
-    var horizon: WriteID { staged?.id ?? issued }
-    var isSynced: Bool { synced == horizon }
+    var lastRequestedWrite: WriteID { staged?.id ?? issued }
+    var isSynced: Bool { synced == lastRequestedWrite }
     var isHardStateSynced: Bool { hardStateWrite <= synced }
 
     mutating func stage(_ hardState: HardState) {

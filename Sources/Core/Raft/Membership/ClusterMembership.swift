@@ -22,7 +22,7 @@ package struct Contact: Hashable, Sendable {
 /// A member, as recorded in the log.
 package struct Member: Hashable, Sendable {
     /// Whether the leader should promote a learner to a voter once it has caught up.
-    package enum Prospect: Hashable, Sendable {
+    package enum PendingPromotion: Hashable, Sendable {
         /// The member keeps its role.
         case none
         /// A learner that becomes a voter as soon as it keeps up.
@@ -38,16 +38,16 @@ package struct Member: Hashable, Sendable {
     package var incarnation: Incarnation?
     /// If nil, each node uses the address in its own configuration.
     package var contact: Contact?
-    package var prospect: Prospect
+    package var pendingPromotion: PendingPromotion
 
     package init(
         id: NodeID, incarnation: Incarnation?, contact: Contact? = nil,
-        prospect: Prospect = .none
+        pendingPromotion: PendingPromotion = .none
     ) {
         self.id = id
         self.incarnation = incarnation
         self.contact = contact
-        self.prospect = prospect
+        self.pendingPromotion = pendingPromotion
     }
 }
 
@@ -104,7 +104,7 @@ package struct ClusterMembership: Hashable, Sendable {
     ) throws(MembershipError) -> ClusterMembership {
         let ids = contacts.keys.sorted()
         return ClusterMembership(
-            try VoterSets(voters: ids, assent: .unanimity),
+            try VoterSets(voters: ids, quorumRule: .unanimity),
             ids.map { Member(id: $0, incarnation: nil, contact: contacts[$0]) })
     }
 
@@ -119,13 +119,13 @@ package struct ClusterMembership: Hashable, Sendable {
 
     /// Whether exactly this incarnation of a node is a member. Until the cluster is bootstrapped,
     /// every incarnation of a member is.
-    package func names(_ instance: NodeInstance) -> Bool {
+    package func hasMember(_ instance: NodeInstance) -> Bool {
         isBootstrapped ? instances.contains(instance) : voterSets.contains(instance.node)
     }
 
     /// Whether exactly this incarnation of a node is a voter.
     func hasVoter(_ instance: NodeInstance) -> Bool {
-        voterSets.isVoter(instance.node) && names(instance)
+        voterSets.isVoter(instance.node) && hasMember(instance)
     }
 
     /// The first membership of a new cluster: these members, each with the incarnation that has
@@ -179,8 +179,8 @@ extension ClusterMembership {
     /// incarnation has another log.
     package func allows(_ message: Message, to instance: NodeInstance) -> Bool {
         switch message {
-        case .appendRequest(let request): names(instance) || request.removes(instance.node)
-        case .heartbeat, .timeoutNow, .snapshotOffer: names(instance)
+        case .appendRequest(let request): hasMember(instance) || request.removes(instance.node)
+        case .heartbeat, .timeoutNow, .snapshotOffer: hasMember(instance)
         case .voteRequest, .voteResponse, .appendResponse, .heartbeatResponse, .readRequest,
             .readResponse:
             true
@@ -189,7 +189,7 @@ extension ClusterMembership {
 }
 
 /// A membership, and the index of the entry that set it or of a later one.
-package struct PlacedMembership: Sendable {
+package struct IndexedMembership: Sendable {
     package let index: LogIndex
     package let membership: ClusterMembership
 }
@@ -198,18 +198,18 @@ package struct PlacedMembership: Sendable {
 /// (thesis §4.1). If its entry is truncated, the previous membership applies again.
 struct MembershipHistory: Sendable {
     /// The membership in force.
-    private(set) var newest: PlacedMembership
+    private(set) var newest: IndexedMembership
     /// Earlier memberships, from the newest committed one on, oldest first. There are few.
-    private var earlier: [PlacedMembership] = []
+    private var earlier: [IndexedMembership] = []
     /// The number of times that the membership has changed.
     private(set) var changes = 0
 
-    init(_ first: PlacedMembership) { newest = first }
+    init(_ first: IndexedMembership) { newest = first }
 
     /// The newest membership that no truncation can remove.
-    var committed: PlacedMembership { earlier.first ?? newest }
+    var committed: IndexedMembership { earlier.first ?? newest }
 
-    mutating func append(_ membership: PlacedMembership) {
+    mutating func append(_ membership: IndexedMembership) {
         earlier.append(newest)
         newest = membership
         changes += 1

@@ -27,7 +27,7 @@ package enum MembershipChangeError: Error, Hashable, Sendable {
     /// The previous change is not finished, or a new leader has not committed anything yet
     /// (Ongaro's correction of single-server changes, raft-dev, 10 July 2015) or not heard from the
     /// others yet.
-    case underWay
+    case changeInProgress
     case notAMember(NodeID)
     /// A new node uses the id of a member that is up.
     case inUse(NodeID)
@@ -55,21 +55,21 @@ extension ClusterMembership {
             members[slot].contact = new.contact ?? members[slot].contact
             if members[slot].incarnation != new.incarnation {
                 members[slot].incarnation = new.incarnation
-                if voters.contains(new.id) { members[slot].prospect = .voter }
+                if voters.contains(new.id) { members[slot].pendingPromotion = .voter }
                 voters.removeAll { $0 == new.id }
             }
-            if new.prospect != .none, !voters.contains(new.id) {
-                members[slot].prospect = new.prospect
+            if new.pendingPromotion != .none, !voters.contains(new.id) {
+                members[slot].pendingPromotion = new.pendingPromotion
             }
         } else {
             members.append(new)
         }
-        if !voters.contains(new.id), case .successor(let other) = new.prospect,
+        if !voters.contains(new.id), case .successor(let other) = new.pendingPromotion,
             !voters.contains(other)
         {
             throw .notAVoter(other)
         }
-        let votersToBe = voters.count + members.count { $0.prospect == .voter }
+        let votersToBe = voters.count + members.count { $0.pendingPromotion == .voter }
         guard votersToBe <= VoterSets.votersMax else {
             throw .tooMany(limit: VoterSets.votersMax)
         }
@@ -79,8 +79,8 @@ extension ClusterMembership {
     private func removing(_ id: NodeID) throws(MembershipChangeError) -> ClusterMembership {
         guard voterSets.contains(id) else { throw .notAMember(id) }
         var members = members.filter { $0.id != id }
-        for slot in members.indices where members[slot].prospect == .successor(of: id) {
-            members[slot].prospect = .voter
+        for slot in members.indices where members[slot].pendingPromotion == .successor(of: id) {
+            members[slot].pendingPromotion = .voter
         }
         return try checked(members, voters: voterSets.voters.filter { $0 != id })
     }
@@ -103,13 +103,14 @@ extension ClusterMembership {
     func promoting(_ id: NodeID) -> ClusterMembership? {
         guard let slot = members.firstIndex(where: { $0.id == id }) else { return nil }
         var (members, voters) = (members, voterSets.voters + [id])
-        switch members[slot].prospect {
+        switch members[slot].pendingPromotion {
         case .none: return nil
-        case .voter: members[slot].prospect = .none
+        case .voter: members[slot].pendingPromotion = .none
         case .successor(let other):
             // Other learners that were meant to replace the same voter stay learners.
-            for slot in members.indices where members[slot].prospect == .successor(of: other) {
-                members[slot].prospect = .none
+            for slot in members.indices
+            where members[slot].pendingPromotion == .successor(of: other) {
+                members[slot].pendingPromotion = .none
             }
             members.removeAll { $0.id == other }
             voters.removeAll { $0 == other }

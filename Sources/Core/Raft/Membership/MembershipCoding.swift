@@ -19,7 +19,7 @@ extension ClusterMembership {
     package static let textBytesMax = 300
 
     /// Which sets of voters a member is in. Only joint consensus has two sets.
-    private enum Part: UInt8 {
+    private enum VotingStatus: UInt8 {
         case learner = 0
         case voter = 1
         case outgoingVoter = 2
@@ -37,10 +37,10 @@ extension ClusterMembership {
         writer.u8(UInt8(members.count))
         for member in members {
             writer.u16(member.id.rawValue)
-            writer.u8(part(of: member.id).rawValue)
+            writer.u8(votingStatus(of: member.id).rawValue)
             writer.u64((member.incarnation ?? .zero).rawValue)
             let (promotion, predecessor): (UInt8, UInt16) =
-                switch member.prospect {
+                switch member.pendingPromotion {
                 case .none: (0, 0)
                 case .voter: (1, 0)
                 case .successor(let other): (2, other.rawValue)
@@ -53,7 +53,7 @@ extension ClusterMembership {
         return writer.bytes
     }
 
-    private func part(of id: NodeID) -> Part {
+    private func votingStatus(of id: NodeID) -> VotingStatus {
         switch (voterSets.voters.contains(id), voterSets.outgoingVoters.contains(id)) {
         case (true, true): .bothVoters
         case (true, false): .voter
@@ -83,14 +83,16 @@ extension ClusterMembership {
         var (members, voters, outgoingVoters): ([Member], [NodeID], [NodeID]) = ([], [], [])
         for _ in 0..<(try reader.u8()) {
             let id = NodeID(try reader.u16())
-            guard id.rawValue > 0, let part = Part(rawValue: try reader.u8()) else { return nil }
+            guard id.rawValue > 0, let part = VotingStatus(rawValue: try reader.u8()) else {
+                return nil
+            }
             if part == .voter || part == .bothVoters { voters.append(id) }
             if part == .outgoingVoter || part == .bothVoters { outgoingVoters.append(id) }
             var member = Member(id: id, incarnation: Incarnation(try reader.u64()))
             let (promotion, predecessor) = (try reader.u8(), NodeID(try reader.u16()))
             guard promotion <= 2 else { return nil }
-            if promotion == 1 { member.prospect = .voter }
-            if promotion == 2 { member.prospect = .successor(of: predecessor) }
+            if promotion == 1 { member.pendingPromotion = .voter }
+            if promotion == 2 { member.pendingPromotion = .successor(of: predecessor) }
             let contact = Contact(
                 raftAddress: try reader.string(max: textBytesMax),
                 httpURL: try reader.string(max: textBytesMax))

@@ -29,7 +29,7 @@ extension Raft {
         if let transfer = state.leading.transfer { throw .transferring(to: transfer.target) }
         // A new leader doesn't know yet which members respond.
         guard mayChangeMembers, state.leading.ticks >= configuration.responseTicks else {
-            throw .underWay
+            throw .changeInProgress
         }
         if case .add(let new) = change, let known = membership[new.id],
             known.incarnation != new.incarnation, isResponding(new.id)
@@ -43,12 +43,12 @@ extension Raft {
             target = target.completed(by: configuration.contacts)
         }
         guard target != membership else { return nil }
-        guard target.voterSets.hasQuorum({ isSound($0) }) else {
+        guard target.voterSets.hasQuorum({ isRespondingWithGoodClock($0) }) else {
             let voters = target.voterSets.voters
             let silent = voters.filter { !isResponding($0) }
             // Distant members may not have answered this leader yet.
             guard silent.isEmpty || state.leading.ticks >= configuration.electionTicksMax
-            else { throw .underWay }
+            else { throw .changeInProgress }
             throw .noQuorum(silent: silent, skewed: voters.filter(skewedMembers.contains))
         }
         guard let position = appendStep(toward: target, effects: &effects) else {
@@ -66,7 +66,7 @@ extension Raft {
     }
 
     /// Whether the member responds and has a clock near this leader's.
-    private func isSound(_ member: NodeID) -> Bool {
+    private func isRespondingWithGoodClock(_ member: NodeID) -> Bool {
         isResponding(member) && !skewedMembers.contains(member)
     }
 
@@ -88,7 +88,7 @@ extension Raft {
         var staysVoter = next.hasVoter(configuration.instance)
         plant(.leaderRemovesItself) { staysVoter = true }
         guard staysVoter else {
-            handOver(to: target.voterSets.voters, effects: &effects)
+            transferLeadership(toOneOf: target.voterSets.voters, effects: &effects)
             return nil
         }
         defer { issueWrite(&effects) }
@@ -96,14 +96,14 @@ extension Raft {
             index: log.last.index.next, term: term, kind: .configuration, data: next.encoded)
         state.leading.uncommittedBytes += entry.bytes
         appendToLog([entry])
-        state.leading.renewPeers(membership, since: former, next: entry.index, configuration)
+        state.leading.updatePeers(membership, since: former, next: entry.index, configuration)
         replicateToAll(&effects)
         return entry.position
     }
 
     /// Starts a leadership transfer to one of `voters`. After a failed transfer, this leader
     /// continues for a while before it tries another successor.
-    private mutating func handOver(to voters: [NodeID], effects: inout RaftEffects) {
+    private mutating func transferLeadership(toOneOf voters: [NodeID], effects: inout RaftEffects) {
         guard state.leading.transferPauseTicks == 0,
             let successor = bestSuccessor(where: voters.contains)
         else { return }
@@ -130,12 +130,14 @@ extension Raft {
 
     /// The first entry of a leadership. It is empty, except for a cluster's very first entry, which
     /// names the incarnations that bootstrapped the cluster. Nil if not all of them are known.
-    var openingEntry: Entry? {
+    var termStartEntry: Entry? {
         let index = log.last.index.next
         guard !membership.isBootstrapped else {
             return Entry(index: index, term: term, kind: .noop, data: [])
         }
-        return membership.bootstrapped(by: unnamed.map(\.instance) + [configuration.instance]).map {
+        return membership.bootstrapped(
+            by: unknownIncarnations.map(\.instance) + [configuration.instance]
+        ).map {
             Entry(index: index, term: term, kind: .configuration, data: $0.encoded)
         }
     }
@@ -154,37 +156,38 @@ extension Raft {
         guard let membership = ClusterMembership(decoding: entry.data) else {
             invariantFailure("INV-13: the membership of \(entry.position) can't be read")
         }
-        memberships.append(PlacedMembership(index: entry.index, membership: membership))
-        unnamed.removeAll {
-            membership.names($0.instance) || !membership.voterSets.contains($0.instance.node)
+        memberships.append(IndexedMembership(index: entry.index, membership: membership))
+        unknownIncarnations.removeAll {
+            membership.hasMember($0.instance) || !membership.voterSets.contains($0.instance.node)
         }
     }
 
     /// Called when the host is connected to this incarnation of a node.
     /// - Parameter bootstrapNode: the bootstrap node that the other node reports. Nil if its log is
     ///   still empty.
-    package mutating func noteConnection(with instance: NodeInstance, bootstrapNode: NodeInstance?)
+    package mutating func recordHandshake(with instance: NodeInstance, bootstrapNode: NodeInstance?)
     {
-        noteInstance(instance)
-        for slot in unnamed.indices where unnamed[slot].instance == instance {
-            unnamed[slot].hasLog = bootstrapNode != nil
+        recordIncarnation(instance)
+        for slot in unknownIncarnations.indices where unknownIncarnations[slot].instance == instance
+        {
+            unknownIncarnations[slot].hasLog = bootstrapNode != nil
         }
     }
 
     /// Called when the host has heard from this incarnation of a node.
-    package mutating func noteInstance(_ instance: NodeInstance) {
-        if unnamed.contains(where: { $0.instance == instance }) { return }
-        unnamed.removeAll { $0.instance.node == instance.node }
-        let isNamed = membership.isBootstrapped && membership.names(instance)
+    package mutating func recordIncarnation(_ instance: NodeInstance) {
+        if unknownIncarnations.contains(where: { $0.instance == instance }) { return }
+        unknownIncarnations.removeAll { $0.instance.node == instance.node }
+        let isNamed = membership.isBootstrapped && membership.hasMember(instance)
         if !isNamed, voterSets.contains(instance.node) {
-            unnamed.append(UnnamedInstance(instance: instance))
+            unknownIncarnations.append(UnknownIncarnation(instance: instance))
         }
     }
 }
 
 /// An incarnation of a member's node that the membership doesn't list. Either the cluster isn't
 /// bootstrapped yet, or the node was wiped and initialised again.
-struct UnnamedInstance: Sendable {
+struct UnknownIncarnation: Sendable {
     var instance: NodeInstance
     /// Whether the node already has a log. If so, it may be a replaced machine that is running
     /// again.
@@ -195,7 +198,7 @@ struct UnnamedInstance: Sendable {
 extension Raft {
     /// Leaves joint consensus, or promotes a learner, or adds a wiped member again.
     mutating func proceedWithMembers(_ effects: inout RaftEffects) {
-        if !voterSets.learners.isEmpty { watchLearners() }
+        if !voterSets.learners.isEmpty { trackLearnerCatchUp() }
         guard hasCommittedInTerm, memberships.newest.index <= commitIndex,
             state.leading.transfer == nil
         else { return }
@@ -203,7 +206,7 @@ extension Raft {
             appendStep(toward: membership.withoutOutgoingVoters, effects: &effects)
         } else if let target = nextPromotion {
             appendStep(toward: target, effects: &effects)
-        } else if let instance = nextReturn {
+        } else if let instance = nextReturningIncarnation {
             // A member was wiped and initialised again. Once its old incarnation is silent, the new
             // one joins as a learner in its place.
             let member = Member(id: instance.node, incarnation: instance.incarnation)
@@ -211,11 +214,11 @@ extension Raft {
         }
     }
 
-    private mutating func watchLearners() {
+    private mutating func trackLearnerCatchUp() {
         for slot in state.leading.peers.indices
         where voterSets.learners.contains(state.leading.peers[slot].id) {
             state.leading.peers[slot].catchUp.tick(
-                match: state.leading.peers[slot].match, last: log.last.index,
+                match: state.leading.peers[slot].matchIndex, last: log.last.index,
                 ticksMax: configuration.electionTicksMax)
         }
     }
@@ -226,7 +229,7 @@ extension Raft {
             guard let slot = state.leading.slot(of: learner),
                 state.leading.peers[slot].catchUp.keepsPace,
                 let target = membership.promoting(learner),
-                target.voterSets.hasQuorum({ isSound($0) })
+                target.voterSets.hasQuorum({ isRespondingWithGoodClock($0) })
             else { continue }
             return target
         }
@@ -234,12 +237,14 @@ extension Raft {
     }
 
     /// An unknown incarnation that may now replace its node's old incarnation in the membership.
-    private var nextReturn: NodeInstance? { unnamed.first { mayReplace($0) }?.instance }
+    private var nextReturningIncarnation: NodeInstance? {
+        unknownIncarnations.first { mayReplace($0) }?.instance
+    }
 
     /// Whether the member's old incarnation has been silent for long enough to be replaced. If the
     /// newcomer already has a log, it may be a replaced machine that is running again, so the
     /// current member gets enough time to restart.
-    private func mayReplace(_ newcomer: UnnamedInstance) -> Bool {
+    private func mayReplace(_ newcomer: UnknownIncarnation) -> Bool {
         guard let slot = state.leading.slot(of: newcomer.instance.node) else { return false }
         let timeout = newcomer.hasLog ? Self.restartFactor : 1
         return state.leading.peers[slot].silentTicks > timeout * configuration.electionTicksMax

@@ -15,10 +15,10 @@ package struct VoterSets: Hashable, Sendable {
     package let learners: [NodeID]
     /// Voters and learners, sorted.
     package let members: [NodeID]
-    package let assent: Assent
+    package let quorumRule: QuorumRule
 
     /// How many voters make a quorum.
-    package enum Assent: Hashable, Sendable {
+    package enum QuorumRule: Hashable, Sendable {
         case majority
         /// Applies until the cluster is bootstrapped. See `ClusterMembership.bootstrap`.
         case unanimity
@@ -32,7 +32,7 @@ package struct VoterSets: Hashable, Sendable {
     /// The lists may come in any order.
     package init(
         voters: [NodeID], outgoingVoters: [NodeID] = [], learners: [NodeID] = [],
-        assent: Assent = .majority
+        quorumRule: QuorumRule = .majority
     ) throws(MembershipError) {
         guard !voters.isEmpty else { throw .noVoters }
         for set in [voters, outgoingVoters] where set.count > Self.votersMax {
@@ -49,13 +49,13 @@ package struct VoterSets: Hashable, Sendable {
         }
         let electorate = (voters + outgoingVoters.filter { !voters.contains($0) }).sorted()
         members = (electorate + learners).sorted()
-        self.assent = assent
+        self.quorumRule = quorumRule
         if let both = Self.repeated(in: members) { throw .listedTwice(both) }
     }
 
     private init() {
         (voters, outgoingVoters, learners, members) = ([], [], [], [])
-        assent = .majority
+        quorumRule = .majority
     }
 
     /// No members: the initial value on a node that will join a cluster. Nothing can be decided.
@@ -87,7 +87,7 @@ extension VoterSets {
     /// Whether `isIncluded` is true for a majority of each set of voters or, until the cluster is
     /// bootstrapped, for all voters.
     package func hasQuorum(_ isIncluded: (NodeID) -> Bool) -> Bool {
-        switch assent {
+        switch quorumRule {
         case .majority: hasMajority(isIncluded)
         case .unanimity: voters.allSatisfy(isIncluded)
         }

@@ -12,7 +12,7 @@ struct Leader: Sendable {
     var removedPeers: [Progress] = []
     /// The index of the term's first entry. Until that entry is committed, the leader doesn't know
     /// which other entries are (thesis §6.4), so it answers no reads.
-    let opening: LogIndex
+    let termStartIndex: LogIndex
     /// Ticks since its election.
     var ticks = 0
     var ticksSinceHeartbeat = 0
@@ -26,16 +26,16 @@ struct Leader: Sendable {
     /// Bytes of this term's proposals above the commit index.
     var uncommittedBytes = 0
 
-    init(id: NodeID, peers: [Progress], opening: LogIndex, reads: ReadQueue) {
+    init(id: NodeID, peers: [Progress], termStartIndex: LogIndex, reads: ReadQueue) {
         self.id = id
         self.peers = peers
-        self.opening = opening
+        self.termStartIndex = termStartIndex
         self.reads = reads
     }
 
     /// Called when the members have changed. Members that stay in the same incarnation keep their
     /// progress.
-    mutating func renewPeers(
+    mutating func updatePeers(
         _ membership: ClusterMembership, since former: ClusterMembership, next: LogIndex,
         _ configuration: RaftConfiguration
     ) {
@@ -46,7 +46,7 @@ struct Leader: Sendable {
             {
                 return peers[slot]
             }
-            return Progress(id: member.id, next: next, configuration: configuration)
+            return Progress(id: member.id, nextIndex: next, configuration: configuration)
         }
     }
 
@@ -98,7 +98,7 @@ struct Leader: Sendable {
     /// The index up to which a quorum has the log on disk. `own` is this leader's own index.
     func indexReachedByQuorum(_ voterSets: VoterSets, own: LogIndex) -> LogIndex {
         voterSets.indexReachedByQuorum { voter in
-            voter == id ? own : slot(of: voter).map { peers[$0].match } ?? .zero
+            voter == id ? own : slot(of: voter).map { peers[$0].matchIndex } ?? .zero
         }
     }
 }

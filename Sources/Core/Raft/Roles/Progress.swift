@@ -47,9 +47,9 @@ struct Progress: Sendable {
 
     let id: NodeID
     /// The member's log is known to match durably up to here. INV-05: matchIndex < nextIndex.
-    private(set) var match = LogIndex.zero
+    private(set) var matchIndex = LogIndex.zero
     /// The next entry to send.
-    private(set) var next: LogIndex
+    private(set) var nextIndex: LogIndex
     private(set) var phase = Phase.probing
     /// The first index of a `LogFetch` that the host has not answered yet.
     private(set) var fetching: LogIndex?
@@ -62,9 +62,9 @@ struct Progress: Sendable {
     /// Decides when a learner may be promoted. Unused for voters.
     var catchUp = CatchUp()
 
-    init(id: NodeID, next: LogIndex, configuration: RaftConfiguration) {
+    init(id: NodeID, nextIndex: LogIndex, configuration: RaftConfiguration) {
         self.id = id
-        self.next = next
+        self.nextIndex = nextIndex
         inflights = Inflights(
             messagesMax: configuration.inflightMessagesMax,
             bytesMax: configuration.inflightBytesMax)
@@ -77,18 +77,18 @@ struct Progress: Sendable {
         withoutEntries: WithoutEntries
     ) -> Step {
         guard fetching == nil, phase != .probed else { return .wait }
-        guard next > log.base.index else {
+        guard nextIndex > log.base.index else {
             phase = .probed
             inflights.removeAll()
             return .offer(log.base)
         }
         var entries: [Entry] = []
-        if next <= log.last.index, !isWindowFull {
-            guard log.tail.contains(next) else {
-                fetching = next
-                return .fetch(LogFetch(peer: id, from: next, bytesMax: bytesMax))
+        if nextIndex <= log.last.index, !isWindowFull {
+            guard log.tail.contains(nextIndex) else {
+                fetching = nextIndex
+                return .fetch(LogFetch(peer: id, from: nextIndex, bytesMax: bytesMax))
             }
-            entries = log.tail.batch(from: next, bytesMax: bytesMax)
+            entries = log.tail.batch(from: nextIndex, bytesMax: bytesMax)
         }
         if entries.isEmpty {
             switch withoutEntries {
@@ -98,7 +98,7 @@ struct Progress: Sendable {
                     return .wait
                 }
                 commitSent = commit
-                return .commitIndex(min(match, commit))
+                return .commitIndex(min(matchIndex, commit))
             }
         }
         return .append(send(entries, log, term: term, commit: commit))
@@ -109,7 +109,7 @@ struct Progress: Sendable {
         _ log: LogView, fetched entries: [Entry], term: Term, commit: LogIndex
     ) -> AppendRequest? {
         fetching = nil
-        guard let first = entries.first, first.index == next, phase != .probed, !isWindowFull
+        guard let first = entries.first, first.index == nextIndex, phase != .probed, !isWindowFull
         else { return nil }
         return send(entries, log, term: term, commit: commit)
     }
@@ -119,16 +119,16 @@ struct Progress: Sendable {
     private mutating func send(
         _ entries: [Entry], _ log: LogView, term: Term, commit: LogIndex
     ) -> AppendRequest {
-        let previous = next.previous
+        let previous = nextIndex.previous
         guard let previousTerm = log.term(at: previous) else {
-            invariantFailure("INV-05: \(id) next is \(next), log is \(log.base)...\(log.last)")
+            invariantFailure("INV-05: \(id) next is \(nextIndex), log is \(log.base)...\(log.last)")
         }
         commitSent = commit
         switch phase {
         case .probing, .probed: phase = .probed
         case .replicating:
             if let last = entries.last?.index {
-                next = last.next
+                nextIndex = last.next
                 inflights.add(last: last, bytes: entries.reduce(0) { $0 + $1.bytes })
             }
         }
@@ -140,37 +140,37 @@ struct Progress: Sendable {
     /// The member's log matches the leader's up to `index`. Late and repeated answers change
     /// nothing.
     mutating func accept(_ index: LogIndex) {
-        guard index >= match else { return }
-        match = index
+        guard index >= matchIndex else { return }
+        matchIndex = index
         switch phase {
         case .probing, .probed:
-            next = index.next
+            nextIndex = index.next
             phase = .replicating
         case .replicating:
-            next = max(next, index.next)
+            nextIndex = max(nextIndex, index.next)
             inflights.free(through: index)
         }
-        invariant(match < next, "INV-05: \(id) match \(match), next \(next)")
+        invariant(matchIndex < nextIndex, "INV-05: \(id) match \(matchIndex), next \(nextIndex)")
     }
 
     /// The member has no matching entry at `previous`, and nothing beyond `hint` can match.
     mutating func reject(previous: LogIndex, hint: LogPosition, log: LogView) {
         switch phase {
         case .probing, .probed:
-            guard previous == next.previous, previous > match else { return }
+            guard previous == nextIndex.previous, previous > matchIndex else { return }
             // Below the log's base, no terms can be compared and no entries sent.
             let end = hint.index < log.base.index ? hint.index : log.newest(atMost: hint).index
-            next = max(match.next, min(previous, end.next))
+            nextIndex = max(matchIndex.next, min(previous, end.next))
         case .replicating:
-            guard previous > match else { return }
-            next = match.next
+            guard previous > matchIndex else { return }
+            nextIndex = matchIndex.next
             inflights.removeAll()
         }
         phase = .probing
     }
 
     /// The member answered a heartbeat, so everything sent before has arrived or is lost.
-    mutating func answer(_ round: ReadRound) {
+    mutating func didAnswerHeartbeat(_ round: ReadRound) {
         answeredRound = max(answeredRound, round)
         if phase == .probed { phase = .probing }
     }
@@ -186,12 +186,12 @@ package struct PeerStatus: Hashable, Sendable {
     }
     package let id: NodeID
     /// The member's log is known to match durably up to here.
-    package let match: LogIndex
+    package let matchIndex: LogIndex
     package let health: Health
 
-    package init(id: NodeID, match: LogIndex, health: Health) {
+    package init(id: NodeID, matchIndex: LogIndex, health: Health) {
         self.id = id
-        self.match = match
+        self.matchIndex = matchIndex
         self.health = health
     }
 }

@@ -44,7 +44,7 @@ extension Raft {
     /// that dies, so the leader's followers needn't wait for a whole election timeout. They notice
     /// at the same moment, and campaign in the order of their ids so that votes don't split. If
     /// only this node's connection broke, the others still hear the leader and reject the pre-vote.
-    package mutating func noteDisconnection(from peer: NodeID) {
+    package mutating func peerDidDisconnect(_ peer: NodeID) {
         guard role == .follower(leader: peer) else { return }
         let earlier = voterSets.members.count { $0 < id && $0 != peer && voterSets.isVoter($0) }
         timer.shorten(to: configuration.disconnectTicks + earlier * configuration.heartbeatTicks)
@@ -53,14 +53,16 @@ extension Raft {
     /// A node that is not a voter according to its own log needn't campaign. It receives the entry
     /// that removes it only once that entry is committed, so others have everything that it has
     /// (`Raft+Members.swift`).
-    var mayCampaign: Bool { eligibility == .full && isVoter && doubtAllowsVote(for: electoralLast) }
+    var mayCampaign: Bool {
+        eligibility == .full && isVoter && doubtAllowsVote(for: lastPositionForVoting)
+    }
 
     /// Starts the next term and votes for this node in it. The requests are sent, and its own vote
     /// counts, once the term and vote are on disk.
     mutating func becomeCandidate(_ kind: VoteKind, effects: inout RaftEffects) {
         timer = ElectionTimer(configuration, random: &random)
         hardState = HardState(term: term.next, vote: id)
-        recordVote(for: electoralLast)
+        recordVote(for: lastPositionForVoting)
         writeTracker.stage(hardState)
         awaitingSync.removeAll()
         become(.candidate(Tally(), kind))
@@ -71,7 +73,7 @@ extension Raft {
         _ kind: VoteKind, term: Term, effects: inout RaftEffects
     ) {
         let request = Message.voteRequest(
-            VoteRequest(kind: kind, term: term, last: electoralLast))
+            VoteRequest(kind: kind, term: term, last: lastPositionForVoting))
         for member in voterSets.members where member != id && voterSets.isVoter(member) {
             send(request, to: member, effects: &effects)
         }
@@ -79,7 +81,7 @@ extension Raft {
 
     /// The end of the log, as elections compare it (`lastLogTerm` and `lastLogIndex`). If the log
     /// has only the entries of a restored backup, it counts as empty.
-    package var electoralLast: LogPosition { hasOnlyRestoredEntries ? .zero : log.last }
+    package var lastPositionForVoting: LogPosition { hasOnlyRestoredEntries ? .zero : log.last }
 
     mutating func countOwnVote(_ effects: inout RaftEffects) {
         guard writeTracker.isHardStateSynced else { return }
@@ -126,7 +128,7 @@ extension Raft {
     }
 
     /// Whether this node heard from a leader too recently to help replace it (leader stickiness).
-    func hasLeader(against kind: VoteKind) -> Bool {
+    func sticksToLeader(against kind: VoteKind) -> Bool {
         guard kind != .transfer else { return false }
         switch state {
         case .follower(let leader):
@@ -146,11 +148,11 @@ extension Raft {
         _ request: VoteRequest, from candidate: NodeID, effects: inout RaftEffects
     ) {
         // The election restriction (Raft paper §5.4.1).
-        var isUpToDate = request.last >= electoralLast
+        var isUpToDate = request.last >= lastPositionForVoting
         plant(.staleLogElected) { isUpToDate = true }
         let mayStartSecondCluster = request.last == .zero && membership.members.isEmpty
         let mayGrant =
-            !hasLeader(against: request.kind) && isUpToDate && !mayStartSecondCluster
+            !sticksToLeader(against: request.kind) && isUpToDate && !mayStartSecondCluster
             && doubtAllowsVote(for: request.last)
         switch request.kind {
         case .preVote:

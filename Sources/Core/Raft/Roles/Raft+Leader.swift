@@ -87,15 +87,16 @@ extension Raft {
     }
 
     mutating func becomeLeader(_ effects: inout RaftEffects) {
-        guard let firstEntry = openingEntry else {
+        guard let firstEntry = termStartEntry else {
             return becomeFollower(of: nil, effects: &effects)
         }
         appendToLog([firstEntry])
         let peers = voterSets.members.filter { $0 != id }.map {
-            Progress(id: $0, next: firstEntry.index, configuration: configuration)
+            Progress(id: $0, nextIndex: firstEntry.index, configuration: configuration)
         }
         let reads = ReadQueue(waitingMax: configuration.waitingReadsMax)
-        become(.leader(Leader(id: id, peers: peers, opening: firstEntry.index, reads: reads)))
+        become(
+            .leader(Leader(id: id, peers: peers, termStartIndex: firstEntry.index, reads: reads)))
         replicateToAll(&effects)
     }
 
@@ -126,7 +127,7 @@ extension Raft {
     /// Bytes of this term's proposals in a range of the log. These entries are still in memory,
     /// because only committed entries are removed from it.
     private func proposedBytes(after: LogIndex, through: LogIndex) -> Int {
-        let from = max(after, state.leading.opening).next
+        let from = max(after, state.leading.termStartIndex).next
         guard from <= through else { return 0 }
         return log.tail[from, through.next].reduce(0) { $0 + $1.bytes }
     }
@@ -157,7 +158,7 @@ extension Raft {
                 && isFit($0.id)
         }
         let untried = voters.filter { !leader.failedSuccessors.contains($0.id) }
-        return untried.max { $0.match < $1.match }?.id
+        return untried.max { $0.matchIndex < $1.matchIndex }?.id
             ?? leader.failedSuccessors.first { id in voters.contains { $0.id == id } }
     }
 
@@ -165,7 +166,7 @@ extension Raft {
     mutating func proceedWithTransfer(_ effects: inout RaftEffects) {
         guard var transfer = state.leading.transfer, transfer.stage == .catchingUp,
             let slot = state.leading.slot(of: transfer.target),
-            state.leading.peers[slot].match == log.last.index
+            state.leading.peers[slot].matchIndex == log.last.index
         else { return }
         transfer.stage = .asked
         state.leading.transfer = transfer

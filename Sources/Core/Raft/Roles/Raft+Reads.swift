@@ -64,7 +64,7 @@ extension Raft {
 
     /// If a quorum has answered the current round, ends it and starts the next.
     mutating func confirmReads(_ effects: inout RaftEffects) {
-        if let number = state.leading.reads.underWay?.number {
+        if let number = state.leading.reads.inFlight?.number {
             var isConfirmed = state.leading.hasQuorum(voterSets) { $0.answeredRound >= number }
             plant(.readWithoutQuorum) {
                 isConfirmed = state.leading.hasQuorum(voterSets) { _ in true }
@@ -110,7 +110,7 @@ struct ReadQueue: Sendable {
 
     /// The newest round. Every heartbeat carries its number.
     private(set) var newest = ReadRound.zero.next
-    private(set) var underWay: Round?
+    private(set) var inFlight: Round?
     private var waiting: [Reader] = []
     private let waitingMax: Int
 
@@ -123,9 +123,9 @@ struct ReadQueue: Sendable {
         guard waiting.count < waitingMax else { return false }
         waiting.append(reader)
         plant(.readJoinsRound) {
-            guard let round = underWay else { return }
+            guard let round = inFlight else { return }
             waiting.removeLast()
-            underWay = Round(
+            inFlight = Round(
                 number: round.number, index: round.index, readers: round.readers + [reader])
         }
         return true
@@ -133,16 +133,16 @@ struct ReadQueue: Sendable {
 
     /// Starts a round for all waiting reads, unless there are none or a round is in flight.
     mutating func begin(at commit: LogIndex) -> Bool {
-        guard underWay == nil, !waiting.isEmpty else { return false }
+        guard inFlight == nil, !waiting.isEmpty else { return false }
         newest = newest.next
-        underWay = Round(number: newest, index: commit, readers: waiting)
+        inFlight = Round(number: newest, index: commit, readers: waiting)
         waiting = []
         return true
     }
 
     /// Ends the current round, once a quorum has confirmed it.
-    mutating func finish() -> Round? { underWay.take() }
+    mutating func finish() -> Round? { inFlight.take() }
 
     /// All waiting readers, in order, for when leadership is lost.
-    func readers() -> [Reader] { (underWay?.readers ?? []) + waiting }
+    func readers() -> [Reader] { (inFlight?.readers ?? []) + waiting }
 }

@@ -69,7 +69,9 @@ extension Raft {
             log, fetched: Array(usable), term: term, commit: commitIndex)
         if let request { send(.appendRequest(request), to: fetch.peer, effects: &effects) }
         // If nothing could be read, this node tries again when the next heartbeat is answered.
-        if state.leading.peers[slot].next != fetch.from { replicate(to: slot, effects: &effects) }
+        if state.leading.peers[slot].nextIndex != fetch.from {
+            replicate(to: slot, effects: &effects)
+        }
     }
 
     mutating func handle(
@@ -99,7 +101,7 @@ extension Raft {
 
     /// The host can send to this peer again. A leader sends a heartbeat at once, because a follower
     /// that has lost its leader's connection waits only `disconnectTicks` before it campaigns.
-    package mutating func noteLink(to peer: NodeID, effects: inout RaftEffects) {
+    package mutating func peerDidConnect(_ peer: NodeID, effects: inout RaftEffects) {
         guard case .leader = state, let slot = state.leading.slot(of: peer) else { return }
         sendHeartbeat(to: slot, effects: &effects)
     }
@@ -109,7 +111,7 @@ extension Raft {
     private mutating func sendHeartbeat(to slot: Int, effects: inout RaftEffects) {
         let peer = state.leading.peers[slot]
         // A follower may only commit entries that it is known to have (scylladb #10578).
-        var commit = min(peer.match, commitIndex)
+        var commit = min(peer.matchIndex, commitIndex)
         plant(.heartbeatCommitUnbounded) { commit = commitIndex }
         let heartbeat = Heartbeat(term: term, commit: commit, round: state.leading.reads.newest)
         send(.heartbeat(heartbeat), to: peer.id, effects: &effects)
@@ -121,9 +123,9 @@ extension Raft {
         guard response.term == term, case .leader = state,
             let slot = state.leading.slot(of: peer)
         else { return }
-        state.leading.peers[slot].answer(response.round)
+        state.leading.peers[slot].didAnswerHeartbeat(response.round)
         confirmReads(&effects)
-        if state.leading.peers[slot].match < log.last.index {
+        if state.leading.peers[slot].matchIndex < log.last.index {
             var withoutEntries = Progress.WithoutEntries.probe
             plant(.lostWindowNotProbed) { withoutEntries = .commitIndex }
             replicate(to: slot, withoutEntries: withoutEntries, effects: &effects)

@@ -45,7 +45,7 @@ struct ForwardAssembly: Sendable {
     mutating func add(_ chunk: ForwardChunk) throws(ForwardAssemblyError) -> PeerFrame? {
         var payload = chunk.payload
         if chunk.sequence == 0 {
-            if chunk.place == .last {
+            if chunk.position == .last {
                 return try Self.decode(chunk.kind, id: chunk.id, payload: &payload)
             }
             guard open == nil else { throw .interleaved }
@@ -54,7 +54,7 @@ struct ForwardAssembly: Sendable {
         guard var current = open.take(), current.kind == chunk.kind, current.id == chunk.id,
             current.nextSequence == chunk.sequence
         else { throw .outOfOrder }
-        if chunk.place == .more, payload.remaining != ForwardChunk.payloadBytesMax {
+        if chunk.position == .more, payload.remaining != ForwardChunk.payloadBytesMax {
             throw .shortChunk(bytes: payload.remaining)
         }
         guard current.bytes.count + payload.remaining <= ForwardSender.messageBytesMax else {
@@ -65,7 +65,7 @@ struct ForwardAssembly: Sendable {
         } catch {
             throw .malformed(error)
         }
-        switch chunk.place {
+        switch chunk.position {
         case .more:
             current.nextSequence += 1
             open = current

@@ -25,7 +25,7 @@ struct ForwardChunk {
     static let headBytes = 13
 
     /// Whether more chunks follow.
-    enum Place: UInt8 {
+    enum Position: UInt8 {
         case more = 0
         case last = 1
     }
@@ -33,16 +33,16 @@ struct ForwardChunk {
     var kind: ForwardKind
     var id: UInt64
     var sequence: UInt32
-    var place: Place
+    var position: Position
     /// Reads this chunk's part of the payload.
     var payload: ByteReader
 
     static func encodeHead(
-        id: UInt64, sequence: UInt32, place: Place, into writer: inout ByteWriter
+        id: UInt64, sequence: UInt32, position: Position, into writer: inout ByteWriter
     ) {
         writer.u64(id)
         writer.u32(sequence)
-        writer.u8(place.rawValue)
+        writer.u8(position.rawValue)
     }
 
     /// Nil if a field has a value that no sender writes.
@@ -51,11 +51,11 @@ struct ForwardChunk {
     ) throws(ByteReaderError) -> ForwardChunk? {
         let id = try reader.u64()
         let sequence = try reader.u32()
-        let position = Place(rawValue: try reader.u8())
+        let position = Position(rawValue: try reader.u8())
         let payload = reader
         _ = try reader.rawSlice(count: reader.remaining)
         guard let position, payload.remaining <= payloadBytesMax else { return nil }
         return ForwardChunk(
-            kind: kind, id: id, sequence: sequence, place: position, payload: payload)
+            kind: kind, id: id, sequence: sequence, position: position, payload: payload)
     }
 }

@@ -62,10 +62,10 @@ package struct ForwardSender: Sendable {
         guard !waiting.isEmpty else { return }
         let long = waiting[0]
         let end = min(long.sent + ForwardChunk.payloadBytesMax, long.payload.count)
-        let position: ForwardChunk.Place = end == long.payload.count ? .last : .more
+        let position: ForwardChunk.Position = end == long.payload.count ? .last : .more
         encoder.encode(long.kind.frameKind, sentAt: sentAt, into: &buffer) { writer in
             ForwardChunk.encodeHead(
-                id: long.id, sequence: long.sequence, place: position, into: &writer)
+                id: long.id, sequence: long.sequence, position: position, into: &writer)
             writer.raw(long.payload[long.sent..<end])
         }
         switch position {
@@ -84,7 +84,7 @@ package struct ForwardSender: Sendable {
     ) throws(ForwardSendError) {
         if payloadBytes <= ForwardChunk.payloadBytesMax {
             encoder.encode(kind.frameKind, sentAt: sentAt, into: &buffer) { writer in
-                ForwardChunk.encodeHead(id: id, sequence: 0, place: .last, into: &writer)
+                ForwardChunk.encodeHead(id: id, sequence: 0, position: .last, into: &writer)
                 payload(&writer)
             }
             return

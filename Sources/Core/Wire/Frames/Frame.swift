@@ -121,7 +121,7 @@ extension FrameError: CustomStringConvertible {
             "its authentication code is wrong; it was changed in transit, or arrived out of order"
         case .clockOutOfRange: "its sender's clock is centuries off"
         case .malformed(let error): "\(error)"
-        case .invalidField(let kind): "a field of its \(kind.words) has an invalid value"
+        case .invalidField(let kind): "a field of its \(kind.displayName) has an invalid value"
         case .forward(let error): "\(error)"
         }
     }
@@ -137,7 +137,7 @@ package enum FrameKind: UInt8, Sendable {
     case snapshotPiece = 6
     case health = 7
 
-    fileprivate var words: String {
+    fileprivate var displayName: String {
         switch self {
         case .raft: "Raft message"
         case .forwardRequest: "forwarded request"

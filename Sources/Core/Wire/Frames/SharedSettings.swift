@@ -5,7 +5,7 @@ import Primitives
 
 /// How long a node's settings keep things, in seconds: an event before it is archived, an event
 /// before it is purged, a change in the feed, and a hold that has ended.
-package struct KeepingTimes: Hashable, Sendable {
+package struct RetentionTimes: Hashable, Sendable {
     package var liveEventSeconds: UInt32
     package var eventSeconds: UInt32
     package var changeSeconds: UInt32
@@ -20,8 +20,8 @@ package struct KeepingTimes: Hashable, Sendable {
     }
 
     /// The longer one of each time.
-    package func joined(with other: KeepingTimes) -> KeepingTimes {
-        KeepingTimes(
+    package func joined(with other: RetentionTimes) -> RetentionTimes {
+        RetentionTimes(
             liveEventSeconds: max(liveEventSeconds, other.liveEventSeconds),
             eventSeconds: max(eventSeconds, other.eventSeconds),
             changeSeconds: max(changeSeconds, other.changeSeconds),
@@ -32,7 +32,7 @@ package struct KeepingTimes: Hashable, Sendable {
 /// A node's values of the settings that all members should share. Part of the gossip from
 /// protocol 8.
 package struct SharedSettings: Hashable, Sendable {
-    package var times: KeepingTimes
+    package var times: RetentionTimes
     /// Whether the node has yet to learn another member's `times`.
     package var lacksTimes: Bool
     /// A hash of each setting, in an order to which later versions only append.
@@ -42,7 +42,7 @@ package struct SharedSettings: Hashable, Sendable {
     /// report of memory begins, so a reader can tell which part comes next.
     static let tag = UInt8.max
 
-    package init(times: KeepingTimes, lacksTimes: Bool, digests: [UInt64]) {
+    package init(times: RetentionTimes, lacksTimes: Bool, digests: [UInt64]) {
         (self.times, self.lacksTimes, self.digests) = (times, lacksTimes, digests)
     }
 
@@ -59,7 +59,7 @@ package struct SharedSettings: Hashable, Sendable {
 
     /// Reads what follows the tag. Nil if a field has a value that no sender writes.
     static func decode(from reader: inout ByteReader) throws(ByteReaderError) -> SharedSettings? {
-        let times = try KeepingTimes(
+        let times = try RetentionTimes(
             liveEventSeconds: reader.u32(), eventSeconds: reader.u32(),
             changeSeconds: reader.u32(), endedHoldSeconds: reader.u32())
         let lacksTimes = try reader.u8()

@@ -45,7 +45,7 @@ package struct PeerSession: Hashable, Sendable {
     /// Whether the acceptor acknowledges arriving bytes now and then with a `receipt`, so that the
     /// initiator notices a dead connection. Earlier protocols close a connection on which the
     /// acceptor sends anything.
-    package var hasReceipts: Bool { version >= ProtocolVersionRange.receipted }
+    package var hasReceipts: Bool { version >= ProtocolVersionRange.withReceipts }
 
     /// ASCII's ACK. It needs no authentication code, because a forged receipt only keeps a dead
     /// connection open, and anyone who can forge one can also block the next connection.

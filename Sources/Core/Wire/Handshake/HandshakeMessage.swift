@@ -18,18 +18,18 @@ package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible
     package static let authenticated: UInt8 = 5
     /// Frames are those of protocol 5, and the acceptor sends receipts for them. Gossip also
     /// reports memory.
-    package static let receipted: UInt8 = 6
+    package static let withReceipts: UInt8 = 6
     /// Peers also send each other health reports.
-    package static let reporting: UInt8 = 7
+    package static let withHealthReports: UInt8 = 7
     /// Gossip also has the settings that all members should share.
-    package static let comparing: UInt8 = 8
+    package static let withSharedSettings: UInt8 = 8
     /// Gossip also says where the sender's log ends.
-    package static let doubting: UInt8 = 9
+    package static let withLogReports: UInt8 = 9
 
     /// The versions that Holdfast 0.1 speaks.
-    package static let released = ProtocolVersionRange(oldest: checksummed, newest: checksummed)
+    package static let firstRelease = ProtocolVersionRange(oldest: checksummed, newest: checksummed)
     /// The versions that this program speaks.
-    package static let supported = ProtocolVersionRange(oldest: checksummed, newest: doubting)
+    package static let supported = ProtocolVersionRange(oldest: checksummed, newest: withLogReports)
 
     package var description: String { oldest == newest ? "\(newest)" : "\(oldest) to \(newest)" }
 

@@ -123,16 +123,16 @@ package struct ProviderArguments {
 
     package init(_ arguments: ParsedArguments) throws(UsageError) {
         listen = try arguments.addresses("--listen")
-        directory = try arguments.needed("--dir")
-        webhookSecretFile = try arguments.needed("--webhook-secret-file")
+        directory = try arguments.required("--dir")
+        webhookSecretFile = try arguments.required("--webhook-secret-file")
         webhookURLs = try arguments.webhookURLs("--webhook-url")
     }
 
     /// Parses the arguments of `holdfast-payments simulated`.
     package init(ofPaymentProgram arguments: ParsedArguments) throws(UsageError) {
         listen = try arguments.addresses("--listen")
-        directory = try arguments.needed("--dir")
-        webhookSecretFile = try arguments.needed("--node-secret-file")
+        directory = try arguments.required("--dir")
+        webhookSecretFile = try arguments.required("--node-secret-file")
         webhookURLs = try arguments.webhookURLs("--node", path: "/payments/webhooks/simulated")
         namesNodes = true
     }

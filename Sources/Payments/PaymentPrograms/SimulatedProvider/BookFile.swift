@@ -181,10 +181,10 @@ extension ProviderBook.Record: BookRecord {
         switch self {
         case .created(let payment):
             object.field("type", "created")
-            payment.shown.writeProviderPayment(to: &object)
+            payment.visible.writeProviderPayment(to: &object)
             object.field("token", payment.token)
             object.field("created_ms", payment.createdAt.rawValue)
-        case .moved(let reference, let status, let dueAt):
+        case .statusChanged(let reference, let status, let dueAt):
             object.field("type", "moved")
             object.field("payment_id", reference)
             object.field("status", status.rawValue)
@@ -192,7 +192,7 @@ extension ProviderBook.Record: BookRecord {
         case .refunded(let refund):
             object.field("type", "refunded")
             refund.writeProviderRefund(to: &object)
-        case .refundMoved(let id, let status):
+        case .refundStatusChanged(let id, let status):
             object.field("type", "refund_moved")
             object.field("refund_id", id)
             object.field("status", status.rawValue)
@@ -206,12 +206,12 @@ extension ProviderBook.Record: BookRecord {
                 let created = value["created_ms"]?.integer
             else { return nil }
             self = .created(
-                ProviderBook.Payment(shown: shown, token: token, createdAt: WallTime(created)))
+                ProviderBook.Payment(visible: shown, token: token, createdAt: WallTime(created)))
         case "moved":
             guard let reference = value["payment_id"]?.text,
                 let status = value["status"]?.text.flatMap(ProviderPayment.Status.init(rawValue:))
             else { return nil }
-            self = .moved(
+            self = .statusChanged(
                 reference: reference, status, dueAt: value["due_ms"]?.integer.map { WallTime($0) })
         case "refunded":
             guard let refund = ProviderRefund(value), !refund.paymentReference.isEmpty else {
@@ -222,7 +222,7 @@ extension ProviderBook.Record: BookRecord {
             guard let id = value["refund_id"]?.text,
                 let status = value["status"]?.text.flatMap(ProviderRefund.Status.init(rawValue:))
             else { return nil }
-            self = .refundMoved(id: id, status)
+            self = .refundStatusChanged(id: id, status)
         default:
             return nil
         }

@@ -33,7 +33,7 @@ enum ChargeReport {
 
     /// The one charge of a payment, or none.
     static func charge(ofPayment id: String, _ book: ProviderBook) -> HTTPResponse {
-        let payment = book.payment(id: id)?.shown
+        let payment = book.payment(id: id)?.visible
         return .json { report in
             writeReport(
                 [payment].compactMap(\.self).filter { $0.status == .succeeded }, to: &report)

@@ -9,7 +9,7 @@ import Primitives
 struct ProviderBook {
     struct Payment: Hashable {
         /// The payment as nodes see it.
-        var shown: ProviderPayment
+        var visible: ProviderPayment
         /// Determines the payment's behaviour, as `PaymentToken` reads it.
         var token: String
         var createdAt: WallTime
@@ -22,10 +22,10 @@ struct ProviderBook {
     enum Record: Hashable {
         case created(Payment)
         /// A payment's status has changed.
-        case moved(reference: String, ProviderPayment.Status, dueAt: WallTime?)
+        case statusChanged(reference: String, ProviderPayment.Status, dueAt: WallTime?)
         case refunded(ProviderRefund)
         /// A refund's status has changed.
-        case refundMoved(id: String, ProviderRefund.Status)
+        case refundStatusChanged(id: String, ProviderRefund.Status)
     }
 
     /// The total charges in one currency.
@@ -57,26 +57,26 @@ struct ProviderBook {
     }
 
     /// Every payment that took money, in order of capture.
-    var charges: some Sequence<ProviderPayment> { charged.lazy.map { payments[$0].shown } }
+    var charges: some Sequence<ProviderPayment> { charged.lazy.map { payments[$0].visible } }
 
     /// Applies a record. All earlier records must have been applied.
     mutating func apply(_ record: Record) {
         switch record {
         case .created(let payment):
             invariant(
-                slotByReference[payment.shown.reference] == nil
-                    && slotByID[payment.shown.id] == nil,
-                "INV-60: payment \(payment.shown) is in the provider's book already")
-            slotByReference[payment.shown.reference] = payments.count
-            slotByID[payment.shown.id] = payments.count
+                slotByReference[payment.visible.reference] == nil
+                    && slotByID[payment.visible.id] == nil,
+                "INV-60: payment \(payment.visible) is in the provider's book already")
+            slotByReference[payment.visible.reference] = payments.count
+            slotByID[payment.visible.id] = payments.count
             payments.append(payment)
-        case .moved(let reference, let status, let dueAt):
+        case .statusChanged(let reference, let status, let dueAt):
             let slot = slot(of: reference)
             invariant(
-                !payments[slot].shown.status.isFinal,
-                "INV-61: payment \(payments[slot].shown) becomes \(status.rawValue)")
-            if payments[slot].shown.status == .requiresAction { payments[slot].hasActed = true }
-            payments[slot].shown.status = status
+                !payments[slot].visible.status.isFinal,
+                "INV-61: payment \(payments[slot].visible) becomes \(status.rawValue)")
+            if payments[slot].visible.status == .requiresAction { payments[slot].hasActed = true }
+            payments[slot].visible.status = status
             payments[slot].dueAt = dueAt
             if status == .succeeded { charge(slot) }
         case .refunded(let refund):
@@ -84,7 +84,7 @@ struct ProviderBook {
             refunds[refund.id] = refund
             refundIDs[refund.paymentReference, default: []].append(refund.id)
             addRefunded(refund.amount, of: refund)
-        case .refundMoved(let id, let status):
+        case .refundStatusChanged(let id, let status):
             guard let refund = refunds[id] else {
                 invariantFailure("INV-60: refund \(id) is not in the provider's book")
             }
@@ -95,15 +95,15 @@ struct ProviderBook {
 
     private mutating func addRefunded(_ amount: Int64, of refund: ProviderRefund) {
         let slot = slot(of: refund.paymentReference)
-        payments[slot].shown.amountRefunded += amount
-        totals[totalsSlot(of: payments[slot].shown.currency)].amountRefunded += amount
+        payments[slot].visible.amountRefunded += amount
+        totals[totalsSlot(of: payments[slot].visible.currency)].amountRefunded += amount
     }
 
     private mutating func charge(_ slot: Int) {
         charged.append(slot)
-        let index = totalsSlot(of: payments[slot].shown.currency)
+        let index = totalsSlot(of: payments[slot].visible.currency)
         totals[index].count += 1
-        totals[index].amount += payments[slot].shown.amount
+        totals[index].amount += payments[slot].visible.amount
     }
 
     private func slot(of reference: String) -> Int {
@@ -127,7 +127,7 @@ extension ProviderRefund {
     static let partMark: Character = "\t"
 
     /// The refund with the id that nodes know.
-    var shown: ProviderRefund {
+    var visible: ProviderRefund {
         var refund = self
         refund.id = String(id.prefix { $0 != Self.partMark })
         return refund

@@ -36,7 +36,7 @@ package final class ProviderService {
     private var server: HTTPServer<ProviderService>?
     private var random = SecureRandom()
     /// The answers that wait for the next sync.
-    private var answers: [(ResponsePlace, ProviderAnswer)] = []
+    private var answers: [(ResponseSlot, ProviderAnswer)] = []
     /// The confirms of late payments. The limit is the highest `payment_calls_max` of a node.
     private var waiting = PendingConfirms(countMax: 16_384)
 
@@ -127,16 +127,16 @@ package final class ProviderService {
 
     /// Whether requests arrived while the last answers were sent. If so, the next iteration must
     /// not block.
-    var areAnswersDue: Bool { !answers.isEmpty }
+    var hasPendingAnswers: Bool { !answers.isEmpty }
 
     private var timeout: Milliseconds {
-        guard !areAnswersDue else { return .zero }
+        guard !hasPendingAnswers else { return .zero }
         let longest = Milliseconds.seconds(1)
         guard let due = provider.nextDue else { return longest }
         return min(longest, due.milliseconds(since: loop.now) + Milliseconds(1))
     }
 
-    private func send(_ answer: ProviderAnswer, at slot: ResponsePlace) {
+    private func send(_ answer: ProviderAnswer, at slot: ResponseSlot) {
         switch answer {
         case .now(let response): server?.respond(at: slot, with: response)
         case .never: server?.abandon(slot)
@@ -157,7 +157,7 @@ package final class ProviderService {
         guard let payment = provider.book.payment(reference: reference) else {
             invariantFailure("INV-60: somebody waits for unknown payment \(reference)")
         }
-        return .payment(payment.shown)
+        return .payment(payment.visible)
     }
 
     private func answer(_ request: IncomingRequest) throws(ProviderProblem) -> ProviderAnswer {
@@ -175,7 +175,7 @@ package final class ProviderService {
             try request.head.require(.get, .head)
             let provider = JSONValue.Member("provider", .string("simulated"))
             let form = PaymentForm(members: [provider], sources: [])
-            return .now(webhooks.reporting(in: .json { form.writeForm(to: &$0) }))
+            return .now(webhooks.addingIncident(in: .json { form.writeForm(to: &$0) }))
         }
         let isHealth = path.segment(0, is: "healthz")
         guard path.count == 1, isHealth || path.segment(0, is: "charges") else {
@@ -219,7 +219,7 @@ package final class ProviderService {
         }
         // The page itself says if the payment is unknown.
         if request.head.method == .post { _ = try? provider.act(reference, approves: approves) }
-        return .now(BankPage.response(for: provider.book.payment(reference: reference)?.shown))
+        return .now(BankPage.response(for: provider.book.payment(reference: reference)?.visible))
     }
 
     private func newID(_ prefix: String) -> String {
@@ -234,11 +234,11 @@ extension EventLoop {
 }
 
 extension ProviderService: HTTPService {
-    package func screen(_ head: RequestHead, on _: ConnectionID) -> Screening {
+    package func validateHead(_ head: RequestHead, on _: ConnectionID) -> HeadDecision {
         .accept(bodyBytesMax: PaymentRequest.bodyBytesMax)
     }
 
-    package func respond(to request: IncomingRequest, at slot: ResponsePlace) {
+    package func respond(to request: IncomingRequest, at slot: ResponseSlot) {
         do throws(ProviderProblem) {
             answers.append((slot, try answer(request)))
         } catch {
@@ -260,7 +260,7 @@ extension ProviderService: HTTPService {
 /// Confirms that are answered when their late payments settle. They are bounded, because a client
 /// may keep giving up and retrying for as long as a payment is in progress.
 struct PendingConfirms {
-    private var slots: [String: [ResponsePlace]] = [:]
+    private var slots: [String: [ResponseSlot]] = [:]
     private var count = 0
     private let countMax: Int
 
@@ -268,21 +268,21 @@ struct PendingConfirms {
 
     var isFull: Bool { count >= countMax }
 
-    mutating func add(_ slot: ResponsePlace, for reference: String) {
+    mutating func add(_ slot: ResponseSlot, for reference: String) {
         invariant(!isFull, "INV-62: \(count) confirms wait, at most \(countMax) may")
         slots[reference, default: []].append(slot)
         count += 1
     }
 
     /// Takes the confirms that wait for the payment, in order of arrival.
-    mutating func take(_ reference: String) -> [ResponsePlace] {
+    mutating func take(_ reference: String) -> [ResponseSlot] {
         let taken = slots.removeValue(forKey: reference) ?? []
         count -= taken.count
         return taken
     }
 
     /// Takes all waiting confirms.
-    mutating func takeAll() -> [(reference: String, slots: [ResponsePlace])] {
+    mutating func takeAll() -> [(reference: String, slots: [ResponseSlot])] {
         defer { self = PendingConfirms(countMax: countMax) }
         return slots.map { ($0.key, $0.value) }
     }

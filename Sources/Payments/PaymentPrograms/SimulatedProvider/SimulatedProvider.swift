@@ -39,7 +39,7 @@ struct SimulatedProvider<Store: Disk> {
         var book = ProviderBook()
         bookFile = try BookFile(disk: disk, directory: directory) { book.apply($0) }
         self.book = book
-        for payment in book.payments where payment.shown.status == .processing {
+        for payment in book.payments where payment.visible.status == .processing {
             resume(payment, at: now)
         }
         for refund in book.refunds.values.sorted(by: { $0.id < $1.id }) {
@@ -68,7 +68,7 @@ struct SimulatedProvider<Store: Disk> {
     mutating func create(
         _ new: ProviderPayment, token: String, at now: Instant
     ) throws(ProviderProblem) -> ProviderPayment {
-        if let known = book.payment(id: new.id)?.shown {
+        if let known = book.payment(id: new.id)?.visible {
             guard known.amount == new.amount, known.currency == new.currency else {
                 throw ProviderProblem(
                     .unprocessableContent,
@@ -76,7 +76,8 @@ struct SimulatedProvider<Store: Disk> {
             }
             return known
         }
-        persistRecord(.created(ProviderBook.Payment(shown: new, token: token, createdAt: now.wall)))
+        persistRecord(
+            .created(ProviderBook.Payment(visible: new, token: token, createdAt: now.wall)))
         return new
     }
 
@@ -86,16 +87,16 @@ struct SimulatedProvider<Store: Disk> {
         _ reference: String, page: String = "", at now: Instant
     ) throws(ProviderProblem) -> ProviderAnswer {
         let payment = try payment(reference)
-        switch payment.shown.status {
-        case .succeeded, .declined, .cancelled: return .payment(payment.shown)
-        case .requiresAction: return .payment(try shown(reference, page))
+        switch payment.visible.status {
+        case .succeeded, .declined, .cancelled: return .payment(payment.visible)
+        case .requiresAction: return .payment(try paymentWithAction(reference, page))
         case .processing: return .onceSettled(reference: reference)
         case .requiresConfirmation: break
         }
         switch PaymentToken(payment.token) {
         case .wantsAction where !payment.hasActed:
-            persistRecord(.moved(reference: reference, .requiresAction, dueAt: nil))
-            return .payment(try shown(reference, page))
+            persistRecord(.statusChanged(reference: reference, .requiresAction, dueAt: nil))
+            return .payment(try paymentWithAction(reference, page))
         case .wantsAction(let succeeds):
             return .payment(settle(reference, succeeds ? .succeeded : .declined))
         case .succeeds, .refundsLate, .refundFailsLater:
@@ -103,12 +104,12 @@ struct SimulatedProvider<Store: Disk> {
         case .declines:
             return .payment(settle(reference, .declined))
         case .succeedsLate(let span):
-            persistRecord(.moved(reference: reference, .processing, dueAt: now.wall + span))
+            persistRecord(.statusChanged(reference: reference, .processing, dueAt: now.wall + span))
             late.insert(
                 DelayedCompletion(dueAt: now.monotonic + span, id: reference, subject: .payment))
             return .onceSettled(reference: reference)
         case .succeedsSilently:
-            persistRecord(.moved(reference: reference, .succeeded, dueAt: nil))
+            persistRecord(.statusChanged(reference: reference, .succeeded, dueAt: nil))
             return .never
         }
     }
@@ -117,19 +118,19 @@ struct SimulatedProvider<Store: Disk> {
     mutating func act(
         _ reference: String, approves: Bool = true
     ) throws(ProviderProblem) -> ProviderAnswer {
-        if try payment(reference).shown.status == .requiresAction {
+        if try payment(reference).visible.status == .requiresAction {
             persistRecord(
-                .moved(
+                .statusChanged(
                     reference: reference, approves ? .requiresConfirmation : .declined, dueAt: nil))
-            events.append(.payment(try payment(reference).shown))
+            events.append(.payment(try payment(reference).visible))
         }
-        return .payment(try payment(reference).shown)
+        return .payment(try payment(reference).visible)
     }
 
     /// Cancels the payment unless it has ended. Exactly one of success and cancellation wins,
     /// because a final status never changes.
     mutating func cancel(_ reference: String) throws(ProviderProblem) -> ProviderAnswer {
-        let payment = try payment(reference).shown
+        let payment = try payment(reference).visible
         guard !payment.status.isFinal else { return .payment(payment) }
         let cancelled = settle(reference, .cancelled)
         // The event also answers the confirms that wait for a late payment.
@@ -150,7 +151,7 @@ struct SimulatedProvider<Store: Disk> {
                 .unprocessableContent,
                 "this refund id was used for \(known.amount) of \(known.paymentReference)")
         }
-        switch terms.step(after: book.refunds(of: terms.paymentReference).map(\.shown)) {
+        switch terms.step(after: book.refunds(of: terms.paymentReference).map(\.visible)) {
         case .answer(let refund): return .refund(refund)
         case .make(let amount, let part):
             var made = try make(
@@ -170,7 +171,7 @@ struct SimulatedProvider<Store: Disk> {
             throw ProviderProblem(.unprocessableContent, "this refund id was used")
         }
         let token = PaymentToken(try payment(new.paymentReference).token)
-        let payment = try payment(new.paymentReference).shown
+        let payment = try payment(new.paymentReference).visible
         guard payment.status == .succeeded else {
             throw ProviderProblem(.unprocessableContent, "this payment captured no money")
         }
@@ -188,8 +189,10 @@ struct SimulatedProvider<Store: Disk> {
     }
 
     private mutating func queueEvent(_ refund: ProviderRefund) {
-        guard let payment = book.payment(reference: refund.paymentReference)?.shown else { return }
-        events.append(.refund(refund.shown, of: payment.id, currency: payment.currency))
+        guard let payment = book.payment(reference: refund.paymentReference)?.visible else {
+            return
+        }
+        events.append(.refund(refund.visible, of: payment.id, currency: payment.currency))
     }
 
     /// Schedules a refund's completion, if its payment's token asks for a delay.
@@ -205,7 +208,7 @@ struct SimulatedProvider<Store: Disk> {
 
     func find(id: String, page: String = "") throws(ProviderProblem) -> ProviderAnswer {
         guard let payment = book.payment(id: id) else { throw .noSuchPayment }
-        return .payment(try shown(payment.shown.reference, page))
+        return .payment(try paymentWithAction(payment.visible.reference, page))
     }
 
     /// Completes the late payments and refunds that are due. A payment succeeds, unless it was
@@ -215,7 +218,7 @@ struct SimulatedProvider<Store: Disk> {
             _ = late.removeMin()
             switch next.subject {
             case .payment:
-                if book.payment(reference: next.id)?.shown.status == .processing {
+                if book.payment(reference: next.id)?.visible.status == .processing {
                     events.append(.payment(settle(next.id, .succeeded)))
                 }
             case .refund: settleRefund(next.id)
@@ -225,7 +228,8 @@ struct SimulatedProvider<Store: Disk> {
 
     private mutating func settleRefund(_ id: String) {
         guard let refund = book.refund(id: id) else { return }
-        persistRecord(.refundMoved(id: id, refund.status == .pending ? .succeeded : .failed))
+        persistRecord(
+            .refundStatusChanged(id: id, refund.status == .pending ? .succeeded : .failed))
         if let refund = book.refund(id: id) { queueEvent(refund) }
     }
 
@@ -237,14 +241,14 @@ struct SimulatedProvider<Store: Disk> {
         let left = min(max(.zero, due - now.wall), span)
         late.insert(
             DelayedCompletion(
-                dueAt: now.monotonic + left, id: payment.shown.reference, subject: .payment))
+                dueAt: now.monotonic + left, id: payment.visible.reference, subject: .payment))
     }
 
     /// The payment, with any action that its buyer must take.
-    private func shown(
+    private func paymentWithAction(
         _ reference: String, _ page: String
     ) throws(ProviderProblem) -> ProviderPayment {
-        var payment = try payment(reference).shown
+        var payment = try payment(reference).visible
         if payment.status == .requiresAction {
             payment.action = .object([
                 JSONValue.Member("type", .string("redirect")),
@@ -264,8 +268,8 @@ struct SimulatedProvider<Store: Disk> {
     private mutating func settle(
         _ reference: String, _ status: ProviderPayment.Status
     ) -> ProviderPayment {
-        persistRecord(.moved(reference: reference, status, dueAt: nil))
-        guard let payment = book.payment(reference: reference)?.shown else {
+        persistRecord(.statusChanged(reference: reference, status, dueAt: nil))
+        guard let payment = book.payment(reference: reference)?.visible else {
             invariantFailure("INV-60: payment \(reference) vanished from the provider's book")
         }
         return payment

@@ -87,7 +87,7 @@ extension RazorpayAdapter: ProviderAdapter {
     /// valid for ever. That is harmless, because a webhook only triggers a lookup.
     package func read(
         webhook body: [UInt8], _ headers: WebHeaders, at _: WallTime
-    ) -> WebhookReading {
+    ) -> WebhookVerdict {
         guard let code = headers["X-Razorpay-Signature"].flatMap({ Hex.decode($0.utf8) }),
             webhookSecrets.contains(where: {
                 constantTimeEqual(HMACSHA256.authenticate(body, key: $0), code)
@@ -107,7 +107,7 @@ extension RazorpayAdapter: ProviderAdapter {
                 !refund.ourID.isEmpty
             else { return .irrelevant }
             return .relevant(
-                RazorpayRefund(adapter: self, lookingAt: refund.id, order: order ?? ""))
+                RazorpayRefund(adapter: self, checking: refund.id, order: order ?? ""))
         case "payment.dispute.created", "payment.dispute.won", "payment.dispute.lost",
             "payment.dispute.closed":
             return (payload["dispute"]?["entity"]?["id"]?.text).map {
@@ -208,33 +208,33 @@ extension RazorpayAdapter: ProviderAdapter {
         else { return nil }
         let payment: ProviderPayment
         switch order.outcome(of: attempts) {
-        case .taken(let paid): payment = order.payment(.succeeded, paid, keyID: keyID)
+        case .captured(let paid): payment = order.payment(.succeeded, paid, keyID: keyID)
         case .capturable: payment = order.payment(.requiresConfirmation, keyID: keyID)
         case .cancelled, .open: return nil
         }
         return ReviewPage.Item(
             id: "\(order.id) \(payment.status.rawValue)",
-            conversation: SettledConversation(finding: .payment(payment)))
+            conversation: FinishedConversation(finding: .payment(payment)))
     }
 }
 
 extension RazorpayAdapter {
     /// The test cases for `--rehearse`. None takes money, because a buyer can only pay in
     /// Razorpay's window.
-    package var scenes: [Scene] {
+    package var testCases: [ProviderTestCase] {
         let open = "requires_action razorpay"
         let forged = PaymentProof(payment: "pay_00000000000000", signature: "00")
         return [
-            Scene(
+            ProviderTestCase(
                 "an order is made once, and found again", in: "INR",
                 [.find: "problem 404", .create: open, .create: open, .find: open, .fetch: open]),
-            Scene(
+            ProviderTestCase(
                 "an unpaid order is neither captured nor refunded", in: "INR",
                 [
                     .create: open, .confirm(""): open, .confirm("", proof: forged): open,
                     .refund(500): "problem 422",
                 ]),
-            Scene(
+            ProviderTestCase(
                 "a cancelled order stays cancelled", in: "INR",
                 [
                     .create: open, .cancel: "cancelled", .fetch: "cancelled",

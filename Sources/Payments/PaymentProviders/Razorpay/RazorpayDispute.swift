@@ -60,7 +60,8 @@ struct RazorpayDispute: Conversation {
                 ProviderDispute(
                     reference: dispute, payment: order?.ourID ?? "",
                     paymentReference: order?.id ?? "", status: Self.status(status, of: value),
-                    amount: MinorUnits.razorpay.received(amount, currency), currency: currency)))
+                    amount: MinorUnits.razorpay.fromProvider(amount, currency), currency: currency))
+        )
     }
 
     /// Translates Razorpay's status (razorpay.com/docs/api/disputes/entity). A closed dispute was

@@ -45,7 +45,7 @@ struct RazorpayOrder: Hashable, Sendable {
     /// An order's outcome.
     enum Outcome: Hashable, Sendable {
         /// This payment was captured.
-        case taken(RazorpayPaymentObject)
+        case captured(RazorpayPaymentObject)
         /// Nothing is captured, and nothing will be.
         case cancelled
         /// These payments are authorized, and can be captured. There is at least one.
@@ -57,7 +57,7 @@ struct RazorpayOrder: Hashable, Sendable {
     /// - Parameter tries: all payment attempts on the order.
     func outcome(of tries: [RazorpayPaymentObject]) -> Outcome {
         let tries = tries.filter { $0.order == id }
-        if let taken = tries.first(where: \.isCaptured) { return .taken(taken) }
+        if let taken = tries.first(where: \.isCaptured) { return .captured(taken) }
         if isCancelled { return .cancelled }
         let capturable = tries.filter { $0.status == .authorized }
         return capturable.isEmpty ? .open : .capturable(capturable)
@@ -72,8 +72,8 @@ struct RazorpayOrder: Hashable, Sendable {
         let units = MinorUnits.razorpay
         return ProviderPayment(
             id: ourID, reference: id, status: status,
-            amount: units.received(amount, currency), currency: currency,
-            amountRefunded: units.received(attempt?.amountRefunded ?? 0, currency),
+            amount: units.fromProvider(amount, currency), currency: currency,
+            amountRefunded: units.fromProvider(attempt?.amountRefunded ?? 0, currency),
             action: status == .requiresAction ? action(keyID) : nil)
     }
 
@@ -148,7 +148,7 @@ struct RazorpayRefundObject: Hashable, Sendable {
         let notes = value["notes"]
         self.amount =
             notes?[Self.ourAmountField]?.text.flatMap { Int64($0) }
-            ?? MinorUnits.razorpay.received(amount, value["currency"]?.text ?? "")
+            ?? MinorUnits.razorpay.fromProvider(amount, value["currency"]?.text ?? "")
         ourID = notes?[Self.ourIDField]?.text ?? ""
         switch value["status"]?.text {
         case "processed": status = .succeeded

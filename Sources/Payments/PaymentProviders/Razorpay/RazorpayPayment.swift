@@ -93,12 +93,12 @@ struct RazorpayPayment: Conversation {
         goal = .check
     }
 
-    var news: PaymentNews? { PaymentNews(reference: reference, mayBeSuccess: true) }
+    var eventHint: PaymentEventHint? { PaymentEventHint(reference: reference, mayBeSuccess: true) }
 
     mutating func begin() -> ConversationStep {
         switch goal {
         case .create(let terms):
-            guard MinorUnits.razorpay.sent(terms.amount, terms.currency) != nil else {
+            guard MinorUnits.razorpay.toProvider(terms.amount, terms.currency) != nil else {
                 return .problem(
                     .refused, "Razorpay can't charge \(terms.amount) \(terms.currency)")
             }
@@ -121,11 +121,11 @@ struct RazorpayPayment: Conversation {
         let reply = RazorpayReply(response)
         switch state {
         case .begun: return .problem(.unknown, "unexpected response")
-        case .finding: return found(reply)
-        case .ordering: return ordered(reply)
-        case .fetchingOrder, .markingCancelled: return fetched(reply)
-        case .listingAttempts(let order, let capture): return listed(reply, order, capture)
-        case .capturing(let order, _): return captured(reply, order)
+        case .finding: return didSearchOrders(reply)
+        case .ordering: return didCreateOrder(reply)
+        case .fetchingOrder, .markingCancelled: return didFetchOrder(reply)
+        case .listingAttempts(let order, let capture): return didListAttempts(reply, order, capture)
+        case .capturing(let order, _): return didCapture(reply, order)
         }
     }
 
@@ -145,18 +145,18 @@ struct RazorpayPayment: Conversation {
         return .call(adapter.get(.listPayments, "/v1/orders", ["receipt": id]))
     }
 
-    private mutating func found(_ reply: RazorpayReply) -> ConversationStep {
+    private mutating func didSearchOrders(_ reply: RazorpayReply) -> ConversationStep {
         guard case .success(let list) = reply else { return reply.problem }
         guard let items = list.items else { return .unreadable }
         switch goal {
         case .create(let terms):
             if let order = Self.order(of: terms.id, in: items) { return listAttempts(of: order) }
             switch ordering {
-            case .notAsked: return order(terms)
+            case .notAsked: return createOrder(terms)
             case .unanswered: return RazorpayReply.unknown.problem
             case .refused(let reason) where rejection == nil && terms.purpose != nil:
                 rejection = ProviderRejection(code: reason, parameter: "notes")
-                return order(terms)
+                return createOrder(terms)
             case .refused(let reason):
                 // The notes weren't the cause.
                 rejection = nil
@@ -176,9 +176,9 @@ struct RazorpayPayment: Conversation {
         return ours.first { $0.status == .paid } ?? ours.last
     }
 
-    private mutating func order(_ terms: PaymentTerms) -> ConversationStep {
+    private mutating func createOrder(_ terms: PaymentTerms) -> ConversationStep {
         state = .ordering
-        let amount = MinorUnits.razorpay.sent(terms.amount, terms.currency) ?? terms.amount
+        let amount = MinorUnits.razorpay.toProvider(terms.amount, terms.currency) ?? terms.amount
         let ids = rejection == nil ? terms.purpose?.ids ?? [] : []
         return .call(
             adapter.send(.createPayment, "/v1/orders") { order in
@@ -203,7 +203,7 @@ struct RazorpayPayment: Conversation {
     /// who must act.
     private static let captureMinutes = 120
 
-    private mutating func ordered(_ reply: RazorpayReply) -> ConversationStep {
+    private mutating func didCreateOrder(_ reply: RazorpayReply) -> ConversationStep {
         switch reply {
         case .success(let value):
             guard let order = RazorpayOrder(value) else { return .unreadable }
@@ -222,7 +222,7 @@ struct RazorpayPayment: Conversation {
         return find(terms.id)
     }
 
-    private mutating func fetched(_ reply: RazorpayReply) -> ConversationStep {
+    private mutating func didFetchOrder(_ reply: RazorpayReply) -> ConversationStep {
         if case .absent = reply { return .problem(.absent, "Razorpay has no such order") }
         guard case .success(let value) = reply else { return reply.problem }
         guard let order = RazorpayOrder(value) else { return .unreadable }
@@ -245,13 +245,13 @@ struct RazorpayPayment: Conversation {
             adapter.get(.listTries, "/v1/orders/\(percentEncoded(order.id))/payments"))
     }
 
-    private mutating func listed(
+    private mutating func didListAttempts(
         _ reply: RazorpayReply, _ order: RazorpayOrder, _ capture: Capture
     ) -> ConversationStep {
         guard case .success(let list) = reply else { return reply.problem }
         guard let items = list.items else { return .unreadable }
         switch order.outcome(of: items.compactMap { RazorpayPaymentObject($0) }) {
-        case .taken(let paid): return finish(order, .succeeded, paid)
+        case .captured(let paid): return finish(order, .succeeded, paid)
         case .cancelled: return finish(order, .cancelled)
         case .open: return finish(order, .requiresAction)
         case .capturable(let paid):
@@ -281,7 +281,7 @@ struct RazorpayPayment: Conversation {
             })
     }
 
-    private mutating func captured(
+    private mutating func didCapture(
         _ reply: RazorpayReply, _ order: RazorpayOrder
     ) -> ConversationStep {
         switch reply {

@@ -35,7 +35,7 @@ struct RazorpayRefund: Conversation {
         goal = .make(terms)
     }
 
-    init(adapter: RazorpayAdapter, lookingAt reference: String, order: String) {
+    init(adapter: RazorpayAdapter, checking reference: String, order: String) {
         self.adapter = adapter
         goal = .check(reference: reference, order: order)
     }
@@ -67,7 +67,7 @@ struct RazorpayRefund: Conversation {
             guard let refunds = list.items?.compactMap({ RazorpayRefundObject($0) }) else {
                 return .unreadable
             }
-            return listed(refunds, terms, captured, refusal)
+            return didListRefunds(refunds, terms, captured, refusal)
         case (.creating(let terms, _), .success(let value)):
             guard let refund = RazorpayRefundObject(value) else { return .unreadable }
             return .end(.refund(refund.refund(for: terms, order: terms.paymentReference)))
@@ -93,7 +93,7 @@ struct RazorpayRefund: Conversation {
     }
 
     /// Decides from the payment's refunds whether to create one.
-    private mutating func listed(
+    private mutating func didListRefunds(
         _ refunds: [RazorpayRefundObject], _ terms: RefundTerms, _ captured: RazorpayPaymentObject,
         _ refusal: String?
     ) -> ConversationStep {
@@ -120,7 +120,7 @@ struct RazorpayRefund: Conversation {
     private mutating func create(
         _ terms: RefundTerms, _ captured: RazorpayPaymentObject, _ missing: Int64, part: Int
     ) -> ConversationStep {
-        guard let amount = MinorUnits.razorpay.sent(missing, captured.currency) else {
+        guard let amount = MinorUnits.razorpay.toProvider(missing, captured.currency) else {
             return .problem(.refused, "Razorpay can't refund this amount")
         }
         state = .creating(terms, captured)

@@ -115,7 +115,7 @@ extension StripeAdapter: ProviderAdapter {
 
     package func read(
         webhook body: [UInt8], _ headers: WebHeaders, at now: WallTime
-    ) -> WebhookReading {
+    ) -> WebhookVerdict {
         guard let header = headers["Stripe-Signature"],
             let signature = WebhookSignature(Array(header.utf8)[...]),
             webhookSecrets.contains(where: { signature.verifies(body, secret: $0, at: now) })
@@ -234,12 +234,12 @@ extension StripeAdapter: ProviderAdapter {
         let isRefund = object["object"]?.text == "refund"
         let field = isRefund ? StripeRefundObject.ourIDField : StripeIntent.ourIDField
         guard let ours = object["metadata"]?[field]?.text, !ours.isEmpty else { return nil }
-        if isRefund { return StripeRefund(adapter: self, lookingAt: id) }
+        if isRefund { return StripeRefund(adapter: self, checking: id) }
         // Success is final, so no call is needed to verify it.
         if let intent = StripeIntent(object), intent.status == .succeeded,
             object["amount_received"]?.integer != nil
         {
-            return SettledConversation(finding: .payment(intent.payment(.succeeded)))
+            return FinishedConversation(finding: .payment(intent.payment(.succeeded)))
         }
         let request = PaymentRequest.fetch(id: ours, reference: id)
         return StripePayment(adapter: self, request: request, key: "", now: now)

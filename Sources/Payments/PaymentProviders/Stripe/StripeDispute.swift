@@ -31,7 +31,7 @@ struct StripeDisputeLookup: Conversation {
                 ProviderDispute(
                     reference: dispute, payment: intent?.ourID ?? "",
                     paymentReference: intent?.id ?? "", status: Self.status(status, of: value),
-                    amount: MinorUnits.stripe.received(amount, currency),
+                    amount: MinorUnits.stripe.fromProvider(amount, currency),
                     currency: currency.uppercased())))
     }
 

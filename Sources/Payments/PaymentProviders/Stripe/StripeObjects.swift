@@ -70,7 +70,7 @@ struct StripeIntent: Hashable, Sendable {
 
     /// The status to report to a node. Nil while the payment could still be paid but must not be,
     /// in which case it has to be cancelled first.
-    var settledStatus: ProviderPayment.Status? {
+    var reportableStatus: ProviderPayment.Status? {
         switch status {
         case .requiresPaymentMethod: hasFailed ? nil : .requiresConfirmation
         case .requiresConfirmation: .requiresConfirmation
@@ -91,7 +91,7 @@ struct StripeIntent: Hashable, Sendable {
         let units = MinorUnits.stripe
         return ProviderPayment(
             id: ourID, reference: id, status: status,
-            amount: units.received(status == .succeeded ? amountReceived : amount, currency),
+            amount: units.fromProvider(status == .succeeded ? amountReceived : amount, currency),
             currency: currency, action: status == .requiresAction ? action : nil,
             reason: status == .declined ? declineReason ?? .declined : nil)
     }
@@ -126,7 +126,7 @@ struct StripeRefundObject: Hashable, Sendable {
             let amount = value["amount"]?.integer
         else { return nil }
         self.id = id
-        self.amount = MinorUnits.stripe.received(amount, value["currency"]?.text ?? "")
+        self.amount = MinorUnits.stripe.fromProvider(amount, value["currency"]?.text ?? "")
         intent = value["payment_intent"]?.text ?? ""
         ourID = value["metadata"]?[Self.ourIDField]?.text ?? ""
         switch value["status"]?.text {
@@ -158,9 +158,9 @@ enum StripeReply {
     /// - Parameter isReplay: the answer is from the key's first use, and may be stale.
     case refused(ProviderRejection, isReplay: Bool)
     /// The key belongs to a request with other parameters.
-    case keyTaken
+    case keyConflict
     /// The payment isn't in the state that we assumed.
-    case movedOn
+    case unexpectedState
     case busy
     /// Our key, our account or our program is wrong.
     case misconfigured(String)
@@ -181,8 +181,8 @@ enum StripeReply {
         let name = error?["code"]?.text ?? (type.isEmpty ? "status \(response.status)" : type)
         switch response.status {
         case 200...299: self = body.map { .success($0, isReplay: isReplay) } ?? .unknown
-        case 400 where type == "idempotency_error": self = .keyTaken
-        case 400 where name == "payment_intent_unexpected_state": self = .movedOn
+        case 400 where type == "idempotency_error": self = .keyConflict
+        case 400 where name == "payment_intent_unexpected_state": self = .unexpectedState
         case 400 where error != nil:
             let parameter = error?["param"]?.text ?? ""
             self = .refused(
@@ -207,9 +207,9 @@ extension StripeReply {
             .problem(.misconfigured, "Stripe rejected the call: \(rejection.code)")
         case .declined(let reason):
             .problem(.misconfigured, "Stripe rejected the call: \(reason.rawValue)")
-        case .keyTaken:
+        case .keyConflict:
             .problem(.misconfigured, "this idempotency key was used for another request")
-        case .success, .movedOn, .failed, .unknown:
+        case .success, .unexpectedState, .failed, .unknown:
             .problem(.unknown, "Stripe did not report the outcome")
         }
     }

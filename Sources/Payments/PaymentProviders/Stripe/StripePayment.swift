@@ -68,9 +68,9 @@ struct StripePayment: Conversation {
         self.now = now
     }
 
-    var news: PaymentNews? {
+    var eventHint: PaymentEventHint? {
         guard case .fetch(_, let reference?) = request else { return nil }
-        return PaymentNews(reference: reference, mayBeSuccess: false)
+        return PaymentEventHint(reference: reference, mayBeSuccess: false)
     }
 
     mutating func begin() -> ConversationStep {
@@ -107,14 +107,14 @@ struct StripePayment: Conversation {
         let reply = StripeReply(response)
         switch state {
         case .begun: return .problem(.unknown, "unexpected response")
-        case .creating(let creation): return created(reply, creation)
-        case .searching(let terms): return searched(reply, terms)
-        case .listing(let window): return listed(reply, window)
-        case .makingMethod: return madeMethod(reply)
-        case .confirming(let token): return confirmed(reply, token)
-        case .cancelling: return cancelled(reply)
-        case .fetching, .fetchingRefused, .fetchingToRetry, .fetchingActed: return fetched(reply)
-        case .fetchingReason(let payment): return fetchedReason(reply, payment)
+        case .creating(let creation): return didCreate(reply, creation)
+        case .searching(let terms): return didSearch(reply, terms)
+        case .listing(let window): return didList(reply, window)
+        case .makingMethod: return didMakeMethod(reply)
+        case .confirming(let token): return didConfirm(reply, token)
+        case .cancelling: return didCancel(reply)
+        case .fetching, .fetchingRefused, .fetchingToRetry, .fetchingActed: return didFetch(reply)
+        case .fetchingReason(let payment): return didFetchReason(reply, payment)
         }
     }
 
@@ -131,7 +131,7 @@ struct StripePayment: Conversation {
     private var path: String { "/v1/payment_intents/\(percentEncoded(reference))" }
 
     private mutating func create(_ terms: PaymentTerms) -> ConversationStep {
-        guard let amount = MinorUnits.stripe.sent(terms.amount, terms.currency) else {
+        guard let amount = MinorUnits.stripe.toProvider(terms.amount, terms.currency) else {
             return .problem(.refused, "Stripe can't charge \(terms.amount) \(terms.currency)")
         }
         return send(StripeCreation(terms, amount: amount, adapter))
@@ -184,7 +184,7 @@ struct StripePayment: Conversation {
 
     // MARK: answers
 
-    private mutating func created(
+    private mutating func didCreate(
         _ reply: StripeReply, _ creation: StripeCreation
     ) -> ConversationStep {
         switch reply {
@@ -200,15 +200,15 @@ struct StripePayment: Conversation {
             return .problem(.notMade, "Stripe declined the payment: \(reason.rawValue)")
         // The key was used with another body, because the payment's purpose or a setting of ours
         // has changed since the first call. So look for the payment that the first call made.
-        case .keyTaken: return list(PaymentWindow(creation.terms))
+        case .keyConflict: return list(PaymentWindow(creation.terms))
         case .failed(isReplay: true):
             // It was never confirmed, and only our key could confirm it, so nobody is charged.
             return .problem(.notMade, "Stripe permanently failed to create the payment")
-        case .movedOn, .busy, .misconfigured, .failed, .unknown: return reply.problem
+        case .unexpectedState, .busy, .misconfigured, .failed, .unknown: return reply.problem
         }
     }
 
-    private mutating func searched(
+    private mutating func didSearch(
         _ reply: StripeReply, _ terms: PaymentTerms
     ) -> ConversationStep {
         switch reply {
@@ -221,11 +221,12 @@ struct StripePayment: Conversation {
             return fetch()
         // There is no search for accounts in India (docs.stripe.com/search).
         case .refused, .misconfigured: return list(PaymentWindow(terms))
-        case .declined, .keyTaken, .movedOn, .busy, .failed, .unknown: return reply.problem
+        case .declined, .keyConflict, .unexpectedState, .busy, .failed, .unknown:
+            return reply.problem
         }
     }
 
-    private mutating func listed(
+    private mutating func didList(
         _ reply: StripeReply, _ window: PaymentWindow
     ) -> ConversationStep {
         guard case .success(let value, _) = reply else { return reply.problem }
@@ -247,7 +248,7 @@ struct StripePayment: Conversation {
         }
     }
 
-    private mutating func madeMethod(_ reply: StripeReply) -> ConversationStep {
+    private mutating func didMakeMethod(_ reply: StripeReply) -> ConversationStep {
         switch reply {
         case .success(let value, _):
             guard let method = value["id"]?.text else { return .unreadable }
@@ -261,11 +262,12 @@ struct StripePayment: Conversation {
         case .failed(isReplay: true):
             declineReason = .tryAgain
             return cancel([:], "")
-        case .keyTaken, .movedOn, .busy, .misconfigured, .failed, .unknown: return reply.problem
+        case .keyConflict, .unexpectedState, .busy, .misconfigured, .failed, .unknown:
+            return reply.problem
         }
     }
 
-    private mutating func confirmed(_ reply: StripeReply, _ token: String) -> ConversationStep {
+    private mutating func didConfirm(_ reply: StripeReply, _ token: String) -> ConversationStep {
         switch reply {
         case .success(let value, let isReplay):
             guard let intent = StripeIntent(value) else { return .unreadable }
@@ -277,33 +279,33 @@ struct StripePayment: Conversation {
         case .refused(let rejection, _) where receiptAddress != nil:
             return fetch(.fetchingToRetry(rejection, token: token))
         case .refused(let rejection, _): return fetch(.fetchingRefused(rejection))
-        case .movedOn, .failed, .unknown: return fetch()
-        case .keyTaken, .busy, .misconfigured: return reply.problem
+        case .unexpectedState, .failed, .unknown: return fetch()
+        case .keyConflict, .busy, .misconfigured: return reply.problem
         }
     }
 
-    private mutating func cancelled(_ reply: StripeReply) -> ConversationStep {
+    private mutating func didCancel(_ reply: StripeReply) -> ConversationStep {
         switch reply {
         case .success(let value, let isReplay):
             guard let intent = StripeIntent(value) else { return .unreadable }
             return isReplay ? fetch() : finish(intent)
         // It is too late to cancel, or the intent is cancelled already.
-        case .movedOn, .refused, .declined: return fetch()
-        case .keyTaken, .busy, .misconfigured, .failed, .unknown: return reply.problem
+        case .unexpectedState, .refused, .declined: return fetch()
+        case .keyConflict, .busy, .misconfigured, .failed, .unknown: return reply.problem
         }
     }
 
-    private mutating func fetched(_ reply: StripeReply) -> ConversationStep {
+    private mutating func didFetch(_ reply: StripeReply) -> ConversationStep {
         guard case .success(let value, _) = reply else { return reply.problem }
         guard let intent = StripeIntent(value) else { return .unreadable }
         switch state {
-        case .fetchingRefused(let rejection) where intent.settledStatus == .requiresConfirmation:
+        case .fetchingRefused(let rejection) where intent.reportableStatus == .requiresConfirmation:
             self.rejection = rejection
             return cancel(["cancellation_reason": StripeIntent.refusalMark], "")
         // Stripe may have stored the refusal under the key. A new key is safe, because an intent
         // makes at most one successful charge.
         case .fetchingToRetry(let rejection, let token)
-        where intent.settledStatus == .requiresConfirmation:
+        where intent.reportableStatus == .requiresConfirmation:
             (self.rejection, receiptAddress) = (rejection, nil)
             if !key.isEmpty { key += ":no-receipt" }
             return confirm(token)
@@ -315,7 +317,7 @@ struct StripePayment: Conversation {
 
     /// Ends with the intent's status, once that is final enough to report.
     private mutating func finish(_ intent: StripeIntent) -> ConversationStep {
-        guard let status = intent.settledStatus else {
+        guard let status = intent.reportableStatus else {
             if intent.hasFailed { declineReason = intent.declineReason }
             return cancel([:], "")
         }
@@ -331,7 +333,7 @@ struct StripePayment: Conversation {
 
     /// Adds the decline's reason from the charge. If the API key may not read charges, the reason
     /// stays unknown.
-    private func fetchedReason(
+    private func didFetchReason(
         _ reply: StripeReply, _ payment: ProviderPayment
     ) -> ConversationStep {
         var payment = payment

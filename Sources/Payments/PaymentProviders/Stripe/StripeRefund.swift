@@ -53,7 +53,7 @@ struct StripeRefund: Conversation {
         goal = .make(terms)
     }
 
-    init(adapter: StripeAdapter, lookingAt reference: String) {
+    init(adapter: StripeAdapter, checking reference: String) {
         self.adapter = adapter
         key = ""
         goal = .check(reference: reference)
@@ -95,7 +95,7 @@ struct StripeRefund: Conversation {
             return list(terms)
         case (.listingAgain(let terms, let rejection), .success(let value, _)):
             guard let refunds = Self.refunds(value) else { return .unreadable }
-            return found(refunds, terms, rejection)
+            return didListAfterRefusal(refunds, terms, rejection)
         case (.fetching, .success(let value, _)):
             guard let refund = StripeRefundObject(value) else { return .unreadable }
             return end(with: refund)
@@ -115,7 +115,7 @@ struct StripeRefund: Conversation {
 
     /// Handles the list that was read after a refusal. A person may have refunded money in Stripe's
     /// dashboard. If nothing is left, the buyer is fully refunded.
-    private mutating func found(
+    private mutating func didListAfterRefusal(
         _ refunds: [StripeRefundObject], _ terms: RefundTerms, _ rejection: ProviderRejection
     ) -> ConversationStep {
         if case .answer(var refund) = terms.step(after: refunds.map { $0.refund() }) {
@@ -134,7 +134,7 @@ struct StripeRefund: Conversation {
     }
 
     private mutating func create(_ terms: RefundTerms) -> ConversationStep {
-        guard let amount = MinorUnits.stripe.sent(missing.amount, terms.currency) else {
+        guard let amount = MinorUnits.stripe.toProvider(missing.amount, terms.currency) else {
             return .problem(.refused, "Stripe can't refund this amount")
         }
         state = .creating(terms)

@@ -18,7 +18,7 @@ final class ClientConnection {
     /// Nil for a `Tunnel`, which is a connection that libcurl makes.
     let address: SocketAddress?
     /// The server's addresses that are tried next if this one fails.
-    let others: ArraySlice<SocketAddress>
+    let fallbackAddresses: ArraySlice<SocketAddress>
     let socket: StreamSocket
     /// The borrowed right to a descriptor. It ends with the socket, which stays open for as long as
     /// this object lives.
@@ -46,7 +46,7 @@ final class ClientConnection {
         socket: consuming StreamSocket, limits: HTTPLimits, connectUntil: MonotonicTime
     ) {
         self.address = address
-        self.others = others
+        self.fallbackAddresses = others
         self.socket = socket
         parser = ResponseParser(limits: limits)
         phase = .connecting(until: connectUntil)
@@ -74,7 +74,7 @@ final class ClientConnection {
     }
 
     /// Why connecting has failed, if it has. Call it once, when the socket is first ready.
-    func failure() -> String? {
+    func connectError() -> String? {
         do {
             try socket.connectionResult()
             guard address == nil else { return nil }

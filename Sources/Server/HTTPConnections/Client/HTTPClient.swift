@@ -117,12 +117,12 @@ package final class HTTPClient {
     }
 
     /// How many requests have no response yet.
-    package var requestsUnderWay: Int {
+    package var requestsInFlight: Int {
         waiting.count + connections.count - connectingCount - idle.count
     }
 
     /// Whether every request that is in flight still waits for a connection.
-    package var hasSentNothing: Bool { requestsUnderWay == waiting.count }
+    package var hasSentNothing: Bool { requestsInFlight == waiting.count }
 
     // MARK: connections
 
@@ -257,7 +257,7 @@ package final class HTTPClient {
     }
 
     private func connected(_ connection: ClientConnection) {
-        if let reason = connection.failure() { return giveUp(connection, reason: reason) }
+        if let reason = connection.connectError() { return giveUp(connection, reason: reason) }
         connectingCount -= 1
         lastAddress = connection.address
         release(connection)
@@ -267,7 +267,9 @@ package final class HTTPClient {
     /// Tries the next address after this one didn't accept the connection.
     private func giveUp(_ connection: ClientConnection, reason: String) {
         close(connection)
-        if let next = try? connect(to: connection.others) { return next.loan = connection.loan }
+        if let next = try? connect(to: connection.fallbackAddresses) {
+            return next.loan = connection.loan
+        }
         guard connections.isEmpty else { return }
         for trip in waiting.removeAll() { trip.fail(.notSent(reason: reason)) }
     }
@@ -318,7 +320,7 @@ package final class HTTPClient {
 
     private func flush(_ connection: ClientConnection) {
         // There is space again, so the server is taking a large request.
-        silenceWatch?.noteLife()
+        silenceWatch?.didHearFromServer()
         do {
             _ = try connection.output.flush(to: connection.socket)
             setInterest(connection)
@@ -350,7 +352,7 @@ package final class HTTPClient {
             read(connection)
             lose(connection, reason: "the server closed the connection")
         case .bytes(let count):
-            silenceWatch?.noteLife()
+            silenceWatch?.didHearFromServer()
             connection.firstBytes += receiveBuffer.prefix(
                 min(count, ClientConnection.statusBytes - connection.firstBytes.count))
             connection.parser.feed(receiveBuffer.span.extracting(0..<count))
@@ -382,8 +384,8 @@ package final class HTTPClient {
     ) {
         guard let stream = trip.stream, let head = connection.head, head.statusCode == 200
         else { return connection.body.append(contentsOf: part) }
-        stream.take(head, part)
-        trip.deadline = max(trip.deadline, SystemClock.monotonicNow() + stream.silence)
+        stream.onPiece(head, part)
+        trip.deadline = max(trip.deadline, SystemClock.monotonicNow() + stream.silenceMax)
     }
 
     private func finish(_ connection: ClientConnection, _ trip: RoundTrip) {
@@ -463,7 +465,7 @@ package final class HTTPClient {
     }
 
     private func sweep() {
-        if silenceWatch?.givesUp(isWaiting: requestsUnderWay > 0) == true {
+        if silenceWatch?.shouldGiveUp(isWaiting: requestsInFlight > 0) == true {
             abandonAll(reason: "it is silent")
         }
         closeSurplus()

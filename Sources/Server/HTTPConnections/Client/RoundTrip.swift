@@ -24,15 +24,16 @@ final class RoundTrip {
 /// Receives the body of a 200 in pieces, for bodies that are too large for memory.
 package struct BodyStream {
     /// How long the server may stay silent.
-    let silence: Milliseconds
-    let take: (ResponseHead, [UInt8]) -> Void
+    let silenceMax: Milliseconds
+    let onPiece: (ResponseHead, [UInt8]) -> Void
 
-    /// - Parameter take: called with each piece as it arrives. Nothing is received while it runs.
+    /// - Parameter onPiece: called with each piece as it arrives. Nothing is received while it
+    ///   runs.
     package init(
-        silence: Milliseconds, take: @escaping (ResponseHead, [UInt8]) -> Void
+        silenceMax: Milliseconds, onPiece: @escaping (ResponseHead, [UInt8]) -> Void
     ) {
-        self.silence = silence
-        self.take = take
+        self.silenceMax = silenceMax
+        self.onPiece = onPiece
     }
 }
 

@@ -9,7 +9,7 @@ package final class WebhookSender {
     package struct Message {
         let body: [UInt8]
         let sign: () throws -> HeaderBlock
-        let judge: (Result<ClientResponse, HTTPClientError>, Int) -> Milliseconds?
+        let retryDelay: (Result<ClientResponse, HTTPClientError>, Int) -> Milliseconds?
 
         /// - Parameter sign: returns the headers of an attempt. An error counts as a failed
         ///   attempt.
@@ -17,9 +17,9 @@ package final class WebhookSender {
         ///   returns the pause before the next attempt, or nil to end the delivery.
         package init(
             body: [UInt8], sign: @escaping () throws -> HeaderBlock,
-            judge: @escaping (Result<ClientResponse, HTTPClientError>, Int) -> Milliseconds?
+            retryDelay: @escaping (Result<ClientResponse, HTTPClientError>, Int) -> Milliseconds?
         ) {
-            (self.body, self.sign, self.judge) = (body, sign, judge)
+            (self.body, self.sign, self.retryDelay) = (body, sign, retryDelay)
         }
     }
 
@@ -92,7 +92,7 @@ package final class WebhookSender {
         } else if preferred == index {
             preferred = next
         }
-        guard let pause = message.judge(result, failures) else { return }
+        guard let pause = message.retryDelay(result, failures) else { return }
         guard pause > .zero else { return attempt(message, at: next, after: failures + 1) }
         loop.schedule(after: pause) { [weak self] in
             self?.attempt(message, at: next, after: failures + 1)

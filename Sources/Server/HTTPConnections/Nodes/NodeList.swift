@@ -11,7 +11,7 @@ import HTTPProtocol
 /// key can set them, and could then send the program's key anywhere.
 struct NodeList {
     /// What an address has answered in one survey.
-    enum Sighting {
+    enum ProbeResult {
         case status(JSONValue)
         /// The status needs a key that the program lacks, so it has asked for `/readyz`.
         case undisclosed(isReady: Bool)
@@ -53,7 +53,7 @@ struct NodeList {
 
     /// Records a survey.
     /// - Parameter results: one for each address, in order.
-    mutating func note(_ results: [Sighting]) {
+    mutating func record(_ results: [ProbeResult]) {
         var statuses: [JSONValue] = []
         var isUndisclosed = false
         for (index, result) in results.enumerated() {

@@ -15,7 +15,7 @@ package final class NodeListWatch {
     /// The clients of the current survey. Each survey has new ones, because a load balancer may
     /// send a new connection to another node.
     private var clients: [HTTPClient] = []
-    private var sightings: [Int: NodeList.Sighting] = [:]
+    private var results: [Int: NodeList.ProbeResult] = [:]
 
     /// The current warning, which says what to do. Nil while the list is long enough.
     package private(set) var incident: String?
@@ -43,7 +43,7 @@ package final class NodeListWatch {
     }
 
     private func survey() {
-        sightings = [:]
+        results = [:]
         clients = nodes.map {
             HTTPClient(
                 loop: loop, server: $0, connectionsMax: 1, waitingMax: 1,
@@ -53,14 +53,14 @@ package final class NodeListWatch {
             ask(index, "/cluster/status") { watch, response in
                 guard response?.status != 401, response?.status != 403 else {
                     return watch.ask(index, "/readyz") {
-                        $0.note(.undisclosed(isReady: $1?.status == 200), at: index)
+                        $0.record(.undisclosed(isReady: $1?.status == 200), at: index)
                     }
                 }
                 let status = response.flatMap { try? JSONValue(parsing: $0.body) }
                 guard let status, status["node_id"] != nil else {
-                    return watch.note(.nothing, at: index)
+                    return watch.record(.nothing, at: index)
                 }
-                watch.note(.status(status), at: index)
+                watch.record(.status(status), at: index)
             }
         }
     }
@@ -76,10 +76,10 @@ package final class NodeListWatch {
         }
     }
 
-    private func note(_ probeResult: NodeList.Sighting, at index: Int) {
-        sightings[index] = probeResult
-        guard sightings.count == nodes.count else { return }
-        list.note(nodes.indices.compactMap { sightings[$0] })
+    private func record(_ probeResult: NodeList.ProbeResult, at index: Int) {
+        results[index] = probeResult
+        guard results.count == nodes.count else { return }
+        list.record(nodes.indices.compactMap { results[$0] })
         let found = list.shortage.map(describe)
         if let found, found != incident { warn(found) }
         incident = found

@@ -18,7 +18,7 @@ package final class SilenceWatch {
     private var gaveUpAt: MonotonicTime?
 
     /// For how long a silent node is avoided.
-    package static let memory = Milliseconds.seconds(10)
+    package static let avoidanceTime = Milliseconds.seconds(10)
     /// The time between two probes: 0.4 s.
     private static let probeIntervalSweeps = 8
     /// The silence after which the node is given up: 1.4 s, which leaves time to ask another node
@@ -31,13 +31,13 @@ package final class SilenceWatch {
     }
 
     /// Whether the node was given up recently, and hasn't been heard since.
-    package var isSilent: Bool { gaveUpAt.map { loop.now < $0 + Self.memory } ?? false }
+    package var isSilent: Bool { gaveUpAt.map { loop.now < $0 + Self.avoidanceTime } ?? false }
 
-    func noteLife() { (quietSweeps, gaveUpAt) = (0, nil) }
+    func didHearFromServer() { (quietSweeps, gaveUpAt) = (0, nil) }
 
     /// Call this in each sweep.
     /// - Returns: whether to give up the requests that are in flight.
-    func givesUp(isWaiting: Bool) -> Bool {
+    func shouldGiveUp(isWaiting: Bool) -> Bool {
         quietSweeps = isWaiting ? quietSweeps + 1 : 0
         if quietSweeps >= Self.quietSweepsMax, mayGiveUp() {
             (quietSweeps, gaveUpAt, prober) = (0, loop.now, nil)
@@ -59,7 +59,7 @@ package final class SilenceWatch {
                 limits: .foreign(bodyBytesMax: 64 * 1_024))
         prober = client
         client.send(request, timeout: .seconds(2)) { [weak self] result in
-            if case .success = result { self?.noteLife() }
+            if case .success = result { self?.didHearFromServer() }
         }
     }
 }

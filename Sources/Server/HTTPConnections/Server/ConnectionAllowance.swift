@@ -6,12 +6,12 @@ import Synchronization
 /// An `HTTPClient` may borrow the descriptors that the servers aren't using. A fixed split would
 /// have to turn clients away for the sake of calls that only a leader makes, and only in a rush.
 package final class ConnectionAllowance: Sendable {
-    private let connections: Places
+    private let connections: SlotCounter
     /// Slots for live responses, such as streams of seats. They may take only three quarters of the
     /// connections, so that ordinary requests find space however many subscribers there are.
-    private let live: Places
+    private let live: SlotCounter
     /// The servers' connections and the borrowed descriptors together.
-    private let descriptors: Places
+    private let descriptors: SlotCounter
     /// Whether a server had no connection of its own to close for a new one.
     private let isSpaceWanted = Atomic(false)
 
@@ -20,13 +20,13 @@ package final class ConnectionAllowance: Sendable {
 
     package init(connectionsMax: Int, descriptorsMax: Int = .max) {
         invariant(connectionsMax > 0, "an allowance of \(connectionsMax) connections")
-        connections = Places(max: connectionsMax)
-        live = Places(max: connectionsMax - connectionsMax / 4)
-        descriptors = Places(max: descriptorsMax)
+        connections = SlotCounter(max: connectionsMax)
+        live = SlotCounter(max: connectionsMax - connectionsMax / 4)
+        descriptors = SlotCounter(max: descriptorsMax)
     }
 
-    var isExhausted: Bool { connections.areTaken }
-    var hasSpaceForLive: Bool { !live.areTaken }
+    var isExhausted: Bool { connections.isFull }
+    var hasSpaceForLive: Bool { !live.isFull }
 
     /// Reserves space for one connection. Returns false if there is none.
     func take() -> Bool {
@@ -69,14 +69,14 @@ package final class ConnectionAllowance: Sendable {
 }
 
 /// A thread-safe count of slots in use, with a limit.
-private struct Places: ~Copyable, Sendable {
+private struct SlotCounter: ~Copyable, Sendable {
     private let max: Int
     private let taken = Atomic(0)
 
     init(max: Int) { self.max = max }
 
     var freeCount: Int { Swift.max(0, max - taken.load(ordering: .relaxed)) }
-    var areTaken: Bool { freeCount == 0 }
+    var isFull: Bool { freeCount == 0 }
 
     func take() -> Bool {
         if taken.add(1, ordering: .relaxed).newValue <= max { return true }

@@ -70,7 +70,7 @@ extension HTTPServer {
             case .needsMoreBytes:
                 return update(connection)
             case .head(let head):
-                screen(head, connection)
+                validateHead(head, connection)
             case .continueExpected:
                 expectContinue(connection)
             case .body(let body):
@@ -83,10 +83,10 @@ extension HTTPServer {
         update(connection)
     }
 
-    private func screen(_ head: RequestHead, _ connection: Connection) {
+    private func validateHead(_ head: RequestHead, _ connection: Connection) {
         connection.pendingHead = head
         connection.pipeline.isExclusive = !head.method.isSafe
-        switch service.screen(head, on: connection.id) {
+        switch service.validateHead(head, on: connection.id) {
         case .accept(let bodyBytesMax, let isExclusive):
             connection.pipeline.parser.bodyBytesMax = bodyBytesMax
             if isExclusive { connection.pipeline.isExclusive = true }
@@ -110,7 +110,8 @@ extension HTTPServer {
         guard let head = connection.pendingHead.take() else {
             invariantFailure("INV-52: a body without a head")
         }
-        let moreIsDue = connection.pipeline.drainsReceived && !connection.pipeline.parser.isIdle
+        let moreIsDue =
+            connection.pipeline.hadUnreadRequestsAtDrain && !connection.pipeline.parser.isIdle
         let persistence: ConnectionPersistence =
             switch state {
             case .serving: head.persistence
@@ -121,7 +122,7 @@ extension HTTPServer {
         let number = connection.pipeline.reserveResponse(
             ResponseWriter(
                 method: head.method, version: head.version, persistence: persistence))
-        let slot = ResponsePlace(connection: connection.id, number: number)
+        let slot = ResponseSlot(connection: connection.id, number: number)
         if let rejection = connection.rejection.take() {
             respond(at: slot, with: rejection)
         } else {

@@ -65,7 +65,7 @@ extension HTTPServer {
         if !connection.pipeline.parser.isIdle {
             // A request has begun. `finish` closes the connection after the last request that has
             // been received.
-            connection.pipeline.drainsReceived =
+            connection.pipeline.hadUnreadRequestsAtDrain =
                 !connection.pipeline.takesRequests || connection.isPostponed
         } else if connection.pipeline.isDrained {
             close(connection)

@@ -121,8 +121,10 @@ package final class HTTPServer<Service: HTTPService> {
         state = .draining
         for case .some(let connection) in connections where connection.pipeline.phase == .open {
             // The client sent these requests before it could know, so the close comes after them.
-            connection.pipeline.drainsReceived = true
-            if !connection.pipeline.holdsBack, !connection.isPostponed { readSocket(connection) }
+            connection.pipeline.hadUnreadRequestsAtDrain = true
+            if !connection.pipeline.isBlockedByExclusive, !connection.isPostponed {
+                readSocket(connection)
+            }
             drain(connection)
         }
         flush()
@@ -156,7 +158,7 @@ package final class HTTPServer<Service: HTTPService> {
     }
 
     /// Responds to a request. Does nothing if its connection is closed.
-    package func respond(at slot: ResponsePlace, with response: HTTPResponse) {
+    package func respond(at slot: ResponseSlot, with response: HTTPResponse) {
         guard let connection = connection(slot.connection) else { return }
         connection.pipeline.respond(to: slot.number, with: response, date: date)
         countBytes(of: connection)
@@ -166,7 +168,7 @@ package final class HTTPServer<Service: HTTPService> {
     /// Responds to a request with a streamed body. If the connection is closed, the body's pipe is
     /// abandoned.
     package func respond(
-        at slot: ResponsePlace, with response: HTTPResponse, _ body: StreamedBody
+        at slot: ResponseSlot, with response: HTTPResponse, _ body: StreamedBody
     ) {
         guard let connection = connection(slot.connection) else { return body.pipe.abandon() }
         connection.pipeline.respond(to: slot.number, with: response, body, date: date)
@@ -175,7 +177,7 @@ package final class HTTPServer<Service: HTTPService> {
     }
 
     /// Closes the request's connection without a response.
-    package func abandon(_ slot: ResponsePlace) {
+    package func abandon(_ slot: ResponseSlot) {
         guard let connection = connection(slot.connection) else { return }
         close(connection)
     }

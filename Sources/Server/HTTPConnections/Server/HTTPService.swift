@@ -15,7 +15,7 @@ package struct IncomingRequest: Sendable {
 
 /// Identifies the response that a request is owed, by the connection and the request's number on
 /// it. The service may respond in any order, and responses are sent in request order.
-package struct ResponsePlace: Hashable, Sendable {
+package struct ResponseSlot: Hashable, Sendable {
     package let connection: ConnectionID
     let number: UInt64
 }
@@ -28,11 +28,11 @@ package struct ConnectionID: Hashable, Sendable {
 }
 
 /// The service's decision about a request whose head has arrived.
-package enum Screening: Sendable {
+package enum HeadDecision: Sendable {
     /// Read its body, up to this size, and pass it to `respond`.
     /// - Parameter isExclusive: the response is large, so the connection's next request waits until
     ///   the client has read most of it.
-    case accept(bodyBytesMax: Int, alone: Bool = false)
+    case accept(bodyBytesMax: Int, isExclusive: Bool = false)
     /// Send this response regardless of the body. A short body is still read to its end, so that
     /// the connection can be reused.
     case reject(HTTPResponse)
@@ -53,10 +53,10 @@ package protocol HTTPService: AnyObject {
     /// Decides from the head alone, before any of the body is requested or buffered. The service
     /// may store state by the connection's slot, because an accepted request reaches `respond`
     /// either before the slot's next head is validated, or never.
-    func screen(_ head: RequestHead, on connection: ConnectionID) -> Screening
+    func validateHead(_ head: RequestHead, on connection: ConnectionID) -> HeadDecision
     /// Responds now or later, exactly once, through `HTTPServer.respond(at:with:)` or
     /// `HTTPServer.abandon`. The client may be gone by then.
-    func respond(to request: IncomingRequest, at slot: ResponsePlace)
+    func respond(to request: IncomingRequest, at slot: ResponseSlot)
     /// The response to a request with an error. The connection closes after it.
     /// - Parameter head: the request's head, or nil if the head itself is invalid.
     func errorResponse(to error: RequestError, head: RequestHead?) -> HTTPResponse

@@ -100,7 +100,7 @@ extension HTTPServer {
     /// from the connection, and the body eventually times out. Call `reserveLive` first. The slot
     /// is released when the body ends.
     /// - Returns: false if the client has gone, or wants only the head.
-    package func begin(at slot: ResponsePlace, with response: HTTPResponse) -> Bool {
+    package func begin(at slot: ResponseSlot, with response: HTTPResponse) -> Bool {
         var hasBegun = false
         defer { if !hasBegun { allowance.giveBackLive() } }
         guard let connection = connection(slot.connection) else { return false }
@@ -117,7 +117,7 @@ extension HTTPServer {
     /// Appends a piece to a live body. A client that is more than `bytesMax` behind is
     /// disconnected, so that it can't hold up the others.
     /// - Returns: false if the connection is gone.
-    package func append(_ piece: LivePiece, at slot: ResponsePlace, bytesMax: Int) -> Bool {
+    package func append(_ piece: LivePiece, at slot: ResponseSlot, bytesMax: Int) -> Bool {
         guard let connection = connection(slot.connection) else { return false }
         guard connection.pipeline.liveBytesWaiting(slot.number) <= bytesMax else {
             close(connection)
@@ -129,17 +129,17 @@ extension HTTPServer {
     }
 
     /// How much of a live body its client has yet to receive. Nil if the client has gone.
-    package func bytesWaiting(at slot: ResponsePlace) -> Int? {
+    package func bytesWaiting(at slot: ResponseSlot) -> Int? {
         connection(slot.connection)?.pipeline.liveBytesWaiting(slot.number)
     }
 
     /// Closes the connection of a body that can't be completed, so that its client notices.
-    package func abandon(at slot: ResponsePlace) {
+    package func abandon(at slot: ResponseSlot) {
         if let connection = connection(slot.connection) { close(connection) }
     }
 
     /// Ends a live body, and then its connection.
-    package func end(at slot: ResponsePlace) {
+    package func end(at slot: ResponseSlot) {
         guard let connection = connection(slot.connection) else { return }
         connection.pipeline.endLive(slot.number)
         markDirty(connection)

@@ -67,7 +67,7 @@ struct Pipeline {
     var isExclusive = false
     /// Whether requests had been received but not read when the server began to drain. They are
     /// still answered.
-    var drainsReceived = false
+    var hadUnreadRequestsAtDrain = false
     var responses: Ring<PendingResponse>
     /// The number of the request that the first of `responses` answers.
     private var firstNumber: UInt64 = 0
@@ -87,7 +87,7 @@ struct Pipeline {
     }
 
     /// Whether received requests wait until an exclusive one is answered.
-    var holdsBack: Bool {
+    var isBlockedByExclusive: Bool {
         mutating get { isExclusive && !responses.isEmpty && !parser.isIdle }
     }
 
@@ -271,7 +271,7 @@ final class Connection {
 
     /// The request with a live response (one that the service keeps appending to), and when that
     /// response ends.
-    var live: (slot: ResponsePlace, until: MonotonicTime)?
+    var live: (slot: ResponseSlot, until: MonotonicTime)?
 
     /// The head whose body is being read.
     var pendingHead: RequestHead?

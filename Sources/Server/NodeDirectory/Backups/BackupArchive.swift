@@ -23,9 +23,9 @@ package struct BackupArchive: Sendable {
 
     /// The bytes before the first shard's file: the manifest's tar header, the manifest, and
     /// padding.
-    var opening: [UInt8] { Self.opening(manifest.text, modifiedAt: manifest.clock) }
+    var preamble: [UInt8] { Self.preamble(manifest.text, modifiedAt: manifest.clock) }
 
-    private static func opening(_ text: [UInt8], modifiedAt: WallTime) -> [UInt8] {
+    private static func preamble(_ text: [UInt8], modifiedAt: WallTime) -> [UInt8] {
         let header = TarHeader(
             name: "\(folder)/\(SnapshotManifest.fileName)", bytes: text.count,
             modifiedAt: modifiedAt)
@@ -34,7 +34,7 @@ package struct BackupArchive: Sendable {
 
     /// The whole archive.
     package var pieces: [Piece] {
-        var pieces = [Piece.bytes(opening)]
+        var pieces = [Piece.bytes(preamble)]
         for file in manifest.files {
             let header = TarHeader(
                 name: "\(Self.folder)/\(file.name)", bytes: file.bytes, modifiedAt: manifest.clock)
@@ -59,7 +59,7 @@ package struct BackupArchive: Sendable {
     init(_ manifest: SnapshotManifest) { self.manifest = manifest }
 
     /// An upper bound on the manifest's size, for any number of shards.
-    static let openingBytesMax = 16 * 1_024
+    static let preambleBytesMax = 16 * 1_024
 
     /// Reads the manifest from the beginning of an archive. Returns nil if these bytes aren't the
     /// `preamble` that belongs to that manifest.
@@ -71,7 +71,7 @@ package struct BackupArchive: Sendable {
                 Array(start.dropFirst(TarHeader.blockBytes).prefix(bytes)))
         else { return nil }
         self.manifest = manifest
-        guard start.starts(with: opening) else { return nil }
+        guard start.starts(with: preamble) else { return nil }
     }
 }
 

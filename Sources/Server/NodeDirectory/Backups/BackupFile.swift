@@ -16,7 +16,7 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The file can't be read from this entry on.
     case damagedLog(file: String, at: LogIndex)
     /// A log file has its final name, but lacks the marker that ends a complete file.
-    case cutLog(file: String)
+    case truncatedLog(file: String)
     /// The folder lacks these entries, but has later ones.
     case gap(folder: String, ClosedRange<LogIndex>)
     case noSnapshot(folder: String)
@@ -28,7 +28,7 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
     /// Whether an interrupted copy of a healthy backup can cause this error.
     var mayBeFromCopying: Bool {
         switch self {
-        case .notABackup, .wrongLength, .damaged, .cutLog, .gap: true
+        case .notABackup, .wrongLength, .damaged, .truncatedLog, .gap: true
         case .disk, .mixed, .damagedLog, .noSnapshot, .beginsLater, .endsEarlier: false
         }
     }
@@ -56,7 +56,7 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
         case .gap(let folder, let range):
             "\(folder) has a gap: entries \(range.lowerBound.rawValue) to "
                 + "\(range.upperBound.rawValue) are missing. If it is a copy, copy it again"
-        case .cutLog(let file): "\(file) is incomplete. If it is a copy, copy it again"
+        case .truncatedLog(let file): "\(file) is incomplete. If it is a copy, copy it again"
         case .noSnapshot(let folder): "\(folder) has no complete snapshot, so it can't be restored"
         case .beginsLater(let moment): "the earliest moment that this source has is \(moment)"
         case .endsEarlier(let moment): "the last moment that this source has is \(moment)"
@@ -106,7 +106,7 @@ package struct BackupFile: ~Copyable {
     ) throws(BackupError) -> BackupArchive {
         let (start, bytes) = try failing(as: BackupError.disk) { () throws(DiskError) in
             (
-                try disk.read(file, at: 0, count: BackupArchive.openingBytesMax),
+                try disk.read(file, at: 0, count: BackupArchive.preambleBytesMax),
                 try disk.size(file)
             )
         }

@@ -86,7 +86,7 @@ package struct BackupFolder: Sendable {
     }
 
     /// Whether the path is such a folder, and not a node's directory or a file.
-    package static func isAt(_ path: String) -> Bool {
+    package static func exists(_ path: String) -> Bool {
         !FileSystem.exists(DirectoryLayout(path).identityFile)
             && (try? names(in: path))?.isEmpty == false
     }
@@ -156,7 +156,7 @@ package struct BackupFolder: Sendable {
         if log.needsClosing, !file.hasSuffix(Self.openSuffix),
             log.ending == .complete || log.ending == .torn
         {
-            throw .cutLog(file: file)
+            throw .truncatedLog(file: file)
         }
         return log
     }
@@ -240,7 +240,7 @@ package struct BackupFolder: Sendable {
     /// the restore needs. If an interrupted copy may have damaged the snapshot, an older one is
     /// used.
     /// - Returns: also a `flaw` if the log ends early, as it may in an interrupted copy.
-    package func way(to point: RestorePoint) throws(BackupError) -> (
+    package func restorePlan(to point: RestorePoint) throws(BackupError) -> (
         snapshot: Snapshot, end: LogMoment, flaw: BackupError?
     ) {
         let snapshot = try snapshot(for: point)
@@ -251,7 +251,7 @@ package struct BackupFolder: Sendable {
             var rest = self
             rest.snapshots.removeAll { $0.path == snapshot.path }
             rest.unreadable.append((snapshot.path, snapshot.moment.index, error))
-            return try rest.way(to: point)
+            return try rest.restorePlan(to: point)
         }
         var end = snapshot.moment
         do throws(BackupError) {

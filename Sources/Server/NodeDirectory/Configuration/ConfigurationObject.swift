@@ -8,7 +8,7 @@ struct ConfigurationObject {
     /// Such as `members[1]`. Empty for the top-level object.
     let path: String
     private let members: [JSONValue.Member]
-    private var keysAsked: [String] = []
+    private var knownKeys: [String] = []
 
     init(file: ConfigurationFile, path: String, members: [JSONValue.Member]) {
         self.file = file
@@ -23,7 +23,7 @@ struct ConfigurationObject {
     }
 
     mutating func optionalText(_ key: String) throws(ConfigurationError) -> String? {
-        guard let value = ask(key) else { return nil }
+        guard let value = lookUp(key) else { return nil }
         guard case .string(let text) = value, !text.isEmpty else {
             throw error(key, .wrongType(expected: "a string"))
         }
@@ -41,7 +41,7 @@ struct ConfigurationObject {
     mutating func number(
         _ key: String, _ range: ClosedRange<Int64>
     ) throws(ConfigurationError) -> Int64? {
-        guard let value = ask(key) else { return nil }
+        guard let value = lookUp(key) else { return nil }
         guard case .integer(let number) = value else {
             throw error(key, .wrongType(expected: "a whole number"))
         }
@@ -53,7 +53,7 @@ struct ConfigurationObject {
     mutating func choice<Choice: CaseIterable & RawRepresentable<String>>(
         _ key: String
     ) throws(ConfigurationError) -> Choice? {
-        guard let value = ask(key) else { return nil }
+        guard let value = lookUp(key) else { return nil }
         guard let choice = value.text.flatMap(Choice.init(rawValue:)) else {
             throw error(key, .notOneOf(Choice.allCases.map(\.rawValue)))
         }
@@ -97,7 +97,7 @@ struct ConfigurationObject {
     }
 
     mutating func read(_ key: String, into value: inout Bool) throws(ConfigurationError) {
-        switch ask(key) {
+        switch lookUp(key) {
         case .boolean(let flag)?: value = flag
         case nil: break
         case .some: throw error(key, .wrongType(expected: "true or false"))
@@ -106,7 +106,7 @@ struct ConfigurationObject {
 
     /// A nested object. Empty if the key is missing.
     mutating func object(_ key: String) throws(ConfigurationError) -> ConfigurationObject {
-        switch ask(key) {
+        switch lookUp(key) {
         case .object(let members)?: return nested(key, members)
         case nil: return nested(key, [])
         case .some: throw error(key, .wrongType(expected: "an object"))
@@ -115,7 +115,7 @@ struct ConfigurationObject {
 
     /// A list of strings. Empty if the key is missing.
     mutating func texts(_ key: String) throws(ConfigurationError) -> [String] {
-        switch ask(key) {
+        switch lookUp(key) {
         case .array(let list)?:
             let texts = list.compactMap(\.text)
             if texts.count == list.count { return texts }
@@ -128,7 +128,7 @@ struct ConfigurationObject {
     /// A list of objects. Empty if the key is missing.
     mutating func objects(_ key: String) throws(ConfigurationError) -> [ConfigurationObject] {
         let elements: [JSONValue]
-        switch ask(key) {
+        switch lookUp(key) {
         case .array(let list)?: elements = list
         case nil: elements = []
         case .some: throw error(key, .wrongType(expected: "a list of objects"))
@@ -147,13 +147,13 @@ struct ConfigurationObject {
     /// Call this after reading every key, to reject unknown ones. The error shows no string value,
     /// because it may be a secret under a misspelt name.
     func finish() throws(ConfigurationError) {
-        for member in members where !keysAsked.contains(member.key) {
+        for member in members where !knownKeys.contains(member.key) {
             let value: JSONValue? =
                 switch member.value {
                 case .string, .array, .object: nil
                 case .integer, .number, .boolean, .null: member.value
                 }
-            throw file.error(keyPath(member.key), value, .unknownKey(allowed: keysAsked.sorted()))
+            throw file.error(keyPath(member.key), value, .unknownKey(allowed: knownKeys.sorted()))
         }
     }
 
@@ -166,8 +166,8 @@ struct ConfigurationObject {
     func keyPath(_ key: String) -> String { path.isEmpty ? key : "\(path).\(key)" }
 
     /// Returns the key's value, and marks the key as known.
-    private mutating func ask(_ key: String) -> JSONValue? {
-        keysAsked.append(key)
+    private mutating func lookUp(_ key: String) -> JSONValue? {
+        knownKeys.append(key)
         return members.first { $0.key == key }?.value
     }
 

@@ -73,7 +73,7 @@ package struct NodeConfiguration: Equatable, Sendable {
     /// The peer protocol versions that this node offers. A node that is limited to feature level 3
     /// offers only those of the release that had this level.
     package var peerVersions: ProtocolVersionRange {
-        core.featureLevel == .third ? .released : .supported
+        core.featureLevel == .v3 ? .firstRelease : .supported
     }
 
     /// The initial members, for the identity file and the handshakes with peers.
@@ -181,7 +181,7 @@ extension NodeConfiguration {
         core.writeBehindRowsMax = min(core.writeBehindRowsMax, bytesMax / 8 / rowBytes)
         core.writeBehindRowsEarly = min(core.writeBehindRowsEarly, core.writeBehindRowsMax / 2)
         core.raft.tailBytesMax = min(core.raft.tailBytesMax, max(1 << 20, bytesMax / 128))
-        core.past.cachedBytesMax = min(core.past.cachedBytesMax, bytesMax / 32)
+        core.coldOrders.cachedBytesMax = min(core.coldOrders.cachedBytesMax, bytesMax / 32)
         let bytesPerThread = bytesMax / 32 / max(1, httpLoops)
         server.outputBytesTotalMax = min(server.outputBytesTotalMax, 2 * bytesPerThread)
         server.inputBytesTotalMax = max(

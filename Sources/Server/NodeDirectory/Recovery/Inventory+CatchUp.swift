@@ -36,7 +36,7 @@ extension Inventory {
     ///   Nil if the inventory has all of their rows in memory.
     /// - Parameter shouldApply: whether to apply the entry. If not, the replay ends before it.
     package mutating func catchUp(
-        to goal: LogIndex, from log: inout some EntrySource, files: Shelves? = nil,
+        to goal: LogIndex, from log: inout some EntrySource, files: ColdOrderStore? = nil,
         while shouldApply: (Entry) -> Bool = { _ in true }
     ) throws(CatchUpError) {
         while smallestAppliedIndex < goal {
@@ -57,7 +57,7 @@ extension Inventory {
 
     /// Applies an entry. If the entry needs cold orders (orders of archived events, which are kept
     /// only on disk), they are loaded from `files` first.
-    package mutating func replay(_ entry: Entry, files: Shelves?) throws(CatchUpError) {
+    package mutating func replay(_ entry: Entry, files: ColdOrderStore?) throws(CatchUpError) {
         var loadError: StoreError?
         do throws(CommandCodecError) {
             try replay(entry) { query in

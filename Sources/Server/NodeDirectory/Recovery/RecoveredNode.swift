@@ -144,7 +144,7 @@ package struct RecoveredNode<D: Disk> {
     /// them from the log at once. Later entries wait for a leader to confirm them.
     private mutating func catchUp(_ directory: DataDirectory) throws(StartError) {
         do {
-            let files = Shelves(directory: directory.shardDirectory)
+            let files = ColdOrderStore(directory: directory.shardDirectory)
             try inventory.catchUp(to: inventory.largestAppliedIndex, from: &log, files: files)
         } catch {
             switch error {

@@ -63,13 +63,13 @@ extension DataDirectory {
     ) throws(StartError) -> RecoveredNode<PosixDisk> {
         var reason = ""
         var repeats = 0
-        for _ in 1..<Self.openingsMax {
+        for _ in 1..<Self.openAttemptsMax {
             do throws(StartError) {
                 return try open(identity, logger)
             } catch {
                 guard case .store(.sqlite) = error, error.isDamage else { throw error }
                 repeats = "\(error)" == reason ? repeats + 1 : 0
-                guard repeats < Self.repeatsBelieved else { throw error }
+                guard repeats < Self.repeatsForRealDamage else { throw error }
                 reason = "\(error)"
                 logger.warn("files look damaged; reading them again", ["reason": "\(error)"])
                 SystemClock.sleep(until: SystemClock.monotonicNow() + .seconds(1))
@@ -77,9 +77,9 @@ extension DataDirectory {
         }
         return try open(identity, logger)
     }
-    private static let openingsMax = 10
+    private static let openAttemptsMax = 10
     /// Damage counts as real once the same error has been repeated this many times.
-    private static let repeatsBelieved = 2
+    private static let repeatsForRealDamage = 2
 
     private func open(
         _ identity: DirectoryIdentity, _ logger: Logger
@@ -112,7 +112,7 @@ extension DataDirectory {
             try prepareDamagedDirectory(identity, &disk)
             try disk.writeFile(Self.successorName(after: identity), in: path, successor.text)
         }
-        try putInPlace(successor, of: identity, &disk)
+        try installSuccessor(successor, of: identity, &disk)
         return successor
     }
 
@@ -129,7 +129,7 @@ extension DataDirectory {
         }
         guard let bytes else { return identity }
         guard let successor = DirectoryIdentity(bytes) else { throw .damagedIdentity(file: file) }
-        try putInPlace(successor, of: identity, &disk)
+        try installSuccessor(successor, of: identity, &disk)
         return successor
     }
 
@@ -154,12 +154,12 @@ extension DataDirectory {
         }
     }
 
-    private func putInPlace(
+    private func installSuccessor(
         _ successor: DirectoryIdentity, of identity: DirectoryIdentity, _ disk: inout PosixDisk
     ) throws(StartError) {
         try failing(as: StartError.disk) { () throws(DiskError) in try setAside(identity, &disk) }
         let name = Self.successorName(after: identity)
-        try removeTraces(&disk, but: name)
+        try removeFormerNodeFiles(&disk, but: name)
         try makeFiles(successor, &disk)
         try failing(as: StartError.disk) { () throws(DiskError) in
             try disk.rename("\(path)/\(name)", to: identityFile)
@@ -169,7 +169,7 @@ extension DataDirectory {
 
     /// Removes a former node's files other than its log, shards and identity, so that the next node
     /// doesn't mistake them for its own. Files that were set aside stay.
-    func removeTraces(_ disk: inout PosixDisk, but kept: String = "") throws(StartError) {
+    func removeFormerNodeFiles(_ disk: inout PosixDisk, but kept: String = "") throws(StartError) {
         let marks = [
             DirectoryLayout.votersName, DirectoryLayout.disownedName,
             DirectoryLayout.distrustedName, DirectoryLayout.newClusterName,

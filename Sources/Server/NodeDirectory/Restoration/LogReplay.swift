@@ -50,7 +50,7 @@ package enum RestorePoint: Hashable, Sendable {
 package final class LogReplay {
     package let point: RestorePoint
     /// The entry that is being applied, so that a trap can be blamed on it.
-    package private(set) var applying: LogIndex?
+    package private(set) var currentIndex: LogIndex?
     /// Whether an entry was left out.
     private(set) var hasStopped = false
     private let progress: (_ index: LogIndex, _ last: LogIndex) -> Void
@@ -68,10 +68,10 @@ package final class LogReplay {
         hasStopped = !point.includes(LogMoment(entry, after: .zero))
         guard !hasStopped else { return false }
         progress(entry.index, last)
-        applying = entry.index
+        currentIndex = entry.index
         return true
     }
 
     /// Records that no entry is being applied, so that a later trap isn't blamed on one.
-    func pause() { applying = nil }
+    func pause() { currentIndex = nil }
 }

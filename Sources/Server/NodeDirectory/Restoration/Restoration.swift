@@ -38,7 +38,7 @@ package struct Restoration: Sendable {
     package var time: WallTime
     package var pausedEvents: [NamedEvent] = []
     /// The events whose scheduled cancellation (`cancel_at`) was cleared.
-    package var sparedEvents: [NamedEvent] = []
+    package var uncancelledEvents: [NamedEvent] = []
     /// The state as the source had it, without the changes above. Set only if `--before` or
     /// `--until` was given, so that the caller can replay and list the entries that were left out.
     package var stateBeforeLeftOutEntries: Inventory?
@@ -70,7 +70,7 @@ extension DataDirectory {
         let restoration: Restoration
         do throws(StartError) {
             let manifest = try fill(&disk)
-            guard let made = try begin(with: manifest, sales, repairKey, at: point, &disk)
+            guard let made = try createNode(with: manifest, sales, repairKey, at: point, &disk)
             else { throw mismatch }
             restoration = made
         } catch {
@@ -87,7 +87,7 @@ extension DataDirectory {
     }
 
     /// Checks that the configuration has a new cluster id, and as many shards as the source.
-    func checkPurpose(_ cluster: ClusterID, _ shardCount: Int) throws(StartError) {
+    func checkCompatibility(_ cluster: ClusterID, _ shardCount: Int) throws(StartError) {
         guard cluster != configuration.clusterID else {
             throw configuration.unusable(
                 "cluster_id", configuration.clusterID.hex,
@@ -110,7 +110,7 @@ extension DataDirectory {
         try removeInitialisation(&disk)
         try removeRemains(&disk)
         try requireNoData(&disk)
-        try removeTraces(&disk)
+        try removeFormerNodeFiles(&disk)
         try writeDraft([], &disk)
         return lock
     }
@@ -143,7 +143,7 @@ extension DataDirectory {
     /// Records the source and the options in the file `restored`, so that a repeated command can be
     /// recognised. The node's own digest doesn't identify the source, because pausing events
     /// changes the state.
-    func note(
+    func record(
         source: BootstrapState, _ sales: SalesAfterRestoration, _ repairKey: Digest256?,
         _ disk: inout PosixDisk
     ) throws(StartError) {
@@ -189,7 +189,7 @@ extension DataDirectory {
 
     /// Assigns the shards to this node, begins its log where they end, and writes its identity.
     /// - Returns: nil if the state doesn't match the manifest's digest. No node is created then.
-    private func begin(
+    private func createNode(
         with manifest: SnapshotManifest, _ sales: SalesAfterRestoration, _ repairKey: Digest256?,
         at point: RestorePoint?,
         _ disk: inout PosixDisk
@@ -214,7 +214,7 @@ extension DataDirectory {
                 // changes at the same log time. Scheduled cancellations are cleared, because one
                 // may have been taken back in a lost entry, and its refunds would be final.
                 if mayLackEntries {
-                    restoration.sparedEvents = inventory.clearScheduledCancellations()
+                    restoration.uncancelledEvents = inventory.clearScheduledCancellations()
                 }
                 if sales == .paused { restoration.pausedEvents = inventory.pauseSales() }
                 if let repairKey { hasRepairKey = inventory.beginRepair(withKey: repairKey) }
@@ -244,7 +244,7 @@ extension DataDirectory {
                     base: position, hardState: HardState(term: position.term, vote: nil),
                     segment: .first))
         }
-        guard try digestAtStart(of: identity) == digest else { return nil }
+        guard try digestAtStartup(of: identity) == digest else { return nil }
         if stopsEarly { restoration.stateBeforeLeftOutEntries = try unamendedState(identity) }
         try removeUnamendedShards(&disk)
         try finish(&disk)
@@ -274,10 +274,10 @@ extension DataDirectory {
 
     private func checkLevelForPausing() throws(StartError) {
         let level = configuration.core.featureLevel
-        guard level >= .seventh else {
+        guard level >= .v7 else {
             throw configuration.unusable(
                 "feature_level_max", "\(level.rawValue)",
-                "must be at least \(FeatureLevel.seventh.rawValue) to pause events. Raise it, "
+                "must be at least \(FeatureLevel.v7.rawValue) to pause events. Raise it, "
                     + "or restore with --open")
         }
     }
@@ -307,7 +307,7 @@ extension DataDirectory {
     }
 
     /// Reads everything as a startup does, which recomputes the digest and each file's checksum.
-    private func digestAtStart(of identity: DirectoryIdentity) throws(StartError) -> UInt64 {
+    private func digestAtStartup(of identity: DirectoryIdentity) throws(StartError) -> UInt64 {
         trimMalloc()
         let node = try RecoveredNode(self, identity, on: PosixDisk(), bytesMax: 0)
         node.log.close()

@@ -21,7 +21,7 @@ extension DataDirectory {
         from file: borrowing BackupFile, sales: SalesAfterRestoration, repairKey: Digest256? = nil
     ) throws(StartError) -> Restoration? {
         let manifest = file.manifest
-        try checkPurpose(manifest.cluster, manifest.shardCount)
+        try checkCompatibility(manifest.cluster, manifest.shardCount)
         let state = BootstrapState(index: manifest.position.index, digest: manifest.digest)
         if try isRestored(from: state, sales, repairKey) { return nil }
         do throws(BackupError) { try file.check() } catch { throw .backup(error) }
@@ -29,7 +29,7 @@ extension DataDirectory {
         return try restore(sales, repairKey, to: nil, else: .backup(damage)) {
             (disk) throws(StartError) in
             try unpack(file, &disk)
-            try note(source: state, sales, repairKey, &disk)
+            try record(source: state, sales, repairKey, &disk)
             return manifest
         }
     }
@@ -40,7 +40,7 @@ extension DataDirectory {
         _ replay: LogReplay = LogReplay()
     ) throws(StartError) -> Restoration {
         let plan = try failing(as: StartError.backup) { () throws(BackupError) in
-            try folder.way(to: replay.point)
+            try folder.restorePlan(to: replay.point)
         }
         let file = try Self.file(plan.snapshot.path)
         let goal = plan.end.position
@@ -48,7 +48,7 @@ extension DataDirectory {
         // operator passed `--open`.
         let sales = plan.flaw == nil ? sales : .paused
         let first = file.manifest
-        try checkPurpose(first.cluster, first.shardCount)
+        try checkCompatibility(first.cluster, first.shardCount)
         let damage = BackupError.damaged(file: file.path, part: "the state's digest")
         var restoration = try restore(sales, repairKey, to: replay.point, else: .backup(damage)) {
             (disk) throws(StartError) in
@@ -58,7 +58,7 @@ extension DataDirectory {
             let replayed = try failing(as: StartError.store) { () throws(StoreError) in
                 try SeatStore.adopt(directory: shardDirectory, by: owner)
                 return try SeatStore(directory: shardDirectory, identity: owner, mode: .existing)
-                    .salvage(&log, upTo: goal, of: owner.node, replay)
+                    .replayUnconfirmed(&log, upTo: goal, of: owner.node, replay)
             }
             guard replayed.position == goal else {
                 throw .unreadableEntry(
@@ -79,12 +79,12 @@ extension DataDirectory {
     ) throws(StartError) -> Restoration {
         let source: DirectoryIdentity
         do throws(StoppedNodeError) {
-            try node.refuseMarks()
+            try node.requireNoMarkers()
             source = try node.identity()
         } catch {
             throw .source(error)
         }
-        try checkPurpose(source.node.cluster, source.shardCount)
+        try checkCompatibility(source.node.cluster, source.shardCount)
         let layout = node.layout
         var caveat = ""
         var restoration = try restore(sales, repairKey, to: replay.point, else: .distrusted) {
@@ -138,25 +138,25 @@ extension DataDirectory {
     private func copyState(
         from stopped: DirectoryLayout, _ source: DirectoryIdentity, _ replay: LogReplay,
         _ disk: inout PosixDisk
-    ) throws(StartError) -> Salvage {
+    ) throws(StartError) -> ReplayedState {
         try copyShards(from: stopped.shardDirectory, to: shardDirectory, &disk)
         let files = try failing(as: StartError.store) { () throws(StoreError) in
             let files = try SeatStore(
                 directory: shardDirectory, identity: source.store, mode: .existing)
-            for shard in files.shards { try shard.checkShelf() }
+            for shard in files.shards { try shard.checkColdOrders() }
             return files
         }
         let applied = files.shards.map(\.appliedIndex).min() ?? .zero
         let found = try stopped.log(of: source.node, after: applied)
-        return try failing(as: StartError.store) { () throws(StoreError) -> Salvage in
+        return try failing(as: StartError.store) { () throws(StoreError) -> ReplayedState in
             guard var log = found else {
                 var none: [Entry] = []
-                return try files.salvage(
+                return try files.replayUnconfirmed(
                     &none, upTo: LogPosition(term: Term(1), index: applied), of: source.node.node)
             }
             defer { log.close() }
             let end = log.last
-            return try files.salvage(&log, upTo: end, of: source.node.node, replay)
+            return try files.replayUnconfirmed(&log, upTo: end, of: source.node.node, replay)
         }
     }
 }

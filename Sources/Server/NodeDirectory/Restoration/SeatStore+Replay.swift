@@ -10,7 +10,7 @@ import SystemIO
 ///
 /// For example, if the files are at entry 100 and the log ends at 105, the result is the state at
 /// 105. Its `reach` warns that 101 to 105 may never have been committed.
-package struct Salvage: Hashable, Sendable {
+package struct ReplayedState: Hashable, Sendable {
     package var reach: LogReach
     /// The position of every file.
     package var position: LogPosition
@@ -40,16 +40,16 @@ extension SeatStore {
     /// A damaged log is read up to the damage. Shards whose files were ahead keep what they have.
     /// Afterwards, everything is in the databases, and their WALs are empty.
     /// - Parameter node: the owner of the files and the log.
-    package func salvage(
+    package func replayUnconfirmed(
         _ log: inout some EntrySource, upTo end: LogPosition, of node: NodeID,
         _ replay: LogReplay = LogReplay()
-    ) throws(StoreError) -> Salvage {
+    ) throws(StoreError) -> ReplayedState {
         var inventory = try restoredInventory()
         let committed = inventory.largestAppliedIndex
         for round in 1... {
             var bytes = 0
             do throws(CatchUpError) {
-                let files = Shelves(directory: directory)
+                let files = ColdOrderStore(directory: directory)
                 try inventory.catchUp(to: end.index, from: &log, files: files) { entry in
                     bytes += entry.bytes
                     return bytes <= Self.replayedBytesMax && replay.begin(entry, of: end.index)
@@ -80,7 +80,7 @@ extension SeatStore {
             reach.isCompleteLog =
                 voterSets.voters == [node] && voterSets.outgoingVoters.isEmpty
         }
-        return Salvage(
+        return ReplayedState(
             reach: reach,
             position: LogPosition(term: end.term, index: last), clock: inventory.clock,
             digest: inventory.digest)

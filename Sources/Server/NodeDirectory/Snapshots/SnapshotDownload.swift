@@ -49,7 +49,7 @@ package struct SnapshotDownload<D: Disk> {
     }
 
     /// The next part to fetch, or nil if the download is complete.
-    package var wanted: SnapshotPart? { next(1).first?.part }
+    package var nextPart: SnapshotPart? { next(1).first?.part }
 
     /// The next `count` parts and their sizes, or fewer if no more are known.
     package func next(_ count: Int) -> [(part: SnapshotPart, bytes: Int)] {
@@ -99,12 +99,12 @@ package struct SnapshotDownload<D: Disk> {
     }
 
     /// Stores a part that has arrived.
-    package mutating func take(_ piece: SnapshotPiece) throws(DiskError) -> Progress {
-        guard piece.part == wanted else { return .ignored }
+    package mutating func store(_ piece: SnapshotPiece) throws(DiskError) -> Progress {
+        guard piece.part == nextPart else { return .ignored }
         switch (stage, piece.content) {
         case (_, .notReady): return .later
         case (_, .gone):
-            try forget()
+            try discard()
             return .more
         case (.unknown, .bytes(let bytes)):
             guard let manifest = SnapshotManifest(bytes), manifest.cluster == cluster,
@@ -121,7 +121,7 @@ package struct SnapshotDownload<D: Disk> {
     }
 
     /// Discards the download, to start over with another snapshot.
-    package mutating func forget() throws(DiskError) {
+    package mutating func discard() throws(DiskError) {
         stage = .unknown
         try disk.empty(folder, first: [Self.wholeName])
     }
@@ -132,7 +132,7 @@ package struct SnapshotDownload<D: Disk> {
         let expected = manifest.files[filesDone]
         let path = "\(folder)/\(expected.name)"
         guard !bytes.isEmpty, offset + bytes.count <= expected.bytes else {
-            try forget()
+            try discard()
             return .more
         }
         let isThere = try disk.list(directory: folder).contains(expected.name)
@@ -149,13 +149,13 @@ package struct SnapshotDownload<D: Disk> {
         } catch {
             // After a failed sync, the data would still look written. Neither the next sync nor the
             // checksum would notice, so start over.
-            try? forget()
+            try? discard()
             throw error
         }
         guard try disk.checksum(of: path) == (expected.bytes, expected.checksum) else {
             // The pieces may come from two members, whose files for the same index differ. Start
             // over.
-            try forget()
+            try discard()
             return .more
         }
         guard filesDone + 1 == manifest.files.count else {

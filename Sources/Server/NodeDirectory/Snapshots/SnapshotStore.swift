@@ -52,12 +52,12 @@ package enum SnapshotError: Error, CustomStringConvertible {
 package struct SnapshotStore {
     private struct Snapshot {
         var manifest: SnapshotManifest
-        var slot: Place
+        var slot: Slot
         var usedAt: MonotonicTime
     }
 
     /// There are two folders, so that a download can continue while the next snapshot is created.
-    private enum Place: String, CaseIterable {
+    private enum Slot: String, CaseIterable {
         case even
         case odd
     }
@@ -77,13 +77,13 @@ package struct SnapshotStore {
     package init(directory: String, owner: StoreIdentity) throws(DiskError) {
         self.directory = directory
         self.owner = owner
-        for slot in Place.allCases {
+        for slot in Slot.allCases {
             try disk.makeDirectory(folder(slot))
             try disk.empty(folder(slot))
         }
     }
 
-    private func folder(_ slot: Place) -> String { "\(directory)/\(slot.rawValue)" }
+    private func folder(_ slot: Slot) -> String { "\(directory)/\(slot.rawValue)" }
 
     /// Downloaders need the log from this index on. Nil if there is no snapshot.
     package var oldest: LogIndex? { snapshots.first?.manifest.position.index }
@@ -95,13 +95,13 @@ package struct SnapshotStore {
         at position: LogPosition, _ copies: [ShardCopy], now: () -> MonotonicTime,
         betweenPieces: () -> CopyDecision
     ) throws(SnapshotError) -> (manifest: SnapshotManifest, folder: String) {
-        if snapshots.count == Place.allCases.count,
+        if snapshots.count == Slot.allCases.count,
             let idle = snapshots.indices.min(by: { snapshots[$0].usedAt < snapshots[$1].usedAt })
         {
             try remove(idle)
         }
         let taken = snapshots.last?.slot
-        let slot = Place.allCases.first { $0 != taken } ?? .even
+        let slot = Slot.allCases.first { $0 != taken } ?? .even
         var files: [SnapshotManifest.File] = []
         do throws(SnapshotError) {
             for copy in copies {
@@ -146,15 +146,15 @@ package struct SnapshotStore {
     /// log's entries after the snapshot. The snapshot is no longer offered to members, because they
     /// must not get entries that may never be committed. Its files stay until `clear`.
     /// - Returns: its new manifest, and how far it reaches.
-    package mutating func salvage(
+    package mutating func applyUnconfirmed(
         _ tail: [Entry], from folder: String
     ) throws(SnapshotError) -> (manifest: SnapshotManifest, reach: LogReach)? {
         guard var manifest = snapshots.popLast()?.manifest else { return nil }
         var tail = tail
-        let replayed: Salvage
+        let replayed: ReplayedState
         do throws(StoreError) {
             replayed = try SeatStore(directory: folder, identity: owner, mode: .existing)
-                .salvage(
+                .replayUnconfirmed(
                     &tail, upTo: tail.last?.position ?? manifest.position, of: owner.node)
         } catch {
             throw SnapshotError(error)
@@ -185,7 +185,7 @@ package struct SnapshotStore {
     }
 
     /// Removes idle snapshots.
-    package mutating func tidy(at now: MonotonicTime) throws(SnapshotError) {
+    package mutating func removeIdle(at now: MonotonicTime) throws(SnapshotError) {
         while let idle = snapshots.firstIndex(where: {
             now.milliseconds(since: $0.usedAt) > Self.idleMax
         }) {

@@ -48,7 +48,7 @@ struct ActiveBackups {
     }
 
     /// Finds out which readers are slow. Call this once per `interval`.
-    mutating func watch() {
+    mutating func checkProgress() {
         for index in backups.indices {
             let (before, now) = (backups[index].progress, backups[index].pipe.progress)
             backups[index].isSlow =

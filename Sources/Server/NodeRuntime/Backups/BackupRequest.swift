@@ -6,23 +6,23 @@ import SystemIO
 /// A client's request for a backup, passed from its request handler to the threads that create the
 /// backup. The handler gets one update, which says that the backup begins or is refused. The
 /// archive's bytes then go through the pipe.
-package struct BackupOrder: Sendable {
+package struct BackupRequest: Sendable {
     let id: RequestID
     /// Set if the client wants a page of the log instead of an archive.
     let query: LogQuery?
     let pipe: BytePipe
-    fileprivate let news: Mailbox<BackupUpdate>
+    fileprivate let updates: Mailbox<BackupUpdate>
 
     /// Tells the request handler that the archive follows in the pipe.
-    func begin(_ view: BackupView) { tell(.archive(view)) }
+    func begin(_ view: BackupView) { notify(.archive(view)) }
 
-    func send(log page: [UInt8]) { tell(.log(page)) }
+    func send(log page: [UInt8]) { notify(.log(page)) }
 
     /// Tells the request handler that there will be no backup.
-    package func refuse(_ refusal: BackupRefusal) { tell(.refused(refusal)) }
+    package func refuse(_ refusal: BackupRefusal) { notify(.refused(refusal)) }
 
-    private func tell(_ beginning: BackupUpdate.Beginning) {
-        _ = news.offer(BackupUpdate(order: self, beginning: beginning))
+    private func notify(_ beginning: BackupUpdate.Beginning) {
+        _ = updates.offer(BackupUpdate(backup: self, beginning: beginning))
     }
 }
 
@@ -34,7 +34,7 @@ struct BackupUpdate: Sendable {
         case refused(BackupRefusal)
     }
 
-    var order: BackupOrder
+    var backup: BackupRequest
     var beginning: Beginning
 }
 
@@ -46,21 +46,21 @@ struct AwaitedBackups {
     private static let pipeBytesMax = 512 * 1_024
 
     private let wakeup: Wakeup
-    private let news: Mailbox<BackupUpdate>
-    private var awaited = 0
+    private let updates: Mailbox<BackupUpdate>
+    private var awaitedCount = 0
 
     /// - Parameter wakeup: wakes the request handler's loop.
     init(wakeup: Wakeup) {
         self.wakeup = wakeup
-        news = Mailbox(capacity: Self.awaitedMax, wakeup: wakeup)
+        updates = Mailbox(capacity: Self.awaitedMax, wakeup: wakeup)
     }
 
     /// Creates the request for a backup. Returns nil if the request handler has no space for
     /// another.
-    mutating func order(_ id: RequestID, _ query: LogQuery? = nil) -> BackupOrder? {
-        guard awaited < Self.awaitedMax, let pipe = pipe() else { return nil }
-        awaited += 1
-        return BackupOrder(id: id, query: query, pipe: pipe, news: news)
+    mutating func makeRequest(_ id: RequestID, _ query: LogQuery? = nil) -> BackupRequest? {
+        guard awaitedCount < Self.awaitedMax, let pipe = pipe() else { return nil }
+        awaitedCount += 1
+        return BackupRequest(id: id, query: query, pipe: pipe, updates: updates)
     }
 
     /// Returns nil if the process has no descriptor left.
@@ -70,10 +70,10 @@ struct AwaitedBackups {
 
     /// The updates since the last call.
     mutating func takeUpdates() -> [BackupUpdate] {
-        guard awaited > 0 else { return [] }
+        guard awaitedCount > 0 else { return [] }
         var batch: [BackupUpdate] = []
-        news.drain(into: &batch)
-        awaited -= batch.count
+        updates.drain(into: &batch)
+        awaitedCount -= batch.count
         return batch
     }
 }

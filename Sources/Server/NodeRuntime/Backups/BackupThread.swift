@@ -4,9 +4,9 @@ import Raft
 import SystemIO
 
 /// How a client's backup ended.
-enum BackupEnding: Sendable {
+enum BackupResult: Sendable {
     /// The client's connection has accepted the whole archive.
-    case given(LogPosition, bytes: Int, in: Milliseconds)
+    case sent(LogPosition, bytes: Int, in: Milliseconds)
     case failed(reason: String)
 }
 
@@ -15,7 +15,7 @@ enum BackupEnding: Sendable {
 struct BackupThread {
     private static let pieceBytes = 256 * 1_024
 
-    private enum Failure: Error {
+    private enum SendError: Error {
         case clientGone
         case disk(DiskError)
         case changed(file: String)
@@ -31,9 +31,9 @@ struct BackupThread {
 
     private var source: BackupSource
     private let pipe: BytePipe
-    private var pace: Pace
+    private var pace: Pacer
 
-    private init(_ source: BackupSource, _ pipe: BytePipe, _ pace: Pace) {
+    private init(_ source: BackupSource, _ pipe: BytePipe, _ pace: Pacer) {
         self.source = source
         self.pipe = pipe
         self.pace = pace
@@ -41,8 +41,8 @@ struct BackupThread {
 
     /// - Parameter finish: called once with the result, on the new thread.
     static func start(
-        _ source: BackupSource, into pipe: BytePipe, at pace: Pace,
-        finish: @escaping @Sendable (BackupEnding) -> Void
+        _ source: BackupSource, into pipe: BytePipe, at pace: Pacer,
+        finish: @escaping @Sendable (BackupResult) -> Void
     ) throws(SystemError) {
         do throws(SystemError) {
             _ = try Thread.start(name: "holdfast-backup", priority: .low) {
@@ -56,10 +56,10 @@ struct BackupThread {
         }
     }
 
-    private mutating func run() -> BackupEnding {
+    private mutating func run() -> BackupResult {
         defer { source.close() }
         let start = SystemClock.monotonicNow()
-        do throws(Failure) {
+        do throws(SendError) {
             for piece in source.archive.pieces {
                 switch piece {
                 case .bytes(let bytes): try send(bytes)
@@ -67,7 +67,7 @@ struct BackupThread {
                 }
             }
             guard pipe.finish() else { throw .clientGone }
-            return .given(
+            return .sent(
                 source.archive.manifest.position, bytes: source.archive.bytes,
                 in: SystemClock.monotonicNow().milliseconds(since: start))
         } catch {
@@ -76,7 +76,7 @@ struct BackupThread {
         }
     }
 
-    private mutating func send(_ file: SnapshotManifest.File) throws(Failure) {
+    private mutating func send(_ file: SnapshotManifest.File) throws(SendError) {
         var checksum = CRC32C()
         for offset in stride(from: 0, to: file.bytes, by: Self.pieceBytes) {
             let count = min(Self.pieceBytes, file.bytes - offset)
@@ -86,13 +86,13 @@ struct BackupThread {
             }
             checksum.update(bytes)
             try send(bytes)
-            pace.moved(count, at: SystemClock.monotonicNow())
+            pace.record(count, at: SystemClock.monotonicNow())
             SystemClock.sleep(until: pace.dueAt)
         }
         guard checksum.value == file.checksum else { throw .changed(file: file.name) }
     }
 
-    private func send(_ bytes: [UInt8]) throws(Failure) {
+    private func send(_ bytes: [UInt8]) throws(SendError) {
         guard pipe.send(bytes) else { throw .clientGone }
     }
 }

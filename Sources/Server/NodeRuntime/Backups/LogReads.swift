@@ -13,7 +13,7 @@ import Wire
 
 /// A request for a page of the log (`GET /cluster/log`), on its way to the log's thread.
 struct LogRead: Sendable {
-    let backup: BackupOrder
+    let backup: BackupRequest
     let source: LogSource
     /// The page begins after the entry `after`, and ends at the entry `applied` at the latest.
     let after: LogIndex
@@ -52,7 +52,8 @@ struct BackupLag {
     /// - Parameter saved: the program's folder can restore the entries up to here.
     /// - Parameter present: the node's applied index, and the time at which that index was current.
     /// - Returns: the time up to which the folder is now known to be complete, if that has changed.
-    mutating func note(_ saved: LogIndex, present: (index: LogIndex, time: WallTime)) -> WallTime? {
+    mutating func record(_ saved: LogIndex, present: (index: LogIndex, time: WallTime)) -> WallTime?
+    {
         // The first request counts too, or a program that never catches up would raise no alert.
         let reached = saved >= present.index ? present : goal ?? present
         guard goal == nil || saved >= reached.index else { return nil }
@@ -64,7 +65,7 @@ struct BackupLag {
 extension Node {
     /// Passes the request to the log's thread. Call it after the iteration's writes, because until
     /// then the log on disk may have another leader's entry at an index that has just been applied.
-    func readLog(_ query: LogQuery, for backup: BackupOrder) {
+    func readLog(_ query: LogQuery, for backup: BackupRequest) {
         // Until a leader has confirmed this node's state, the history may be a backup's.
         guard core.staleness != nil else { return backup.refuse(.nothingYet) }
         let (applied, history) = (core.appliedIndex, core.inventory.history)
@@ -84,11 +85,11 @@ extension Node {
 
     /// Updates the metrics and the health report after the backup program has shown that it can
     /// restore this log up to `saved`.
-    func noteBackup(upTo saved: LogIndex) {
+    func recordBackup(upTo saved: LogIndex) {
         guard let staleness = core.staleness else { return }
         let (now, isConfirmed) = (loop.instant, backupLag.hasBegun)
         let present = (core.appliedIndex, now.wall + (.zero - staleness))
-        guard let time = backupLag.note(saved, present: present) else { return }
+        guard let time = backupLag.record(saved, present: present) else { return }
         metrics.storage.backupCompleteAt.set(time.rawValue)
         guard isConfirmed else { return }
         let age = max(.zero, now.wall - time)

@@ -9,7 +9,7 @@ import SystemIO
 struct WaitingBackups {
     /// A client's request, with the node's state at that moment.
     struct Request: Sendable {
-        var order: BackupOrder
+        var backup: BackupRequest
         /// The applied index when the request arrived. The backup must include it.
         var appliedIndex: LogIndex
         /// The log beyond that index, if no leader could confirm the commit index. Otherwise nil.
@@ -19,22 +19,22 @@ struct WaitingBackups {
 
         /// Refuses the request, because there will be no snapshot.
         /// - Returns: the backup's result.
-        func refuse(because error: SnapshotError) -> BackupEnding {
+        func refuse(because error: SnapshotError) -> BackupResult {
             if case .noMemory = error {
-                order.refuse(.memoryFull)
+                backup.refuse(.memoryFull)
             } else {
-                order.refuse(error.isFullDisk ? .storageFull : .failed)
+                backup.refuse(error.isFullDisk ? .storageFull : .failed)
             }
             return .failed(reason: "\(error)")
         }
     }
 
-    private let pace: Pace
-    private let finish: @Sendable (RequestID, BackupEnding) -> Void
+    private let pace: Pacer
+    private let finish: @Sendable (RequestID, BackupResult) -> Void
     private var requests: [Request] = []
 
     /// - Parameter finish: called once with each backup's result, on any thread.
-    init(at pace: Pace, finish: @escaping @Sendable (RequestID, BackupEnding) -> Void) {
+    init(at pace: Pacer, finish: @escaping @Sendable (RequestID, BackupResult) -> Void) {
         self.pace = pace
         self.finish = finish
     }
@@ -63,18 +63,18 @@ struct WaitingBackups {
         let ready = requests.filter { $0.appliedIndex <= snapshotIndex }
         requests.removeAll { $0.appliedIndex <= snapshotIndex }
         for request in ready {
-            let id = request.order.id
+            let id = request.backup.id
             do {
                 let source = try BackupSource(manifest, in: folder)
-                try BackupThread.start(source, into: request.order.pipe, at: pace) {
+                try BackupThread.start(source, into: request.backup.pipe, at: pace) {
                     [finish] in finish(id, $0)
                 }
-                request.order.begin(
+                request.backup.begin(
                     BackupView(
                         bytes: source.archive.bytes, index: manifest.position.index,
                         committedIndex: reach?.committed, staleness: request.staleness))
             } catch {
-                request.order.refuse(.failed)
+                request.backup.refuse(.failed)
                 finish(id, .failed(reason: "\(error)"))
             }
         }
@@ -82,7 +82,7 @@ struct WaitingBackups {
 
     /// Refuses all requests, because there will be no snapshot.
     mutating func refuseAll(because error: SnapshotError) {
-        for request in requests { finish(request.order.id, request.refuse(because: error)) }
+        for request in requests { finish(request.backup.id, request.refuse(because: error)) }
         requests = []
     }
 }

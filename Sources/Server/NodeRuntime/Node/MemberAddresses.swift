@@ -22,16 +22,16 @@ struct MemberAddresses {
         var peers: [PeerEndpoint] = []
         var unresolved: [String] = []
         /// Whether any were resolved from names, and so may change later.
-        var areNamed = false
+        var usesNames = false
     }
 
     /// Another member, and every known `host:port` for it, starting with the log's.
-    typealias Place = (node: NodeID, strings: [String])
+    typealias Target = (node: NodeID, strings: [String])
 
     /// Returns the members to connect to. A joining node knows no members yet, so it uses those in
     /// its configuration. It can't rely on a leader's incoming connection, because the leader may
     /// listen at another address than it connects from.
-    func places(of membership: ClusterMembership) -> [Place] {
+    func targets(of membership: ClusterMembership) -> [Target] {
         if membership.members.isEmpty {
             return configured.filter { $0.id != own }.map { ($0.id, [$0.raftAddress]) }
         }
@@ -45,7 +45,7 @@ struct MemberAddresses {
     }
 
     /// Parses the addresses. Returns nil if any is a name, for which a name server has to be asked.
-    static func numeric(_ targets: [Place]) -> Endpoints? {
+    static func numeric(_ targets: [Target]) -> Endpoints? {
         var endpoints = Endpoints()
         for target in targets {
             let addresses = target.strings.compactMap { SocketAddress($0) }
@@ -56,9 +56,9 @@ struct MemberAddresses {
     }
 
     /// Also resolves names, which may take seconds.
-    static func resolve(_ targets: [Place]) -> Endpoints {
+    static func resolve(_ targets: [Target]) -> Endpoints {
         var endpoints = Endpoints()
-        endpoints.areNamed = true
+        endpoints.usesNames = true
         for target in targets {
             var addresses: [SocketAddress] = []
             for text in target.strings {
@@ -81,22 +81,22 @@ extension Node {
 
     /// Dials the members of a membership. Names are resolved on a separate thread, so that a slow
     /// name server can't delay the node's heartbeats.
-    func dial(_ membership: ClusterMembership) {
+    func connect(_ membership: ClusterMembership) {
         self.membership = membership
         if !membership.members.isEmpty {
-            post(.voters(membership.voterSets.voters, areOfLog: membership.isBootstrapped))
+            post(.voters(membership.voterSets.voters, isFromLog: membership.isBootstrapped))
         }
         membershipNumber += 1
-        lookUp()
+        resolveMemberAddresses()
     }
 
-    private func lookUp() {
-        let (targets, number, inbox) = (addresses.places(of: membership), membershipNumber, inbox)
+    private func resolveMemberAddresses() {
+        let (targets, number, inbox) = (addresses.targets(of: membership), membershipNumber, inbox)
         if let endpoints = MemberAddresses.numeric(targets) { return take(endpoints, of: number) }
         let thread = try? Thread.start(name: "holdfast-names") {
             _ = inbox.offer(.resolved(MemberAddresses.resolve(targets), membership: number))
         }
-        if thread == nil { retry(number) }
+        if thread == nil { scheduleAddressCheck(number) }
     }
 
     /// Passes resolved addresses to the mesh, unless the members have changed during the lookup.
@@ -108,15 +108,15 @@ extension Node {
                 "members' addresses can't be resolved",
                 ["reason": "\(endpoints.unresolved.joined(separator: "; "))"])
         }
-        if endpoints.areNamed { retry(number) }
+        if endpoints.usesNames { scheduleAddressCheck(number) }
     }
 
     /// Resolves names again while a member is unreachable, because it may have moved.
-    private func retry(_ number: Int) {
+    private func scheduleAddressCheck(_ number: Int) {
         loop.schedule(after: Self.nameRetry) { [weak self] in
             guard let self, number == membershipNumber else { return }
-            let areAllConnected = mesh?.connectedPeers == addresses.places(of: membership).count
-            if areAllConnected { retry(number) } else { lookUp() }
+            let areAllConnected = mesh?.connectedPeers == addresses.targets(of: membership).count
+            if areAllConnected { scheduleAddressCheck(number) } else { resolveMemberAddresses() }
         }
     }
 }

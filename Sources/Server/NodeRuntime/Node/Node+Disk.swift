@@ -8,7 +8,7 @@ extension Node {
 
     /// Records that the disk rejects writes to a file. The writer retries, and the node keeps
     /// running.
-    func noteFullDisk(for file: StoredFile, _ reason: String, isOutOfSpace: Bool) {
+    func diskDidRejectWrites(for file: StoredFile, _ reason: String, isOutOfSpace: Bool) {
         filesWithoutSpace.insert(file)
         logger.error(
             "the disk rejects writes; retrying",
@@ -19,13 +19,13 @@ extension Node {
         reportImpairments()
     }
 
-    func noteSpace(for file: StoredFile) {
+    func diskDidAcceptWrites(for file: StoredFile) {
         filesWithoutSpace.remove(file)
         logger.info("the disk accepts writes again", ["file": "\(file.text)"])
         reportImpairments()
     }
 
-    func noteFreeSpace(_ bytes: Int) {
+    func recordFreeSpace(_ bytes: Int) {
         guard !filesWithoutSpace.contains(.log) else { return }
         handle(.freeSpace(bytes: bytes))
     }

@@ -58,10 +58,10 @@ extension Node {
     }
 
     /// Ends the node if no request is left and another node leads, or if the deadline has passed.
-    func drain(until: MonotonicTime, _ ending: Ending) {
+    func endIfDrained(until: MonotonicTime, _ ending: Ending) {
         let isAlone = core.raft.voterSets.members.count == 1
         let isDone =
-            handlersToDrain == 0 && core.requestsUnderWay == 0 && (isAlone || !core.isLeading)
+            handlersToDrain == 0 && core.requestsInFlight == 0 && (isAlone || !core.isLeading)
         guard isDone || loop.now >= until else { return }
         switch ending {
         case .stopped, .failed, .distrusted, .repair, .restart, .disowned, .onlyCopy: end(ending)
@@ -101,18 +101,18 @@ extension Node {
                 [
                     "index": .integer(Int64(trapped.index.rawValue)),
                     "command": batch?.commands.dropFirst(trapped.command).first
-                        .map { .string($0.word) },
+                        .map { .string($0.name) },
                     "runbook": .string(TrappedEntry.runbook),
                 ])
         }
-        forget(trapped, in: directory)
+        removeWhenApplied(trapped, in: directory)
     }
 
     /// Removes the file `trapped` once the entry has been applied after all.
-    private func forget(_ trapped: TrappedEntry, in directory: DirectoryLayout) {
+    private func removeWhenApplied(_ trapped: TrappedEntry, in directory: DirectoryLayout) {
         guard core.appliedIndex < trapped.index else { return TrappedEntry.remove(from: directory) }
         loop.schedule(after: NodeCoreConfiguration.tick) { [weak self] in
-            self?.forget(trapped, in: directory)
+            self?.removeWhenApplied(trapped, in: directory)
         }
     }
 }

@@ -10,19 +10,19 @@ import Telemetry
 extension Node {
     /// Logs the events of one iteration. If many refunds become due together, as when a show is
     /// cancelled, they share one line.
-    func note(_ events: [NodeEvent]) {
+    func log(_ events: [NodeEvent]) {
         guard !events.isEmpty else { return }
         let dueCount = events.count { $0.isDueRefund }
         let isSummedUp = dueCount > Self.refundLinesMax
         if isSummedUp { logger.info("refunds due", ["refunds": .integer(Int64(dueCount))]) }
-        for event in events where !(isSummedUp && event.isDueRefund) { note(event) }
+        for event in events where !(isSummedUp && event.isDueRefund) { log(event) }
     }
 
     /// If more refunds than this become due in one iteration, they share a line.
     private static let refundLinesMax = 8
 
     /// Logs one line per event, and updates the metrics that count events.
-    private func note(_ event: NodeEvent) {
+    private func log(_ event: NodeEvent) {
         switch event {
         case .becameLeader(let term):
             logger.enter(term)
@@ -39,7 +39,7 @@ extension Node {
         case .leaderUnknown(let term):
             logger.enter(term)
             logger.warn("no leader")
-        case .membersChanged(let members): note(members)
+        case .membersChanged(let members): log(members)
         case .removed:
             logger.warn("this node was removed from the cluster; stop it, or add it again")
         case .clockDisagrees(let offset):
@@ -50,10 +50,10 @@ extension Node {
             logger.error(
                 "clocks differ, and too few nodes are heard to tell which is right",
                 ["difference_ms": .integer(difference.rawValue)])
-        case .logInDoubt(let stage): note(stage)
+        case .logInDoubt(let stage): log(stage)
         case .clockAgrees:
             logger.info("clock agrees with the quorum's again")
-        case .logClockAhead(let lead): noteLogClock(aheadBy: lead)
+        case .logClockAhead(let lead): logClockAhead(aheadBy: lead)
         case .logStalled(let span):
             logger.error(
                 "log is stalled, so this node can't be the leader",
@@ -64,9 +64,9 @@ extension Node {
             logger.error(
                 "nothing can be committed because too few members write entries to disk",
                 ["stalled_ms": .integer(span.rawValue)])
-        case .diskSpace(let space, let freeBytes): note(space, freeBytes)
+        case .diskSpace(let space, let freeBytes): log(space, freeBytes)
         case .memory(let headroom, let neededBytes, let use):
-            note(headroom, neededBytes: neededBytes, use)
+            log(headroom, neededBytes: neededBytes, use)
         case .stateDisputed(let index):
             logger.error(
                 "members' data differs and no majority agrees, so there is no leader",
@@ -77,23 +77,23 @@ extension Node {
         case .webhookUnmatched(let provider):
             metrics.webhooksUnmatched.add()
             logger.warn("webhook matches no known payment", ["provider": "\(provider)"])
-        case .paymentSettled(let payment, let status): settled(payment, status)
-        case .paymentMismatched(let payment, let found): mismatched(payment, found)
+        case .paymentSettled(let payment, let status): logSettlement(payment, status)
+        case .paymentMismatched(let payment, let found): logMismatch(payment, found)
         case .refundDue(let refund):
             logger.info("refund due", ["refund_id": "\(refund.text)"])
         case .refundConfirmed(let refund):
             logger.info("refund confirmed", ["refund_id": "\(refund.text)"])
-        case .refundFailed(let refund): failed(refund)
+        case .refundFailed(let refund): logFailure(refund)
         case .eventArchived(let event):
             logger.info("event archived", ["event_id": "\(event.text)"])
         case .eventPurged(let event):
             logger.info("event purged", ["event_id": "\(event.text)"])
         case .providerUnreachable(let subject, let reason):
-            unanswered(subject, reason)
+            logUnansweredCall(subject, reason)
         }
     }
 
-    private func note(_ members: VoterSets) {
+    private func log(_ members: VoterSets) {
         logger.info(
             "members changed",
             [
@@ -103,7 +103,7 @@ extension Node {
             ])
     }
 
-    private func note(_ stage: DoubtStage) {
+    private func log(_ stage: DoubtStage) {
         switch stage {
         case .waiting:
             logger.warn(
@@ -119,19 +119,19 @@ extension Node {
         }
     }
 
-    private func noteLogClock(aheadBy lead: Milliseconds) {
+    private func logClockAhead(aheadBy lead: Milliseconds) {
         logger.error(
             "the log's clock is ahead, so sales open and close too early",
             ["ahead_ms": .integer(lead.rawValue)])
     }
 
-    private func failed(_ refund: RefundID) {
+    private func logFailure(_ refund: RefundID) {
         logger.warn(
             "refund failed; pay it out another way, then confirm it",
             ["refund_id": "\(refund.text)"])
     }
 
-    private func note(_ space: Headroom, _ freeBytes: Int) {
+    private func log(_ space: Headroom, _ freeBytes: Int) {
         let fields: LogFields = [
             "free_bytes": .integer(Int64(freeBytes))
         ]
@@ -148,7 +148,7 @@ extension Node {
 
     /// Logs a failed call to the provider, with the ids that people search by. The payment's token
     /// is removed from the reason, because a provider may echo the request.
-    private func unanswered(_ subject: PaymentDriver.Subject, _ reason: String) {
+    private func logUnansweredCall(_ subject: PaymentDriver.Subject, _ reason: String) {
         let message: StaticString = "payment provider gave no usable response"
         switch subject {
         case .payment(let id):
@@ -156,10 +156,10 @@ extension Node {
             logger.warn(
                 message,
                 [
-                    "reason": "\(reason.without(payment?.token ?? ""))",
+                    "reason": "\(reason.redacting(payment?.token ?? ""))",
                     "payment_id": "\(id.text)",
-                    "order_id": "\(payment?.order.mark ?? "")",
-                    "hold_id": "\(payment?.hold.mark ?? "")",
+                    "order_id": "\(payment?.order.redactedText ?? "")",
+                    "hold_id": "\(payment?.hold.redactedText ?? "")",
                 ])
         case .refund(let id):
             let refund = core.inventory.refund(id)
@@ -173,7 +173,7 @@ extension Node {
         }
     }
 
-    private func mismatched(_ payment: PaymentID, _ found: ProviderPayment) {
+    private func logMismatch(_ payment: PaymentID, _ found: ProviderPayment) {
         metrics.paymentMismatches.add()
         let ours = core.inventory.payment(payment)
         logger.error(
@@ -189,7 +189,7 @@ extension Node {
             ])
     }
 
-    private func settled(_ payment: PaymentID, _ status: PaymentStatus) {
+    private func logSettlement(_ payment: PaymentID, _ status: PaymentStatus) {
         switch status {
         case .succeeded:
             metrics.payments[.succeeded].add()
@@ -212,7 +212,7 @@ extension NodeEvent {
 extension String {
     /// The text with dots in place of a secret. Compares bytes instead of characters, because a
     /// combining mark at either end of the secret would hide the match.
-    fileprivate func without(_ secret: String) -> String {
+    fileprivate func redacting(_ secret: String) -> String {
         guard !secret.isEmpty else { return self }
         return String(
             unicodeScalars.replacing(secret.unicodeScalars, with: "…".unicodeScalars))

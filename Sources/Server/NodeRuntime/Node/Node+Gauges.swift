@@ -20,7 +20,7 @@ extension Node {
         metrics.memory.isFull.set(core.isMemoryFull ? 1 : 0)
         metrics.activeHolds.set(Int64(core.inventory.activeHolds))
         metrics.memory.endedHoldsBytes.set(Int64(core.inventory.endedHoldBytes))
-        metrics.needs.refundsDue.set(Int64(core.inventory.dueRefundCount))
+        metrics.attention.refundsDue.set(Int64(core.inventory.dueRefundCount))
         updateWaitingRoomGauges(core.inventory)
         updateWishGauges(core.inventory)
         let events = core.inventory.eventCounts
@@ -40,7 +40,7 @@ extension Node {
 
     /// Updates the gauges for money. This visits every event, so it runs only once a second.
     private func countMoney(_ core: inout NodeCore) {
-        metrics.needs.paymentsOverdue.set(Int64(core.inventory.overduePaymentCount))
+        metrics.attention.paymentsOverdue.set(Int64(core.inventory.overduePaymentCount))
         metrics.feedChanges.set(Int64(core.inventory.feedCount))
         let ledger = core.inventory.ledger()
         metrics.money[.captured].set(ledger.total.captured)
@@ -56,17 +56,17 @@ extension PeerMetrics {
     func show(_ mesh: PeerMesh) {
         let counters = mesh.counters
         connected.set(Int64(mesh.connectedPeers))
-        framesSent.show(counters.framesSent)
-        framesReceived.show(counters.framesReceived)
-        framesDropped[.notConnected].show(counters.framesUnconnected)
-        framesDropped[.queueFull].show(counters.framesShed)
-        framesDropped[.tooLong].show(counters.framesTooLong)
-        framesMalformed.show(counters.malformedFrames)
-        bytesSent.show(counters.bytesSent)
-        bytesReceived.show(counters.bytesReceived)
-        connectionsLost.show(counters.connectionsLost)
-        dialsFailed.show(counters.dialsFailed)
-        peersRejected.show(counters.peersRejected)
+        framesSent.setTotal(counters.framesSent)
+        framesReceived.setTotal(counters.framesReceived)
+        framesDropped[.notConnected].setTotal(counters.framesUnconnected)
+        framesDropped[.queueFull].setTotal(counters.framesShed)
+        framesDropped[.tooLong].setTotal(counters.framesTooLong)
+        framesMalformed.setTotal(counters.malformedFrames)
+        bytesSent.setTotal(counters.bytesSent)
+        bytesReceived.setTotal(counters.bytesReceived)
+        connectionsLost.setTotal(counters.connectionsLost)
+        dialsFailed.setTotal(counters.dialsFailed)
+        peersRejected.setTotal(counters.peersRejected)
     }
 }
 

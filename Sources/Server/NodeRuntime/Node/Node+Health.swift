@@ -76,7 +76,7 @@ extension Node {
         }
         checks.sharedAt = now.monotonic
         let codes = board.incidents(at: now.monotonic).map(\.code)
-        for (code, gauge) in zip(HealthCode.all, metrics.needs.incidents) {
+        for (code, gauge) in zip(HealthCode.all, metrics.attention.incidents) {
             gauge.set(Int64(codes.count { $0 == code }))
         }
     }
@@ -101,7 +101,7 @@ extension Node {
             return Finding(
                 code: $0.code,
                 detail: "\(affectsAllNodes ? "" : "\(node): ")\($0.detail) \($0.advice)",
-                patience: mayBeTransient ? Finding.moment : .zero)
+                gracePeriod: mayBeTransient ? Finding.shortGracePeriod : .zero)
         }
         findings += checks.oldNodes.keys.sorted().map { host in
             Finding(
@@ -119,7 +119,8 @@ extension Node {
                 + "check the network between them."
             findings.append(
                 Finding(
-                    code: Impairment.writesStalled.code, detail: detail, patience: Finding.moment))
+                    code: Impairment.writesStalled.code, detail: detail,
+                    gracePeriod: Finding.shortGracePeriod))
         }
         if core.inventory.keyring.repairKey != nil {
             let detail =
@@ -132,7 +133,7 @@ extension Node {
             findings.append(
                 Finding(
                     code: HealthCode.paymentsFailing.rawValue, detail: detail,
-                    patience: silences.contains(detail) ? Finding.moment : .zero))
+                    gracePeriod: silences.contains(detail) ? Finding.shortGracePeriod : .zero))
         }
         return findings
     }
@@ -148,7 +149,7 @@ extension Node {
 
     private func findingsOfRefunds() -> [Finding] {
         let byHand = core.inventory.refundsByHand
-        metrics.needs.refundsDueByHand.set(Int64(byHand.sellersCount + byHand.bounced.count))
+        metrics.attention.refundsDueByHand.set(Int64(byHand.sellersCount + byHand.bounced.count))
         return findings(
             about: byHand.bounced,
             "A refund has come back. Pay the buyer another way, and record that in the order."

@@ -32,7 +32,7 @@ extension Node {
         core.inventory.reservedBytes
     }
 
-    func note(_ headroom: Headroom, neededBytes: Int, _ use: MemoryUse) {
+    func log(_ headroom: Headroom, neededBytes: Int, _ use: MemoryUse) {
         let fields: LogFields = [
             "used_bytes": .integer(Int64(use.usedBytes)),
             "needed_bytes": .integer(Int64(neededBytes)),
@@ -49,13 +49,13 @@ extension Node {
 /// Metrics and errors of cold orders. These are the orders of archived events, which stay in the
 /// shards' files and are loaded only when needed.
 extension Node {
-    func notePastUnreadable(_ error: StoreError) {
+    func coldOrdersDidFail(_ error: StoreError) {
         if error.isDamage {
             metrics.storage.filesDamaged.set(1)
             reportImpairments()
-            handle(.pastDamaged)
+            handle(.coldOrdersDamaged)
         }
-        guard pastLogThrottle.admit("\(error)", at: loop.now) != nil else { return }
+        guard coldOrderLogThrottle.admit("\(error)", at: loop.now) != nil else { return }
         logger.error("orders of past events can't be read", ["reason": "\(error)"])
     }
 
@@ -64,10 +64,10 @@ extension Node {
     func countOrders(_ core: inout NodeCore) {
         let count = core.inventory.orderCountInMemory
         metrics.memory.orders.set(Int64(count))
-        metrics.storage.shelvedOrders.set(Int64(core.inventory.shelvedOrderCount))
+        metrics.storage.coldOrders.set(Int64(core.inventory.coldOrderCount))
         ordersAtLastTrim = max(ordersAtLastTrim, count)
         guard ordersAtLastTrim - count > max(1_000, count / 8) else { return }
         ordersAtLastTrim = count
-        _ = shelfInbox.offer(.trimMemory)
+        _ = coldOrderInbox.offer(.trimMemory)
     }
 }

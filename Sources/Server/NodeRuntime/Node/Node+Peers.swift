@@ -23,12 +23,12 @@ extension Node {
     /// peer stays silent, the handlers give up the requests that they forwarded to it. Its
     /// connections would take seconds to time out, and callers could ask the new leader meanwhile.
     func announce(leader: NodeID) {
-        for handler in handlers { handler.leads(leader) }
+        for handler in handlers { handler.leaderDidChange(leader) }
         let announcedAt = loop.now
         loop.schedule(after: Self.formerLeaderSilenceMax) { [weak self] in
             guard let self else { return }
             for (peer, arrival) in gossipArrivals where peer != leader && arrival < announcedAt {
-                for handler in handlers { handler.lost(peer) }
+                for handler in handlers { handler.peerWasLost(peer) }
             }
         }
     }
@@ -36,7 +36,7 @@ extension Node {
 
 extension Node: PeerReceiver {
     func isMember(_ instance: NodeInstance) -> Bool {
-        membership.isBootstrapped && membership.names(instance)
+        membership.isBootstrapped && membership.hasMember(instance)
     }
 
     func receiveFrame(_ frame: PeerFrame, from peer: NodeInstance, clock: WallTime) {
@@ -51,9 +51,9 @@ extension Node: PeerReceiver {
             health.use { $0.post(report, isFirstHand: false, at: loop.instant) }
         case .snapshotRequest(let part):
             guard core.givesSnapshot(to: peer.node) else { return }
-            _ = snapshotInbox.offer(.give(part, to: peer.node))
+            _ = snapshotInbox.offer(.serve(part, to: peer.node))
         case .snapshotPiece(let piece):
-            _ = snapshotInbox.offer(.take(piece))
+            _ = snapshotInbox.offer(.store(piece))
         case .forwardRequest(let request):
             // A node that is ending handles the request on its own thread, because it may be gone
             // before another thread has answered.
@@ -67,17 +67,17 @@ extension Node: PeerReceiver {
     func peerConnected(_ session: PeerSession, _ direction: PeerDirection) {
         if direction == .receiving { considerBootstrap(against: session.peerOrigin) }
         logger.info(
-            "peer connected", ["peer": "\(session.peer)", "direction": "\(direction.word)"])
+            "peer connected", ["peer": "\(session.peer)", "direction": "\(direction.name)"])
         handle(.connected(session.peerInstance, bootstrapNode: session.peerOrigin.bootstrapNode))
         if direction == .sending { handle(.linkOpened(session.peer)) }
     }
 
     func peerLost(_ peer: NodeID, _ direction: PeerDirection, _ loss: PeerLoss) {
-        for handler in handlers { handler.lost(peer) }
+        for handler in handlers { handler.peerWasLost(peer) }
         if direction == .receiving, loss != .replaced { handle(.disconnected(peer)) }
         logger.warn(
             "peer lost",
-            ["peer": "\(peer)", "direction": "\(direction.word)", "reason": "\(loss)"])
+            ["peer": "\(peer)", "direction": "\(direction.name)", "reason": "\(loss)"])
     }
 
     func dialFailed(_ peer: NodeID, at address: SocketAddress, _ error: PeerConnectionError) {
@@ -109,7 +109,7 @@ extension Node: PeerReceiver {
 }
 
 extension PeerDirection {
-    fileprivate var word: String {
+    fileprivate var name: String {
         switch self {
         case .sending: "sending"
         case .receiving: "receiving"

@@ -40,7 +40,7 @@ extension Node {
 
     /// Looks up the payment program's address. Names are resolved on a separate thread, so that an
     /// unavailable name server can't delay a node's startup or its heartbeats.
-    func findProvider() {
+    func resolveProviderAddress() {
         guard let provider else { return }
         let (text, inbox) = (provider.address, inbox)
         if let address = SocketAddress(text) { return post([.useAddresses([address])]) }
@@ -48,7 +48,9 @@ extension Node {
             let found = Result { () throws(AddressError) in try SocketAddress.resolve(text) }
             _ = inbox.offer(.providerFound(found))
         }
-        loop.schedule(after: Self.providerLookupInterval) { [weak self] in self?.findProvider() }
+        loop.schedule(after: Self.providerLookupInterval) { [weak self] in
+            self?.resolveProviderAddress()
+        }
     }
 
     func callProvider(at addresses: Result<[SocketAddress], AddressError>) {
@@ -85,17 +87,17 @@ extension Node {
 
     /// Periodically asks the payment program how pages should show its provider's form. Without an
     /// answer, pages keep the last form.
-    func learnPaymentForm() {
+    func pollPaymentForm() {
         // With the provider `own`, the shop takes the money itself. A payment program is then
         // needed only while a former provider has open payments or refunds. If there is no program,
         // refunds are reported as a separate incident, because a person can pay them.
         if core.takesOwnPayments {
             let work = core.inventory.workOfProvider
             guard work.payments > 0 || work.refunds > 0 && provider != nil else {
-                return notePaymentIncident(nil)
+                return recordPaymentIncident(nil)
             }
             guard provider != nil else {
-                return notePaymentIncident(
+                return recordPaymentIncident(
                     "Payments are still open at the former provider, and their seats stay locked. "
                         + "Follow \"Change the provider\" in the runbook.")
             }
@@ -105,24 +107,24 @@ extension Node {
 
     func receive(_ form: PaymentForm?, incident: String?) {
         guard !core.takesOwnPayments else {
-            return notePaymentIncident(
+            return recordPaymentIncident(
                 incident.map { "The former provider's payments and refunds fail: \($0)" }
                     ?? (form == nil ? HealthChecks.formerProgramSilence : nil))
         }
         let failure = incident.map { "Payments fail: \($0)" }
         guard let form else {
             metrics.paymentCalls[.unanswered].add()
-            return notePaymentIncident(failure ?? WatchedProgram.payments.silence)
+            return recordPaymentIncident(failure ?? WatchedProgram.payments.silence)
         }
         for handler in handlers { handler.learn(form) }
-        notePaymentIncident(failure, askAgainIn: Self.formInterval)
+        recordPaymentIncident(failure, askAgainIn: Self.formInterval)
     }
 
     /// Records what is wrong with payments, if anything, and schedules the next call for the form.
-    private func notePaymentIncident(
+    private func recordPaymentIncident(
         _ incident: String?, askAgainIn delay: Milliseconds = Node.formRetryInterval
     ) {
         checks.paymentIncident = incident
-        loop.schedule(after: delay) { [weak self] in self?.learnPaymentForm() }
+        loop.schedule(after: delay) { [weak self] in self?.pollPaymentForm() }
     }
 }

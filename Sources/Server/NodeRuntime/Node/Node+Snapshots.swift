@@ -14,8 +14,8 @@ extension Node {
     /// Handles a report from the snapshot thread. Most reports are for peers.
     func take(_ report: SnapshotReport) {
         switch report {
-        case .wanted: administer(.snapshot)
-        case .keeps(let index): oldestSnapshot = index
+        case .snapshotNeeded: administer(.snapshot)
+        case .logNeeded(let index): oldestSnapshot = index
         case .made(let position, let bytes):
             isMakingSnapshot = false
             metrics.storage.snapshotsMade.add()
@@ -39,10 +39,10 @@ extension Node {
         case .arrived(let position):
             handle(.snapshotArrived(position))
             // The node either halts to restart from the snapshot, or no longer needs it.
-            if !hasHalted { _ = snapshotInbox.offer(.forget(position)) }
+            if !hasHalted { _ = snapshotInbox.offer(.discard(position)) }
         case .failed(let error):
             isMakingSnapshot = false
-            if case .damaged(let reason) = error { return noteDamage(reason) }
+            if case .damaged(let reason) = error { return reportDamagedFiles(reason) }
             logger.warn("snapshot failed", ["reason": "\(error)"])
         case .backupEnded(let id, let ending): take(ending, of: id)
         }
@@ -51,7 +51,7 @@ extension Node {
     /// Reports that a shard's file is damaged. This node's memory is correct, so others can follow
     /// it. But members that need a snapshot of its files would wait for ever, so it hands the
     /// leadership to another node.
-    private func noteDamage(_ reason: String) {
+    private func reportDamagedFiles(_ reason: String) {
         metrics.storage.filesDamaged.set(1)
         reportImpairments()
         logger.error(
@@ -68,12 +68,12 @@ extension Node {
     /// Starts a backup, or queues a read of the log. The backup contains everything acknowledged so
     /// far, if a leader confirms that this node has it. Without a leader, it contains everything in
     /// this node's log.
-    func backUp(_ backup: BackupOrder) {
-        if let query = backup.query { return logOrders.append((query, backup)) }
+    func backUp(_ backup: BackupRequest) {
+        if let query = backup.query { return logReadRequests.append((query, backup)) }
         backUp(backup, askedAt: loop.now)
     }
 
-    private func backUp(_ backup: BackupOrder, askedAt: MonotonicTime) {
+    private func backUp(_ backup: BackupRequest, askedAt: MonotonicTime) {
         guard backups.hasSpace else { return backup.refuse(.busy) }
         let isConfirmed = core.freshAsOf.map { $0 >= askedAt } ?? false
         // Wait for a leader's confirmation, but not for long, because a leader that has just died
@@ -91,7 +91,7 @@ extension Node {
             return backup.refuse(.nothingYet)
         }
         let request = WaitingBackups.Request(
-            order: backup, appliedIndex: applied,
+            backup: backup, appliedIndex: applied,
             tail: isConfirmed ? nil : Array(core.raft.entries(from: applied.next, through: last)),
             staleness: core.staleness)
         guard isRunning, snapshotInbox.offer(.backUp(request)) else {
@@ -105,15 +105,15 @@ extension Node {
         backups.isWatched = !backups.isEmpty
         guard backups.isWatched else { return }
         loop.schedule(after: ActiveBackups.interval) { [weak self] in
-            self?.backups.watch()
+            self?.backups.checkProgress()
             self?.watchBackups()
         }
     }
 
-    private func take(_ ending: BackupEnding, of id: RequestID) {
+    private func take(_ ending: BackupResult, of id: RequestID) {
         let wasDisplaced = backups.end(id)
         switch ending {
-        case .given(let position, let bytes, let span):
+        case .sent(let position, let bytes, let span):
             metrics.storage.backups[.given].add()
             logger.info(
                 "backup sent",

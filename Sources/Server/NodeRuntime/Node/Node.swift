@@ -78,16 +78,16 @@ final class Node {
     let logInbox: Mailbox<LogTask>
     private let storageInbox: Mailbox<StorageTask>
     let snapshotInbox: Mailbox<SnapshotTask>
-    let shelfInbox: Mailbox<ShelfTask>
+    let coldOrderInbox: Mailbox<ColdOrderTask>
     /// The most orders that were in memory since freed memory was last returned to the system.
     var ordersAtLastTrim = 0
-    var pastLogThrottle = LogThrottle(intervalMax: .seconds(3_600))
+    var coldOrderLogThrottle = LogThrottle(intervalMax: .seconds(3_600))
     /// Downloaders of a snapshot need the log from this index on.
     var oldestSnapshot: LogIndex?
     /// Whether a snapshot is being created. A new request gets it, or asks again afterwards.
     var isMakingSnapshot = false
     var backups = ActiveBackups()
-    var logOrders: [(query: LogQuery, backup: BackupOrder)] = []
+    var logReadRequests: [(query: LogQuery, backup: BackupRequest)] = []
     var backupLag = BackupLag()
     let health: SharedHealth
     var checks = HealthChecks()
@@ -145,7 +145,7 @@ final class Node {
         logInbox = mailboxes.log
         storageInbox = mailboxes.storage
         snapshotInbox = mailboxes.snapshots
-        shelfInbox = mailboxes.shelf
+        coldOrderInbox = mailboxes.coldOrders
         health = mailboxes.health
         self.addresses = addresses
         self.provider = provider
@@ -160,9 +160,9 @@ final class Node {
         // No request may be admitted before its handler knows whether the cluster is under repair.
         shareKeys(&core)
         for loop in loops { loop.flush() }
-        dial(core.raft.membership)
-        findProvider()
-        learnPaymentForm()
+        connect(core.raft.membership)
+        resolveProviderAddress()
+        pollPaymentForm()
         checkHealth()
         learnBootstrapNode()
         listenBeforeBootstrap()
@@ -188,16 +188,16 @@ final class Node {
         for message in messages { take(message) }
         // After the messages, so that everything a loop sent before it drained has arrived.
         if arrivals.isEmpty { requests.drain(into: &arrivals) }
-        work(off: &arrivals) { $0.take($1) }
+        drain(&arrivals) { $0.take($1) }
         handle(.iteration)
         devClock?.drive(self)
-        carryOut()
+        performEffects()
         for handler in handlers { handler.flush() }
         mesh?.flush()
         metrics.steps.observe(nanoseconds: loop.nanosecondsInIteration)
         switch phase {
         case .listening(let until) where loop.now >= until: phase = .running
-        case .draining(let until, let ending): drain(until: until, ending)
+        case .draining(let until, let ending): endIfDrained(until: until, ending)
         case .quarantined(let until) where loop.now >= until: end(.oversold)
         case .listening, .running, .leaving, .quarantined, .ended: break
         }
@@ -224,25 +224,25 @@ final class Node {
         case .fetched(let fetch, let entries):
             handle(.fetched(fetch, entries: entries))
         case .backupMatched(let saved):
-            noteBackup(upTo: saved)
-        case .logCut(let base):
-            handle(.logCut(base))
+            recordBackup(upTo: saved)
+        case .logCompacted(let base):
+            handle(.logCompacted(base))
         case .stored(let rows):
             backlogRows -= rows
             metrics.queueDepth[.writeBehind].set(Int64(backlogRows))
             handle(.writeBehindBacklog(rows: backlogRows))
-        case .shelved(let shard):
-            handle(.shelved(shard))
-        case .past(let answers, let failed):
-            handle(.past(answers, failed: failed))
-        case .pastUnreadable(let error):
-            notePastUnreadable(error)
+        case .coldOrdersWritten(let shard):
+            handle(.coldOrdersWritten(shard))
+        case .coldOrdersRead(let answers, let failed):
+            handle(.coldOrdersLoaded(answers, failed: failed))
+        case .coldOrdersUnreadable(let error):
+            coldOrdersDidFail(error)
         case .freeSpace(let bytes):
-            noteFreeSpace(bytes)
+            recordFreeSpace(bytes)
         case .diskFull(let file, let reason, let isOutOfSpace):
-            noteFullDisk(for: file, reason, isOutOfSpace: isOutOfSpace)
+            diskDidRejectWrites(for: file, reason, isOutOfSpace: isOutOfSpace)
         case .diskHasSpace(let file):
-            noteSpace(for: file)
+            diskDidAcceptWrites(for: file)
         case .flushed(let request):
             flushes.removeAll { $0 == request }
             handle(.flushed(request))
@@ -263,7 +263,7 @@ final class Node {
         case .storeFailed(let error):
             refuseFlushes(.ending)
             storeFailed(error)
-        case .toldToFound:
+        case .foundingRequested:
             foundCluster()
         case .resolved(let endpoints, let number):
             take(endpoints, of: number)
@@ -310,27 +310,29 @@ final class Node {
 
     // MARK: effects
 
-    private func carryOut() {
+    private func performEffects() {
         countRows()
         sendMessages()
         // This comes last, because the messages were addressed to the previous members.
-        if let membership = effects.membership { dial(membership) }
+        if let membership = effects.membership { connect(membership) }
         learnBootstrapNode()
         for write in effects.writes { post(.write(write)) }
         for fetch in effects.fetches { post(.fetch(fetch)) }
-        if let compaction = effects.logCut { post(.cut(compaction)) }
-        while let (query, backup) = logOrders.popLast() { readLog(query, for: backup) }
+        if let compaction = effects.logCompaction { post(.compact(compaction)) }
+        while let (query, backup) = logReadRequests.popLast() { readLog(query, for: backup) }
         handOverRows()
-        if !effects.pastQueries.isEmpty { _ = shelfInbox.offer(.read(effects.pastQueries)) }
+        if !effects.coldOrderQueries.isEmpty {
+            _ = coldOrderInbox.offer(.read(effects.coldOrderQueries))
+        }
         if let position = effects.snapshot, !isMakingSnapshot {
             isMakingSnapshot = true
             post(.copy(position))
         }
         if let leader = effects.snapshotSource, isRunning {
-            _ = snapshotInbox.offer(.need(core.raft.commitIndex, from: leader))
+            _ = snapshotInbox.offer(.download(core.raft.commitIndex, from: leader))
         }
         if !effects.providerCalls.isEmpty { callProvider(effects.providerCalls) }
-        note(effects.events)
+        log(effects.events)
         if let halt = effects.halt { self.halt(halt) }
         if replies.isEmpty {
             swap(&replies, &effects.replies)
@@ -340,12 +342,12 @@ final class Node {
         effects.removeAll()
         shareKeys(&core)
         shareView(&core)
-        work(off: &replies) { $0.handler(of: $1.id)?.receiveReply($1) }
+        drain(&replies) { $0.handler(of: $1.id)?.receiveReply($1) }
         updateGauges(&core)
     }
 
     /// Processes items until the time slice ends, and leaves the rest for the next iteration.
-    private func work<Item>(off items: inout [Item], _ body: (Node, Item) -> Void) {
+    private func drain<Item>(_ items: inout [Item], _ body: (Node, Item) -> Void) {
         guard !items.isEmpty else { return }
         let end = isRunning ? loop.timeSliceEnd : MonotonicTime(nanoseconds: .max)
         var count = 0
@@ -424,7 +426,7 @@ final class Node {
             metrics.purgedRows.add(UInt64(delta.changes.purgedCount))
             post(.write(delta))
         }
-        for mark in effects.flushMarks { post(.mark(mark)) }
+        for mark in effects.flushMarks { post(.flush(mark)) }
     }
 
     // Swift copies a class's whole property before reading from it, unless it is passed `inout`.

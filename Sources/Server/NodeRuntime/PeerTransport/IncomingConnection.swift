@@ -10,22 +10,22 @@ final class IncomingConnection {
     let instance: NodeInstance
     private let socket: PeerSocket
     private let context: MeshContext
-    private let lost: (IncomingConnection, PeerLoss) -> Void
+    private let onLoss: (IncomingConnection, PeerLoss) -> Void
     private var reader: FrameReader
     /// Nil once the connection is closed.
     private var silenceTimer: SilenceTimer?
     /// Nil if the peer's protocol has no receipts.
     private var nextReceiptAt: MonotonicTime?
 
-    /// - Parameter lost: called when the connection ends by itself, not by `close`.
+    /// - Parameter onLoss: called when the connection ends by itself, not by `close`.
     init(
         from session: PeerSession, over socket: PeerSocket, context: MeshContext,
-        lost: @escaping (IncomingConnection, PeerLoss) -> Void
+        onLoss: @escaping (IncomingConnection, PeerLoss) -> Void
     ) throws(SystemError) {
         instance = session.peerInstance
         self.socket = socket
         self.context = context
-        self.lost = lost
+        self.onLoss = onLoss
         reader = FrameReader(session.protection)
         nextReceiptAt = session.hasReceipts ? context.loop.now : nil
         try socket.register(for: .read) { [unowned self] _ in readFrames() }
@@ -104,6 +104,6 @@ final class IncomingConnection {
         // one, because an unexpected byte makes it reconnect.
         if loss == .silent, nextReceiptAt == nil { try? socket.send([PeerSession.receipt]) }
         close()
-        lost(self, loss)
+        onLoss(self, loss)
     }
 }

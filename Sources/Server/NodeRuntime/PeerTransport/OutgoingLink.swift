@@ -212,7 +212,7 @@ final class OutgoingLink {
         context.counters.dialsFailed += 1
         failures.append(FailedDial(address: untried.removeFirst(), error: error))
         guard untried.isEmpty else { return wait(.zero) }
-        wait(backoff.wait(&context.random))
+        wait(backoff.nextDelay(&context.random))
         for failure in failures where !reportedFailures.contains(failure) {
             context.receiver.dialFailed(peer.node, at: failure.address, failure.error)
         }
@@ -281,7 +281,7 @@ final class OutgoingLink {
         let duration = context.loop.now.milliseconds(since: since)
         if duration >= context.limits.backoffMax { backoff.reset() }
         context.counters.connectionsLost += 1
-        wait(backoff.wait(&context.random))
+        wait(backoff.nextDelay(&context.random))
         context.receiver.peerLost(peer.node, .sending, loss)
     }
 }
@@ -289,8 +289,8 @@ final class OutgoingLink {
 /// Exponential backoff. Each wait is randomly shortened by up to half, so that peers that are cut
 /// off together don't reconnect together.
 struct Backoff {
-    private let least: Milliseconds
-    private let most: Milliseconds
+    private let minimum: Milliseconds
+    private let maximum: Milliseconds
     private var next: Milliseconds
 
     /// - Parameter least: at least 1 ms, and at most `most`.
@@ -298,18 +298,18 @@ struct Backoff {
         invariant(
             least > .zero && least <= most,
             "a backoff from \(least.rawValue) ms to \(most.rawValue) ms")
-        self.least = least
-        self.most = most
+        self.minimum = least
+        self.maximum = most
         next = least
     }
 
     /// How long to wait before the next attempt.
-    mutating func wait(_ random: inout PRNG) -> Milliseconds {
+    mutating func nextDelay(_ random: inout PRNG) -> Milliseconds {
         let whole = Int(next.rawValue)
-        next = min(next + next, most)
+        next = min(next + next, maximum)
         return Milliseconds(Int64(random.next(in: (whole + 1) / 2...whole)))
     }
 
     /// After a success, the next failure starts from the shortest wait again.
-    mutating func reset() { next = least }
+    mutating func reset() { next = minimum }
 }

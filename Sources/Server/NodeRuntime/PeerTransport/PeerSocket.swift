@@ -81,14 +81,14 @@ final class PeerSocket {
 final class SilenceTimer {
     private let loop: EventLoop
     private let timeout: Milliseconds
-    private let expired: () -> Void
+    private let onTimeout: () -> Void
     private var heardAt: MonotonicTime
     private var timer: TimerID?
 
-    init(on loop: EventLoop, timeout: Milliseconds, expired: @escaping () -> Void) {
+    init(on loop: EventLoop, timeout: Milliseconds, onTimeout: @escaping () -> Void) {
         self.loop = loop
         self.timeout = timeout
-        self.expired = expired
+        self.onTimeout = onTimeout
         heardAt = loop.now
         schedule()
     }
@@ -109,7 +109,7 @@ final class SilenceTimer {
     private func schedule() {
         timer = loop.schedule(after: timeout - silence) { [weak self] in
             guard let self else { return }
-            if silence < timeout { schedule() } else { expired() }
+            if silence < timeout { schedule() } else { onTimeout() }
         }
     }
 }

@@ -67,13 +67,13 @@ struct SendQueue {
         case .gossip(var gossip):
             // Leave out the fields that the peer's protocol version doesn't have.
             if !encoder.isAuthenticated { gossip.memberList = nil }
-            if version < ProtocolVersionRange.receipted { gossip.memory = nil }
-            if version < ProtocolVersionRange.comparing { gossip.settings = nil }
-            if version < ProtocolVersionRange.doubting { gossip.log = nil }
+            if version < ProtocolVersionRange.withReceipts { gossip.memory = nil }
+            if version < ProtocolVersionRange.withSharedSettings { gossip.settings = nil }
+            if version < ProtocolVersionRange.withLogReports { gossip.log = nil }
             return appendUrgent { [encoder] in encoder.encode(gossip, sentAt: sentAt, into: &$0) }
         case .health(let report):
             // An older peer would close the connection at a frame that it doesn't know.
-            guard version >= ProtocolVersionRange.reporting else { return .queued }
+            guard version >= ProtocolVersionRange.withHealthReports else { return .queued }
             return appendBulk { [encoder] _, buffer in
                 encoder.encode(report, sentAt: sentAt, into: &buffer)
             }

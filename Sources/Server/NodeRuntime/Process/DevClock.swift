@@ -14,7 +14,7 @@ package protocol DevHost: AnyObject {
     /// Stores how far the clock is ahead, for the next startup.
     func save(lead: Milliseconds) throws
     /// Makes the simulated provider do what is due, and answer the calls that it keeps waiting.
-    func hurryProvider()
+    func runDueProviderWork()
     /// Starts to wait for the webhooks of all changes so far.
     func beginWebhookFlush()
     var areWebhooksFlushed: Bool { get }
@@ -136,7 +136,7 @@ package final class DevClock {
 
     /// - Returns: whether the log has the provider's current answer about each payment and refund.
     private func settleProvider(_ advance: inout Advance, _ node: Node) -> Bool {
-        host.hurryProvider()
+        host.runDueProviderWork()
         // An answer to an earlier call may be out of date, so each payment is polled after it.
         if node.core.isProviderIdle, !advance.hasPolledProvider {
             node.core.pollProvider()
@@ -148,7 +148,7 @@ package final class DevClock {
     private func jump(to lead: Milliseconds, _ node: Node) {
         node.loop.wallLead = lead
         node.handler?.server?.updateDate()
-        host.hurryProvider()
+        host.runDueProviderWork()
         node.handle(.iteration)
     }
 }

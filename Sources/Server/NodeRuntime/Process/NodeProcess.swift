@@ -73,7 +73,7 @@ package final class NodeProcess {
                 try SnapshotThread.start(
                     directory, recovered.identity, inbox: mailboxes.snapshots,
                     outbox: mailboxes.node, memory: mailboxes.memory),
-                try ShelfThread.start(
+                try ColdOrderThread.start(
                     in: DirectoryLayout(directory.path).shardDirectory,
                     shardCount: recovered.identity.shardCount, mailboxes),
             ]
@@ -289,7 +289,7 @@ extension ProcessMetrics {
     /// Refreshes the metrics from the system before they are shown. Unavailable ones keep their
     /// value.
     func measure() {
-        processorTime.show(ProcessUsage.processCPUNanoseconds())
+        processorTime.setTotal(ProcessUsage.processCPUNanoseconds())
         if let stat = ProcessStat(of: "self") {
             residentBytes.set(Int64(stat.residentBytes))
             virtualBytes.set(Int64(stat.virtualBytes))

@@ -11,29 +11,29 @@ final class BackgroundWorkers<Result: Sendable> {
 
     private let results: Mailbox<(number: Int, result: Result)>
     /// The completion handlers, by the work's number.
-    private var successors: [Int: (Result) -> Void] = [:]
+    private var completions: [Int: (Result) -> Void] = [:]
     /// Oldest first. Each item belongs to a connection, which bounds their number.
     private var waiting: [(number: Int, work: Work)] = []
     private var lastNumber = 0
-    private var underWay = 0
+    private var inFlightCount = 0
 
     /// - Parameter wakeup: wakes the loop that calls `finish`.
     init(wakeup: Wakeup) { results = Mailbox(capacity: Self.countMax, wakeup: wakeup) }
 
-    var isIdle: Bool { underWay == 0 }
+    var isIdle: Bool { inFlightCount == 0 }
 
     /// - Parameter completion: called by `finish`, on the caller's thread.
     func start(_ work: @escaping Work, completion: @escaping (Result) -> Void) {
         lastNumber += 1
-        successors[lastNumber] = completion
+        completions[lastNumber] = completion
         waiting.append((lastNumber, work))
         startWaiting()
     }
 
     private func startWaiting() {
-        while underWay < Self.countMax, !waiting.isEmpty {
+        while inFlightCount < Self.countMax, !waiting.isEmpty {
             let (number, work) = waiting.removeFirst()
-            underWay += 1
+            inFlightCount += 1
             let results = results
             // The mailbox has space for the results of all running work.
             let thread = try? Thread.start(name: "holdfast-side", priority: .low) {
@@ -45,11 +45,11 @@ final class BackgroundWorkers<Result: Sendable> {
 
     /// Runs the completion handlers of the work that has finished since the last call.
     func finish() {
-        guard underWay > 0 else { return }
+        guard inFlightCount > 0 else { return }
         var batch: [(number: Int, result: Result)] = []
         results.drain(into: &batch)
-        underWay -= batch.count
+        inFlightCount -= batch.count
         startWaiting()
-        for (number, result) in batch { successors.removeValue(forKey: number)?(result) }
+        for (number, result) in batch { completions.removeValue(forKey: number)?(result) }
     }
 }

@@ -47,7 +47,7 @@ final class CallLimiter: Sendable {
     /// Counts an *idle report*: a call that reported a payment or refund, but changed nothing.
     /// Returns the refusal that replaces its answer, or nil if the answer stays.
     func refusal(ofIdleReport incoming: Incoming, at now: MonotonicTime) -> HTTPResponse? {
-        quotas.withLock { $0.take(idleReport: incoming, at: now) }
+        quotas.withLock { $0.take(reportWithoutEffect: incoming, at: now) }
             .map { response(to: incoming, $0) }
     }
 
@@ -83,9 +83,9 @@ final class CallLimiter: Sendable {
         quotas.withLock { $0.giveBackSeats(of: order) }
     }
 
-    func note(_ response: HTTPResponse, to incoming: Incoming) {
+    func record(_ response: HTTPResponse, to incoming: Incoming) {
         guard incoming.endpoint == .purchase else { return }
-        quotas.withLock { $0.note(response.status, ofCommit: incoming) }
+        quotas.withLock { $0.record(response.status, ofCommit: incoming) }
     }
 
     private func response(to incoming: Incoming, _ problem: Problem) -> HTTPResponse {
@@ -98,10 +98,10 @@ final class CallLimiter: Sendable {
 
 extension RequestHandler {
     /// Whether the call is within the quotas that depend on its body. If not, sends the refusal.
-    func isTaken(_ decision: Decision, _ incoming: Incoming, _ origin: Origin) -> Bool {
+    func isWithinQuota(_ decision: Decision, _ incoming: Incoming, _ origin: Origin) -> Bool {
         guard let limiter else { return true }
         guard case .submit(let operation) = decision else {
-            return !incoming.endpoint.isReport || isTaken(idleReport: incoming, origin)
+            return !incoming.endpoint.reportsMoney || isWithinQuota(idleReport: incoming, origin)
         }
         let isDirect = if case .client = origin { true } else { false }
         let isCounted =
@@ -114,7 +114,7 @@ extension RequestHandler {
     }
 
     /// Whether a report that changed nothing gets its answer. If not, sends the refusal.
-    func isTaken(idleReport incoming: Incoming, _ origin: Origin) -> Bool {
+    func isWithinQuota(idleReport incoming: Incoming, _ origin: Origin) -> Bool {
         guard let refusal = limiter?.refusal(ofIdleReport: incoming, at: loop.now) else {
             return true
         }

@@ -15,7 +15,7 @@ extension ForwardRequest {
         var headers = ForwardHeaders(capacity: 768)
         // This header comes first, so that it wins over an unusable id that the client may have
         // sent.
-        tag?.withDrawnText { text in
+        tag?.withGeneratedText { text in
             Self.requestIDHeader.withUTF8Buffer { headers.append($0, text) }
         }
         head.fields.forEachText(except: Self.droppedHeaders) { headers.append($0, $1) }
@@ -31,7 +31,7 @@ extension ForwardRequest {
     fileprivate static let senderHeader: StaticString = "holdfast-sender"
 
     /// Adds the header that tells the leader the client's address.
-    mutating func name(sender: IPAddress?) {
+    mutating func add(sender: IPAddress?) {
         guard let sender else { return }
         headers.append(Self.senderHeader.description, "\(sender.high) \(sender.low)")
     }

@@ -44,9 +44,9 @@ final class HandlerLink: HandlerInterface {
         outgoing.append(.forwardAnswered(response))
     }
     func notForwarded(_ request: RequestID) { outgoing.append(.notForwarded(request)) }
-    func lost(_ peer: NodeID) { outgoing.append(.lost(peer)) }
+    func peerWasLost(_ peer: NodeID) { outgoing.append(.lost(peer)) }
     func abandon() { outgoing.append(.abandon) }
-    func leads(_ leader: NodeID) { outgoing.append(.leads(leader)) }
+    func leaderDidChange(_ leader: NodeID) { outgoing.append(.leads(leader)) }
     func learn(_ form: PaymentForm) { outgoing.append(.paymentForm(form)) }
     func learn(_ keyring: Keyring) { outgoing.append(.keys(keyring)) }
     func learn(_ view: ClusterView) { outgoing.append(.view(view)) }
@@ -74,9 +74,9 @@ extension RequestHandler {
             receiveForward(request, from: peer, at: arrival)
         case .forwardAnswered(let response): receiveForwardResponse(response)
         case .notForwarded(let request): notForwarded(request)
-        case .lost(let peer): lost(peer)
+        case .lost(let peer): peerWasLost(peer)
         case .abandon: abandon()
-        case .leads(let leader): leads(leader)
+        case .leads(let leader): leaderDidChange(leader)
         case .paymentForm(let form): learn(form)
         case .keys(let keyring): learn(keyring)
         case .view(let view): learn(view)

@@ -10,14 +10,14 @@ struct LeaderlessRequests {
     private var requests: [PendingRequest] = []
     /// When there last was a leader. This node's startup counts too, because the other nodes may
     /// have one.
-    private var lastLed: MonotonicTime
+    private var lastLeaderSeenAt: MonotonicTime
 
     /// How long a request may wait. By then, an election is over, and the request is too old.
     private static let timeout = Milliseconds.seconds(2)
     /// The limit on waiting requests, because all of them are resubmitted at once.
     private static let countMax = 1_024
 
-    init(since start: MonotonicTime) { lastLed = start }
+    init(since start: MonotonicTime) { lastLeaderSeenAt = start }
 
     var isEmpty: Bool { requests.isEmpty }
 
@@ -26,10 +26,10 @@ struct LeaderlessRequests {
     /// - Parameter leaderSeenAt: when there last was a leader.
     /// - Returns: whether the request is kept. If not, the caller must answer it.
     mutating func keep(
-        _ request: PendingRequest, led: MonotonicTime?, at now: MonotonicTime
+        _ request: PendingRequest, leaderSeenAt: MonotonicTime?, at now: MonotonicTime
     ) -> Bool {
-        if let led { lastLed = max(lastLed, led) }
-        guard now < min(lastLed, request.startedAt) + Self.timeout,
+        if let leaderSeenAt { lastLeaderSeenAt = max(lastLeaderSeenAt, leaderSeenAt) }
+        guard now < min(lastLeaderSeenAt, request.startedAt) + Self.timeout,
             requests.count < Self.countMax
         else { return false }
         request.incoming.enter(.election, at: now)

@@ -18,7 +18,7 @@ package protocol NodeInterface: AnyObject {
     /// leader may also be lost, or never answer.
     func forward(_ request: ForwardRequest, to leader: NodeID)
     /// Creates a backup for a client. The request itself carries the result to the request handler.
-    func backUp(_ backup: BackupOrder)
+    func backUp(_ backup: BackupRequest)
     /// The request handler has finished draining, and owes no more answers.
     func handlerDrained()
 }
@@ -34,11 +34,11 @@ protocol HandlerInterface: AnyObject {
     /// The request wasn't forwarded, because there is no connection to the leader.
     func notForwarded(_ request: RequestID)
     /// The connection to a peer is lost. Requests sent to it may or may not have taken effect.
-    func lost(_ peer: NodeID)
+    func peerWasLost(_ peer: NodeID)
     /// The node won't answer any of the pending requests.
     func abandon()
     /// A new term has a leader.
-    func leads(_ leader: NodeID)
+    func leaderDidChange(_ leader: NodeID)
     /// How the payment program's provider lets buyers pay.
     func learn(_ form: PaymentForm)
     /// The keys that the cluster has issued.

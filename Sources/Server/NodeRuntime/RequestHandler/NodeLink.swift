@@ -11,13 +11,13 @@ import Wire
 enum NodeRequest: Sendable {
     case submit(ClientRequest)
     case forward(ForwardRequest, to: NodeID)
-    case backUp(BackupOrder)
+    case backUp(BackupRequest)
 
     /// The request's priority, which decides how early it is refused under load. A forwarded
     /// request gets the highest, because it may be a payment.
-    fileprivate var precedence: Precedence {
+    fileprivate var priority: RequestPriority {
         switch self {
-        case .submit(let request): request.operation.precedence
+        case .submit(let request): request.operation.priority
         case .forward: .payment
         case .backUp: .backOffice
         }
@@ -40,7 +40,7 @@ final class NodeLink: NodeInterface, ForwardingPeers {
         outgoing.append(.forward(request, to: leader))
     }
 
-    func backUp(_ backup: BackupOrder) { outgoing.append(.backUp(backup)) }
+    func backUp(_ backup: BackupRequest) { outgoing.append(.backUp(backup)) }
 
     func handlerDrained() { report(.handlerDrained) }
 
@@ -64,7 +64,7 @@ final class NodeLink: NodeInterface, ForwardingPeers {
             let batch = outgoing
             outgoing = []
             for request in batch {
-                let share = request.precedence.share(of: mailboxes.requestsMax)
+                let share = request.priority.share(of: mailboxes.requestsMax)
                 if !mailboxes.requests.offer(request, leaving: capacity - share) {
                     refuse(request, handler)
                 }

@@ -27,7 +27,7 @@ extension HoldOutcome {
         case .notLeader: self = .redirected
         case .unavailable: self = .unavailable
         case .outcomeUnknown: self = .unknown
-        case .outcome, .paymentUnderWay, .paymentAwaits, .tokenMissing, .events, .layout, .seatMap,
+        case .outcome, .paymentPending, .paymentAwaits, .tokenMissing, .events, .layout, .seatMap,
             .orders, .eventOrders, .changes, .unfinished, .changesForgotten, .status, .holds,
             .feature, .unknownSeats, .transferFailed, .membershipChangeFailed:
             self = .refused
@@ -44,7 +44,7 @@ extension PurchaseOutcome {
         case .paymentAwaits(let order, _) where order.payments.last?.isPayLater == true:
             self = .reserved
         case .paymentAwaits(_, .seller): self = .paying
-        case .paymentUnderWay, .paymentAwaits: self = .pending
+        case .paymentPending, .paymentAwaits: self = .pending
         case .outcome(.refused(.paymentDeclined)): self = .declined
         case .outcome(.refused(.holdExpired)), .outcome(.refused(.holdReleased)),
             .outcome(.refused(.eventArchived)):
@@ -69,7 +69,7 @@ extension JoinOutcome {
         case .notLeader: self = .redirected
         case .unavailable: self = .unavailable
         case .outcomeUnknown: self = .unknown
-        case .outcome, .paymentUnderWay, .paymentAwaits, .tokenMissing, .events, .layout, .seatMap,
+        case .outcome, .paymentPending, .paymentAwaits, .tokenMissing, .events, .layout, .seatMap,
             .orders, .eventOrders, .changes, .unfinished, .changesForgotten, .status, .holds,
             .feature, .unknownSeats, .transferFailed, .membershipChangeFailed:
             self = .refused

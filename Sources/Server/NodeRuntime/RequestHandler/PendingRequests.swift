@@ -10,7 +10,7 @@ import SystemIO
 
 /// Where an answer goes.
 enum Origin: Sendable {
-    case client(ResponsePlace)
+    case client(ResponseSlot)
     /// A peer forwarded the request, so it isn't forwarded again.
     case peer(NodeID, forward: UInt64)
     /// No client has asked. The handler polls an event's seats for all its subscribers.

@@ -8,16 +8,16 @@ import Primitives
 struct ReadScheduler<Read> {
     private struct Lane {
         var waiting = Ring<(read: Read, since: MonotonicTime)>(capacity: 1 << 16)
-        var underWay = 0
-        var underWayMax = 1
+        var inFlight = 0
+        var inFlightMax = 1
         /// The cost of one step of a read: the longest recent one, decaying by an eighth with each
         /// step.
         var nanoseconds: UInt64 = 0
-        var restsUntil = MonotonicTime.zero
+        var pausedUntil = MonotonicTime.zero
 
         func hasSpace(at now: MonotonicTime) -> Bool {
             let fitting = Int(ReadScheduler.sliceNanoseconds / max(1, nanoseconds))
-            return underWay < max(1, min(fitting, underWayMax)) && now >= restsUntil
+            return inFlight < max(1, min(fitting, inFlightMax)) && now >= pausedUntil
         }
     }
 
@@ -30,16 +30,16 @@ struct ReadScheduler<Read> {
     private var lanes: [Lane]
     /// When the last pause ends. The lanes pause one after the other, so together they get half of
     /// the thread at most.
-    private var restsUntil = MonotonicTime.zero
+    private var pausedUntil = MonotonicTime.zero
     private(set) var waitingCount = 0
 
     /// - Parameter limits: for each lane, how many of its reads may be in flight if they are cheap.
-    init(limits: [Int]) { lanes = limits.map { Lane(underWayMax: $0) } }
+    init(limits: [Int]) { lanes = limits.map { Lane(inFlightMax: $0) } }
 
     /// Whether a new read may begin. If so, it counts as in flight.
     mutating func begin(in lane: Int, at now: MonotonicTime) -> Bool {
         guard lanes[lane].waiting.isEmpty, lanes[lane].hasSpace(at: now) else { return false }
-        lanes[lane].underWay += 1
+        lanes[lane].inFlight += 1
         return true
     }
 
@@ -54,19 +54,19 @@ struct ReadScheduler<Read> {
     mutating func spend(from start: MonotonicTime, to end: MonotonicTime, in lane: Int) {
         let span = min(end.nanoseconds - start.nanoseconds, Self.stepNanosecondsMax)
         lanes[lane].nanoseconds = max(span, lanes[lane].nanoseconds / 8 * 7)
-        rest(from: start, to: end, in: lane)
+        pause(from: start, to: end, in: lane)
     }
 
     /// Makes the lane pause for as long as its work has taken, if that was a time slice or more.
     /// Unlike `spend`, this doesn't change the estimated cost of the lane's next read.
-    mutating func rest(from start: MonotonicTime, to end: MonotonicTime, in lane: Int) {
+    mutating func pause(from start: MonotonicTime, to end: MonotonicTime, in lane: Int) {
         let span = min(end.nanoseconds - start.nanoseconds, Self.stepNanosecondsMax)
         guard span >= Self.sliceNanoseconds else { return }
-        restsUntil = MonotonicTime(nanoseconds: max(restsUntil, end).nanoseconds + span)
-        lanes[lane].restsUntil = restsUntil
+        pausedUntil = MonotonicTime(nanoseconds: max(pausedUntil, end).nanoseconds + span)
+        lanes[lane].pausedUntil = pausedUntil
     }
 
-    mutating func end(in lane: Int) { lanes[lane].underWay -= 1 }
+    mutating func end(in lane: Int) { lanes[lane].inFlight -= 1 }
 
     /// Takes the reads that may begin now, which then count as in flight, and those that have
     /// waited for too long.
@@ -77,7 +77,7 @@ struct ReadScheduler<Read> {
                 if now >= first.since + Self.waitMax {
                     refused.append(first.read)
                 } else if lanes[lane].hasSpace(at: now) {
-                    lanes[lane].underWay += 1
+                    lanes[lane].inFlight += 1
                     begun.append(first.read)
                 } else {
                     break

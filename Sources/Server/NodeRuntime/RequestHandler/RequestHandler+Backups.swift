@@ -18,7 +18,7 @@ extension RequestHandler {
             }
             incoming.enter(.core, at: loop.now)
             let id = pending.insert(request)
-            if let backup = backups.order(id, query) { return node.backUp(backup) }
+            if let backup = backups.makeRequest(id, query) { return node.backUp(backup) }
             _ = pending.remove(id)
         }
         refuse(request, .unavailable)
@@ -31,11 +31,11 @@ extension RequestHandler {
     }
 
     func take(_ update: BackupUpdate) {
-        guard let request = pending.remove(update.order.id) else {
-            return update.order.pipe.abandon()
+        guard let request = pending.remove(update.backup.id) else {
+            return update.backup.pipe.abandon()
         }
         switch update.beginning {
-        case .archive(let view): begin(view, update.order.pipe, request)
+        case .archive(let view): begin(view, update.backup.pipe, request)
         case .log(let page):
             finish(
                 request.incoming.log(page, at: loop.instant.wall), request.incoming, request.origin,

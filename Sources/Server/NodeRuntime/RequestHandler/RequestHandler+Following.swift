@@ -18,10 +18,10 @@ extension RequestHandler {
     /// Continues a request that this answer doesn't complete. For example, it requests a table's
     /// next page, or polls again for the change that a reader awaits.
     /// - Returns: false if the answer is complete, and the caller should send it.
-    func continuesPaging(_ request: PendingRequest, after answer: Answer) -> Bool {
+    func continuesRequest(_ request: PendingRequest, after answer: Answer) -> Bool {
         if continuesList(request, after: answer) { return true }
         if continuesWithKeys(request, after: answer) { return true }
-        if let incoming = request.incoming.reconsidered(after: answer) {
+        if let incoming = request.incoming.requestToDecodeAgain(after: answer) {
             take(
                 incoming, request.body, from: request.origin, since: request.startedAt,
                 isRepeated: true)
@@ -38,14 +38,14 @@ extension RequestHandler {
             return true
         case .eventOrders(let page) where request.incoming.wantsTable:
             let rows = request.incoming.rows(of: page, isFirst: request.table.isEmpty)
-            add(rows, to: request, then: request.incoming.operation(after: page))
+            add(rows, to: request, next: request.incoming.operation(after: page))
             return true
         case .feature(.ledger(let page)) where request.incoming.wantsTable:
             let rows = request.incoming.rows(of: page, isFirst: request.table.isEmpty)
             let consistency = request.incoming.consistency
             add(
                 rows, to: request,
-                then: page.following.map { .read(.feature(.ledger($0)), consistency) })
+                next: page.following.map { .read(.feature(.ledger($0)), consistency) })
             return true
         case .changes(let page):
             let waited = loop.now.milliseconds(since: request.startedAt)
@@ -69,7 +69,7 @@ extension RequestHandler {
 
     /// Adds a page's rows to the request's table. Then asks for the `next` page, or sends the
     /// table.
-    private func add(_ rows: [UInt8], to request: PendingRequest, then next: Operation?) {
+    private func add(_ rows: [UInt8], to request: PendingRequest, next: Operation?) {
         // Reserve twice the size, because the pages are joined at the end.
         guard let grant = memory.reserve(2 * rows.count) else {
             return respond(to: request, with: .unavailable(.memoryFull))
@@ -105,7 +105,7 @@ extension RequestHandler {
 
     /// Sends the seat map to a new subscriber, or its changes to all subscribers.
     /// - Returns: false if the reply isn't for a subscription.
-    func follows(_ request: PendingRequest, _ reply: Reply) -> Bool {
+    func servesSubscription(_ request: PendingRequest, _ reply: Reply) -> Bool {
         guard request.incoming.endpoint == .followEvent, case .seatMap(let view) = reply.answer,
             let event = request.incoming.event, let subscribers
         else { return false }
@@ -120,7 +120,7 @@ extension RequestHandler {
         }
         if holdsBackStream(request) { return true }
         switch request.origin {
-        case .subscribers: subscribers.tell(view, of: event)
+        case .subscribers: subscribers.publish(view, of: event)
         case .client(let slot) where subscribers.reserveSpace(for: event, view):
             observe(
                 request.incoming.streamResponse, to: request.incoming, request.origin,

@@ -15,7 +15,7 @@ extension RequestHandler {
             // There is no stamp if the client has hung up.
             guard let stamp = stamp(for: request.incoming, from: request.origin) else {
                 let (incoming, start) = (request.incoming, request.startedAt)
-                return finish(incoming.withdrawn, incoming, request.origin, since: start)
+                return finish(incoming.withdrawnResponse, incoming, request.origin, since: start)
             }
             request.attempt?.stamp = stamp
         }
@@ -28,7 +28,7 @@ extension RequestHandler {
             request.incoming.head, body: request.body, id: id.rawValue,
             tag: request.incoming.requestID)
         if limiter != nil, request.incoming.isCountedByLeader || request.incoming.mayTakeSeats {
-            forward.name(sender: sender(of: request.incoming, request.origin))
+            forward.add(sender: sender(of: request.incoming, request.origin))
         }
         if let stamp = request.attempt?.stamp { forward.add(stamp) }
         node.forward(forward, to: leader)
@@ -51,11 +51,11 @@ extension RequestHandler {
             let refusal = decoder.problemResponse(
                 Problem(.malformedRequest, "The forwarded request can't be read."), of: nil,
                 random: { random.nextUInt128() })
-            return give(counted(refusal, of: nil), to: origin)
+            return deliver(counted(refusal, of: nil), to: origin)
         }
-        if let refusal = refusalUnderOverload(of: head) { return give(refusal, to: origin) }
+        if let refusal = refusalUnderOverload(of: head) { return deliver(refusal, to: origin) }
         switch admit(head) {
-        case .refused(let response): give(counted(response, of: head), to: origin)
+        case .refused(let response): deliver(counted(response, of: head), to: origin)
         case .admitted(let incoming, _):
             incoming.arrive(at: start)
             if let refusal = limiter?.refusal(of: incoming, from: nil, at: loop.now) {
@@ -85,10 +85,10 @@ extension RequestHandler {
             return respond(to: request, with: .outcomeUnknown)
         }
         if answer.lacksLeader, case .forLeader(let former, _) = request.waiting,
-            leaderless.keep(request, led: loop.now, at: loop.now)
+            leaderless.keep(request, leaderSeenAt: loop.now, at: loop.now)
         {
             // The former leader's successor may already be known.
-            if let leader, leader != former { leads(leader) }
+            if let leader, leader != former { leaderDidChange(leader) }
             return
         }
         finish(answer, request.incoming, request.origin, since: request.startedAt)
@@ -99,7 +99,9 @@ extension RequestHandler {
     /// - Parameter reason: why the request wasn't sent.
     func notForwarded(_ id: RequestID, _ reason: Unavailability) {
         guard let request = takeForwarded(id) else { return }
-        if reason == .noLeader, leaderless.keep(request, led: loop.now, at: loop.now) { return }
+        if reason == .noLeader, leaderless.keep(request, leaderSeenAt: loop.now, at: loop.now) {
+            return
+        }
         respond(to: request, with: .unavailable(reason))
     }
 

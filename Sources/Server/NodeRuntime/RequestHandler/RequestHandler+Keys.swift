@@ -13,7 +13,7 @@ struct HandlerKeys {
     fileprivate var keyring = Keyring()
     /// The key of each open stream, by its connection's slot. The entry of a stream that has ended
     /// stays until a later stream replaces it.
-    fileprivate var streams: [Int: (response: ResponsePlace, key: KeyID)] = [:]
+    fileprivate var streams: [Int: (response: ResponseSlot, key: KeyID)] = [:]
     /// The earliest time at which a stream's key may expire.
     fileprivate var checkAt = WallTime(.max)
 }
@@ -75,7 +75,7 @@ extension RequestHandler {
     /// may be revoked between a request's head and its body, and the core doesn't check the keys of
     /// operators' calls.
     /// - Returns: whether the request has been dealt with.
-    func refusesLostKey(_ incoming: Incoming, from origin: Origin, since start: MonotonicTime)
+    func refusesRevokedKey(_ incoming: Incoming, from origin: Origin, since start: MonotonicTime)
         -> Bool
     {
         guard let key = incoming.issued?.issuedKey,
@@ -98,7 +98,7 @@ extension RequestHandler {
         }
     }
 
-    func watchKey(ofStream responseSlot: ResponsePlace, _ incoming: Incoming) {
+    func watchKey(ofStream responseSlot: ResponseSlot, _ incoming: Incoming) {
         guard let key = incoming.issued?.issuedKey else { return }
         keys.streams[responseSlot.connection.slot] = (responseSlot, key)
         let end = keys.keyring[key].map { $0.content.expiresAt ?? WallTime(.max) } ?? .zero

@@ -26,7 +26,7 @@ extension RequestHandler {
             return true
         }
         guard request.isStreaming else { return false }
-        if case .client(let slot) = request.origin { endList(at: slot, areWhole: false) }
+        if case .client(let slot) = request.origin { endList(at: slot, isComplete: false) }
         return true
     }
 
@@ -46,13 +46,13 @@ extension RequestHandler {
         if !page.lines.isEmpty {
             _ = server.append(LivePiece(page.lines), at: slot, bytesMax: .max)
         }
-        guard let rest = page.next else { return endList(at: slot, areWhole: true) }
+        guard let rest = page.next else { return endList(at: slot, isComplete: true) }
         ask(rest, for: request, at: slot, until: loop.now + Self.readerTimeout)
     }
 
     /// Asks for the next page once there is room for it.
     private func ask(
-        _ rest: ReadOperation, for request: PendingRequest, at slot: ResponsePlace,
+        _ rest: ReadOperation, for request: PendingRequest, at slot: ResponseSlot,
         until deadline: MonotonicTime
     ) {
         let interval = Milliseconds(Self.pageInterval.rawValue * Int64(listReaderCount))
@@ -60,7 +60,7 @@ extension RequestHandler {
             guard let self else { return }
             guard case .serving = state, loop.now < deadline,
                 let waiting = server?.bytesWaiting(at: slot)
-            else { return endList(at: slot, areWhole: false) }
+            else { return endList(at: slot, isComplete: false) }
             guard waiting <= Self.bytesAheadMax else {
                 return ask(rest, for: request, at: slot, until: deadline)
             }
@@ -68,8 +68,8 @@ extension RequestHandler {
         }
     }
 
-    private func endList(at slot: ResponsePlace, areWhole: Bool) {
+    private func endList(at slot: ResponseSlot, isComplete: Bool) {
         listReaderCount -= 1
-        if areWhole { server?.end(at: slot) } else { server?.abandon(at: slot) }
+        if isComplete { server?.end(at: slot) } else { server?.abandon(at: slot) }
     }
 }

@@ -51,10 +51,10 @@ extension RequestHandler {
 
     /// Answers the requests that have shared this one's slot.
     func answerGroup(of request: PendingRequest, with reply: Reply) {
-        guard let group = sharedLists.underWay.removeValue(forKey: reply.id) else { return }
+        guard let group = sharedLists.inFlight.removeValue(forKey: reply.id) else { return }
         let start = loop.exactNow
         for other in group.requests { receiveIfSpace(reply, for: other) }
-        scheduler.rest(from: start, to: loop.exactNow, in: request.lane)
+        scheduler.pause(from: start, to: loop.exactNow, in: request.lane)
     }
 
     /// Whether there is memory for another large answer. Answers that slow clients haven't read yet
@@ -81,8 +81,8 @@ extension RequestHandler {
     /// Refuses the reads that are still waiting.
     func abandonWaitingReads() {
         for read in scheduler.next(at: MonotonicTime(nanoseconds: .max)).refused { refuse(read) }
-        let requests = sharedLists.underWay.values.flatMap(\.requests)
-        sharedLists.underWay = [:]
+        let requests = sharedLists.inFlight.values.flatMap(\.requests)
+        sharedLists.inFlight = [:]
         for request in requests { respond(to: request, with: .unavailable(.noLeader)) }
     }
 
@@ -143,7 +143,7 @@ struct SharedLists {
     /// The groups that requests can still join, by query string.
     private var open: [ArraySlice<UInt8>: Group] = [:]
     /// The groups whose reads are with the core.
-    var underWay: [RequestID: Group] = [:]
+    var inFlight: [RequestID: Group] = [:]
 
     /// Whether the request may share an answer. One with a key that was issued through the API may
     /// not, because that key may see other events than the public does.

@@ -13,7 +13,7 @@ extension RequestHandler {
     private static let bytesPerBodyByte = 24
     /// The memory for decoding a venue's document: from the minimum for any venue, up to a million
     /// seats.
-    private static let hallBytes = 4 << 20...48 << 20
+    private static let venueBytes = 4 << 20...48 << 20
 
     /// Decodes a large body on another thread. That includes every venue, because even a short body
     /// may name a million seats.
@@ -22,13 +22,14 @@ extension RequestHandler {
         _ incoming: Incoming, _ body: [UInt8], from origin: Origin, at now: WallTime,
         isRepeated: Bool
     ) -> Bool {
-        let isVenue = incoming.endpoint.takesHall
+        let isVenue = incoming.endpoint.mayCoverWholeVenue
         guard isVenue || body.count > Self.ordinaryBodyBytesMax else { return false }
         var bytes = body.count * Self.bytesPerBodyByte
         // If memory is tight, one venue at a time gets all spare memory.
         if isVenue {
             bytes += max(
-                Self.hallBytes.lowerBound, min(Self.hallBytes.upperBound, memory.spareBytes - bytes)
+                Self.venueBytes.lowerBound,
+                min(Self.venueBytes.upperBound, memory.spareBytes - bytes)
             )
         }
         guard let grant = memory.reserve(bytes) else {
@@ -46,7 +47,7 @@ extension RequestHandler {
                 &incoming, body: body, at: now, random: { random.nextUInt128() })
             return DecodedBody(decision: decision, incoming: incoming)
         } completion: { [weak self] decoded in
-            self?.goOn(
+            self?.resume(
                 with: decoded.decision, decoded.incoming, body, origin, isRepeated: isRepeated,
                 keeping: grant)
         }
@@ -58,19 +59,19 @@ extension RequestHandler {
         var request = request
         // Reserve memory unless the request has some, as a write does from before it took effect,
         // or another request is already rendering this document.
-        if request.memory.isEmpty, awaited[document.key] == nil {
+        if request.memory.isEmpty, documentWaiters[document.key] == nil {
             guard let grant = memory.reserve(document.bytesMax) else {
                 return respond(to: request, with: .unavailable(.memoryFull))
             }
             request.memory = [grant]
         }
         request.incoming.enter(.respond, at: loop.now)
-        awaited[document.key, default: []].append((request, reply))
-        guard awaited[document.key]?.count == 1 else { return }
+        documentWaiters[document.key, default: []].append((request, reply))
+        guard documentWaiters[document.key]?.count == 1 else { return }
         documents.start(document.write) { [weak self] bytes in
             guard let self else { return }
             renderer.keep(bytes, document.key)
-            for (request, reply) in awaited.removeValue(forKey: document.key) ?? [] {
+            for (request, reply) in documentWaiters.removeValue(forKey: document.key) ?? [] {
                 respond(to: request, with: reply)
             }
         }

@@ -10,7 +10,7 @@ import Telemetry
 /// The calls that the HTTP server makes for each request: first with its head, so that a request
 /// can be refused before its body is read, and then with the whole request.
 extension RequestHandler: HTTPService {
-    package func screen(_ head: RequestHead, on connection: ConnectionID) -> Screening {
+    package func validateHead(_ head: RequestHead, on connection: ConnectionID) -> HeadDecision {
         if let refusal = refusalUnderOverload(of: head) { return .reject(refusal) }
         switch admit(head) {
         case .admitted(let incoming, let bodyBytesMax):
@@ -23,13 +23,13 @@ extension RequestHandler: HTTPService {
             while admitted.count <= connection.slot { admitted.append(nil) }
             admitted[connection.slot] = incoming
             return .accept(
-                bodyBytesMax: bodyBytesMax, alone: incoming.endpoint.mayHaveLargeResponse)
+                bodyBytesMax: bodyBytesMax, isExclusive: incoming.endpoint.mayHaveLargeResponse)
         case .refused(let response):
             return .reject(counted(response, of: head))
         }
     }
 
-    package func respond(to request: IncomingRequest, at slot: ResponsePlace) {
+    package func respond(to request: IncomingRequest, at slot: ResponseSlot) {
         guard let incoming = admitted[slot.connection.slot].take() else {
             invariantFailure("INV-75: \(slot) has a request that was not admitted")
         }
@@ -70,10 +70,10 @@ extension RequestHandler {
     }
 
     /// Tells the `HoldGate` how long a hold has taken, including its wait in the socket.
-    func noteDelay(of endpoint: Endpoint, _ status: HTTPStatus, since start: MonotonicTime) {
+    func recordDelay(of endpoint: Endpoint, _ status: HTTPStatus, since start: MonotonicTime) {
         guard endpoint == .hold, status == .created || status == .conflict else { return }
         let delay = loop.now.milliseconds(since: start) + loop.backlog.wait
-        gate.noteHoldAnswered(after: delay, at: loop.now)
+        gate.recordHoldAnswered(after: delay, at: loop.now)
     }
 }
 
@@ -100,9 +100,9 @@ struct HoldGate {
     /// holds may as well wait.
     private var hasBuyersUntil = MonotonicTime.zero
 
-    mutating func notePurchase(at now: MonotonicTime) { hasBuyersUntil = now + .seconds(5) }
+    mutating func recordPurchase(at now: MonotonicTime) { hasBuyersUntil = now + .seconds(5) }
 
-    mutating func noteHoldAnswered(after delay: Milliseconds, at now: MonotonicTime) {
+    mutating func recordHoldAnswered(after delay: Milliseconds, at now: MonotonicTime) {
         guard delay > Self.delayMax else { return lateAnswers = nil }
         // A long pause without any answer begins a new run.
         let first = lateAnswers.flatMap {

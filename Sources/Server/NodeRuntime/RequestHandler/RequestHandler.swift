@@ -62,7 +62,7 @@ package final class RequestHandler {
     let bodies: BackgroundWorkers<DecodedBody>
     let documents: BackgroundWorkers<[UInt8]>
     /// The requests that wait for each large document being rendered.
-    var awaited: [DocumentKey: [(request: PendingRequest, reply: Reply)]] = [:]
+    var documentWaiters: [DocumentKey: [(request: PendingRequest, reply: Reply)]] = [:]
     var backups: AwaitedBackups
     /// The admitted requests whose bodies are still being read, by connection slot.
     @exclusivity(unchecked) var admitted: [Incoming?] = []
@@ -173,8 +173,10 @@ package final class RequestHandler {
         _ incoming: consuming Incoming, _ body: [UInt8], from origin: Origin,
         since start: MonotonicTime, isRepeated: Bool = false
     ) {
-        if incoming.issued != nil, refusesLostKey(incoming, from: origin, since: start) { return }
-        if incoming.endpoint == .purchase { gate.notePurchase(at: loop.now) }
+        if incoming.issued != nil, refusesRevokedKey(incoming, from: origin, since: start) {
+            return
+        }
+        if incoming.endpoint == .purchase { gate.recordPurchase(at: loop.now) }
         let now = incoming.endpoint == .issueKey ? wallTime : realTime
         guard !decodesInBackground(incoming, body, from: origin, at: now, isRepeated: isRepeated)
         else {
@@ -186,16 +188,16 @@ package final class RequestHandler {
             } else {
                 decoder.decode(&incoming, body: body, at: now, random: { random.nextUInt128() })
             }
-        guard isRepeated || isTaken(decision, incoming, origin) else { return }
+        guard isRepeated || isWithinQuota(decision, incoming, origin) else { return }
         act(on: decision, incoming, body, origin, since: start)
     }
 
     /// Continues after a body was decoded on another thread.
-    func goOn(
+    func resume(
         with decision: Decision, _ incoming: Incoming, _ body: [UInt8], _ origin: Origin,
         isRepeated: Bool, keeping memory: MemoryBudget.Grant
     ) {
-        guard isRepeated || isTaken(decision, incoming, origin) else { return }
+        guard isRepeated || isWithinQuota(decision, incoming, origin) else { return }
         act(on: decision, incoming, body, origin, since: loop.now, keeping: [memory])
     }
 
@@ -206,7 +208,7 @@ package final class RequestHandler {
         var attempt: Attempt?
         if let call = incoming.callID(body: body) {
             guard let stamp = stamp(for: incoming, from: origin) else {
-                return finish(incoming.withdrawn, incoming, origin, since: start)
+                return finish(incoming.withdrawnResponse, incoming, origin, since: start)
             }
             attempt = Attempt(call: call, stamp: stamp)
         }
@@ -223,7 +225,7 @@ package final class RequestHandler {
             finish(pages.response(to: incoming), incoming, origin, since: start)
         case .health(let report?):
             health.use { $0.post(report, isFirstHand: true, at: loop.instant) }
-            finish(incoming.reportTaken, incoming, origin, since: start)
+            finish(incoming.reportAcceptedResponse, incoming, origin, since: start)
         case .health(nil):
             let board = health.use { $0 }
             finish(incoming.health(board, at: loop.now), incoming, origin, since: start)
@@ -248,7 +250,7 @@ package final class RequestHandler {
                 return finish(response, incoming, origin, since: start)
             }
             if incoming.endpoint == .readiness, case .leaving = state {
-                return finish(incoming.leaving, incoming, origin, since: start)
+                return finish(incoming.shuttingDownResponse, incoming, origin, since: start)
             }
             var request = PendingRequest(
                 incoming: incoming, origin: origin, body: body, startedAt: start, memory: memory,
@@ -280,7 +282,7 @@ package final class RequestHandler {
         }
         request.incoming.enter(.core, at: loop.now)
         let id = pending.insert(request)
-        if let group { sharedLists.underWay[id] = group }
+        if let group { sharedLists.inFlight[id] = group }
         let attributed = request.attributed(operation)
         node.submit(ClientRequest(id: id, operation: attributed, attempt: request.attempt))
     }
@@ -288,7 +290,9 @@ package final class RequestHandler {
     // MARK: replies
 
     func respond(to request: PendingRequest, with reply: Reply) {
-        if continuesPaging(request, after: reply.answer) || follows(request, reply) { return }
+        if continuesRequest(request, after: reply.answer) || servesSubscription(request, reply) {
+            return
+        }
         if let document = renderer.largeDocument(for: request.incoming, reply.answer) {
             return sendLargeDocument(document, for: request, reply)
         }
@@ -310,13 +314,13 @@ package final class RequestHandler {
         _ response: HTTPResponse, _ incoming: Incoming, _ origin: Origin,
         since start: MonotonicTime
     ) {
-        limiter?.note(response, to: incoming)
-        noteDelay(of: incoming.endpoint, response.status, since: start)
+        limiter?.record(response, to: incoming)
+        recordDelay(of: incoming.endpoint, response.status, since: start)
         observe(response, to: incoming, origin, since: start)
-        give(response, to: origin)
+        deliver(response, to: origin)
     }
 
-    func give(_ response: HTTPResponse, to origin: Origin) {
+    func deliver(_ response: HTTPResponse, to origin: Origin) {
         switch origin {
         case .client(let slot):
             server?.respond(at: slot, with: response)
@@ -326,7 +330,7 @@ package final class RequestHandler {
             // A 503 means that there is no leader. The streams stay open, because without a leader
             // nothing changes, and usually there is a new one soon.
             if response.status == .serviceUnavailable {
-                subscribers?.miss(event)
+                subscribers?.recordUnavailable(event)
             } else {
                 subscribers?.end(event)
             }
@@ -362,8 +366,8 @@ extension RequestHandler: HandlerInterface {
         if let refusal = limiter?.settleSeats(of: &request, with: reply.answer) {
             return finish(refusal, request.incoming, request.origin, since: request.startedAt)
         }
-        if request.incoming.endpoint.isReport, reply.answer.isOfIdleReport,
-            !isTaken(idleReport: request.incoming, request.origin)
+        if request.incoming.endpoint.reportsMoney, reply.answer.isForReportWithoutEffect,
+            !isWithinQuota(idleReport: request.incoming, request.origin)
         {
             return
         }
@@ -381,7 +385,7 @@ extension RequestHandler: HandlerInterface {
         guard case .notLeader(let hint) = reply.answer else {
             // A peer that forwarded a request does its own waiting.
             if reply.answer.lacksLeader, case .client = request.origin,
-                leaderless.keep(request, led: reply.freshAsOf, at: loop.now)
+                leaderless.keep(request, leaderSeenAt: reply.freshAsOf, at: loop.now)
             {
                 return
             }
@@ -402,7 +406,7 @@ extension RequestHandler: HandlerInterface {
 
     /// Resubmits the requests that found no leader. That happens in a separate iteration, because
     /// the node is in the middle of one.
-    func leads(_ leader: NodeID) {
+    func leaderDidChange(_ leader: NodeID) {
         self.leader = leader
         guard !leaderless.isEmpty else { return }
         loop.schedule(after: .zero) { [weak self] in self?.resubmitLeaderless() }
@@ -417,7 +421,7 @@ extension RequestHandler: HandlerInterface {
         }
     }
 
-    func lost(_ peer: NodeID) {
+    func peerWasLost(_ peer: NodeID) {
         giveUp { leader, _ in leader == peer }
     }
 

@@ -20,11 +20,11 @@ final class Subscribers {
         var stream: EventStream
         /// The first piece for new subscribers. It has all seats, so they share it.
         var beginning: LivePiece?
-        var places: [ResponsePlace] = []
-        var round = Round.over
+        var clients: [ResponseSlot] = []
+        var round = Round.idle
         /// Subscribers that joined during a round, and already have its changes.
-        var newcomers: [ResponsePlace] = []
-        var toldAt: MonotonicTime
+        var newcomers: [ResponseSlot] = []
+        var sentAt: MonotonicTime
         /// When the core last answered with the seats.
         var knownAt: MonotonicTime
 
@@ -33,11 +33,11 @@ final class Subscribers {
             self.incoming = incoming
             bytes = Subscribers.bytes(for: view)
             stream = EventStream(view)
-            toldAt = now
+            sentAt = now
             knownAt = now
         }
 
-        var isEmpty: Bool { places.isEmpty && newcomers.isEmpty }
+        var isEmpty: Bool { clients.isEmpty && newcomers.isEmpty }
 
         func beginning(for incoming: Incoming) -> LivePiece {
             if incoming.isReconnect { return LivePiece(stream.beginning(for: incoming)) }
@@ -51,11 +51,11 @@ final class Subscribers {
     /// follow.
     private enum Round {
         /// → querying
-        case over
+        case idle
         /// Waiting for the core's seats. → sending, idle
-        case asking
+        case querying
         /// `count` subscribers have received the piece. → idle
-        case telling(LivePiece, count: Int)
+        case sending(LivePiece, count: Int)
     }
 
     private let loop: EventLoop
@@ -115,7 +115,7 @@ final class Subscribers {
     }
 
     /// Sends the seat map to a new subscriber, for which space is reserved.
-    func add(_ client: ResponsePlace, _ incoming: Incoming, _ event: EventID, _ view: SeatMapView) {
+    func add(_ client: ResponseSlot, _ incoming: Incoming, _ event: EventID, _ view: SeatMapView) {
         guard server.begin(at: client, with: incoming.streamResponse) else { return }
         let audience =
             audiences[event] ?? begin(Audience(event, incoming, view, at: loop.now))
@@ -123,10 +123,10 @@ final class Subscribers {
         budget.spend(piece.byteCount, at: loop.now)
         guard send(piece, to: client) else { return }
         count += 1
-        if case .telling = audience.round {
+        if case .sending = audience.round {
             audience.newcomers.append(client)
         } else {
-            audience.places.append(client)
+            audience.clients.append(client)
         }
     }
 
@@ -139,40 +139,40 @@ final class Subscribers {
     }
 
     /// Publishes the event's current seats.
-    func tell(_ view: SeatMapView, of event: EventID) {
+    func publish(_ view: SeatMapView, of event: EventID) {
         guard let audience = audiences[event] else { return }
         audience.knownAt = loop.now
-        let isSilent = audience.toldAt + Self.silenceMax <= loop.now
+        let isSilent = audience.sentAt + Self.silenceMax <= loop.now
         let changes = audience.stream.advance(to: view)
         if changes != nil { audience.beginning = nil }
         guard let piece = changes ?? (isSilent ? EventStream.comment : nil) else {
-            audience.round = .over
+            audience.round = .idle
             return
         }
-        audience.toldAt = loop.now
-        budget.demand(piece.count, times: audience.places.count, for: event, at: loop.now)
-        audience.round = .telling(LivePiece(piece), count: 0)
-        goOn(audience)
+        audience.sentAt = loop.now
+        budget.demand(piece.count, times: audience.clients.count, for: event, at: loop.now)
+        audience.round = .sending(LivePiece(piece), count: 0)
+        continueRound(audience)
     }
 
     /// Records that the core doesn't know the event's current seats.
-    func miss(_ event: EventID) {
+    func recordUnavailable(_ event: EventID) {
         guard let audience = audiences[event] else { return }
-        audience.round = .over
+        audience.round = .idle
         if audience.knownAt + Self.stalenessLimit <= loop.now { end(event) }
     }
 
     /// Ends the event's streams, so that its subscribers reconnect here or elsewhere.
     func end(_ event: EventID) {
         guard let audience = remove(event) else { return }
-        audience.round = .over
-        for client in audience.places + audience.newcomers { server.end(at: client) }
+        audience.round = .idle
+        for client in audience.clients + audience.newcomers { server.end(at: client) }
     }
 
     private func remove(_ event: EventID) -> Audience? {
         guard let audience = audiences.removeValue(forKey: event) else { return nil }
         bytes -= audience.bytes
-        count -= audience.places.count + audience.newcomers.count
+        count -= audience.clients.count + audience.newcomers.count
         return audience
     }
 
@@ -181,34 +181,34 @@ final class Subscribers {
     }
 
     /// Sends the round's piece to the next few subscribers, and drops those that can't take it.
-    private func goOn(_ audience: Audience) {
-        guard case .telling(let piece, let sentCount) = audience.round else { return }
-        let due = min(Self.notifiedAtOnceMax, audience.places.count - sentCount)
+    private func continueRound(_ audience: Audience) {
+        guard case .sending(let piece, let sentCount) = audience.round else { return }
+        let due = min(Self.notifiedAtOnceMax, audience.clients.count - sentCount)
         guard
             let granted = budget.grant(
                 piece.byteCount, times: due, for: audience.event, at: loop.now),
-            granted == due || loop.now < audience.toldAt + Self.budgetWaitMax
+            granted == due || loop.now < audience.sentAt + Self.budgetWaitMax
         else { return self.end(audience.event) }
         let end = sentCount + granted
         var kept = sentCount
-        for client in audience.places[sentCount..<end] where send(piece, to: client) {
-            audience.places[kept] = client
+        for client in audience.clients[sentCount..<end] where send(piece, to: client) {
+            audience.clients[kept] = client
             kept += 1
         }
-        audience.places.removeSubrange(kept..<end)
+        audience.clients.removeSubrange(kept..<end)
         count -= end - kept
-        if kept < audience.places.count {
-            audience.round = .telling(piece, count: kept)
+        if kept < audience.clients.count {
+            audience.round = .sending(piece, count: kept)
             let delay = granted < due ? Self.budgetInterval : .zero
-            loop.schedule(after: delay) { [weak self] in self?.goOn(audience) }
+            loop.schedule(after: delay) { [weak self] in self?.continueRound(audience) }
         } else {
-            audience.places += audience.newcomers
+            audience.clients += audience.newcomers
             audience.newcomers = []
-            audience.round = .over
+            audience.round = .idle
         }
     }
 
-    private func send(_ piece: LivePiece, to client: ResponsePlace) -> Bool {
+    private func send(_ piece: LivePiece, to client: ResponseSlot) -> Bool {
         server.append(piece, at: client, bytesMax: EventStream.bytesBehindMax)
     }
 
@@ -229,8 +229,8 @@ final class Subscribers {
                 continue
             }
             next += 1
-            guard case .over = audience.round else { continue }
-            audience.round = .asking
+            guard case .idle = audience.round else { continue }
+            audience.round = .querying
             ask(audience.event, audience.incoming)
         }
         if !order.isEmpty { scheduleRound() }

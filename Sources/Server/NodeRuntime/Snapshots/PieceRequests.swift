@@ -12,7 +12,7 @@ struct PieceRequests {
         let part: SnapshotPart
         let askedAt: MonotonicTime
         /// How many requests were in flight at that time, including this one.
-        let flight: Int
+        let inFlightCount: Int
     }
 
     private var requests: [Request] = []
@@ -31,7 +31,7 @@ struct PieceRequests {
 
     mutating func add(_ part: SnapshotPart, at now: MonotonicTime) {
         if requests.isEmpty { heardAt = now }
-        requests.append(Request(part: part, askedAt: now, flight: requests.count + 1))
+        requests.append(Request(part: part, askedAt: now, inFlightCount: requests.count + 1))
     }
 
     /// Records the answer to the first request.
@@ -43,10 +43,11 @@ struct PieceRequests {
         heardAt = now
         if !requests.isEmpty, requests[0].part != next { removeAll() }
         let span = max(Milliseconds(1), now.milliseconds(since: request.askedAt))
-        roundTripMin = request.flight == 1 ? span : min(roundTripMin, span)
+        roundTripMin = request.inFlightCount == 1 ? span : min(roundTripMin, span)
         if span - roundTripMin > Self.waitMax {
-            countMax = max(1, request.flight * Int(roundTripMin.rawValue) / Int(span.rawValue))
-        } else if request.flight == countMax {
+            countMax = max(
+                1, request.inFlightCount * Int(roundTripMin.rawValue) / Int(span.rawValue))
+        } else if request.inFlightCount == countMax {
             countMax = min(countMax + 1, Self.countLimit)
         }
     }

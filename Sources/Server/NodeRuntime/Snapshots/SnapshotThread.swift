@@ -16,25 +16,25 @@ enum SnapshotTask: Sendable {
     /// Copy every shard as it is at this position.
     case make(LogPosition, HandOver<[ShardCopy]>)
     /// A peer asks for a part.
-    case give(SnapshotPart, to: NodeID)
+    case serve(SnapshotPart, to: NodeID)
     /// This node needs a snapshot beyond this index, and this peer leads.
-    case need(LogIndex, from: NodeID)
+    case download(LogIndex, from: NodeID)
     /// A peer's answer.
-    case take(SnapshotPiece)
+    case store(SnapshotPiece)
     /// Discard the download, because this node caught up from the log before the snapshot arrived.
-    case forget(LogPosition)
+    case discard(LogPosition)
     /// A client wants a backup.
     case backUp(WaitingBackups.Request)
     /// The shards couldn't be opened for the requested snapshot.
-    case notCopied(StoreError)
+    case copyFailed(StoreError)
 }
 
 /// A message from the snapshot thread to the node.
 enum SnapshotReport: Sendable {
     /// The node should start a snapshot, because no existing one will do.
-    case wanted
+    case snapshotNeeded
     /// Existing snapshots need the log from this index on. Nil if there is none.
-    case keeps(LogIndex?)
+    case logNeeded(LogIndex?)
     case made(LogPosition, bytes: Int)
     /// Send this request for a part to a peer.
     case ask(SnapshotPart, of: NodeID)
@@ -44,7 +44,7 @@ enum SnapshotReport: Sendable {
     /// A complete, checked snapshot is on this node's disk.
     case arrived(LogPosition)
     case failed(SnapshotError)
-    case backupEnded(RequestID, BackupEnding)
+    case backupEnded(RequestID, BackupResult)
 }
 
 /// The thread that copies shards, and sends and receives snapshots. It runs at low priority and at
@@ -75,7 +75,7 @@ enum SnapshotThread {
         because error: SnapshotError, _ inbox: Mailbox<SnapshotTask>,
         _ outbox: Mailbox<NodeMessage>
     ) {
-        let end = SystemClock.monotonicNow() + SnapshotWorker.restAfterFailure
+        let end = SystemClock.monotonicNow() + SnapshotWorker.pauseAfterFailure
         var tasks: [SnapshotTask] = []
         while true {
             let left = end.milliseconds(since: SystemClock.monotonicNow())
@@ -86,9 +86,9 @@ enum SnapshotThread {
                 switch task {
                 case .backUp(let request):
                     let ending = request.refuse(because: error)
-                    _ = outbox.offer(.snapshot(.backupEnded(request.order.id, ending)))
-                case .make, .notCopied: _ = outbox.offer(.snapshot(.failed(error)))
-                case .give, .need, .take, .forget: break
+                    _ = outbox.offer(.snapshot(.backupEnded(request.backup.id, ending)))
+                case .make, .copyFailed: _ = outbox.offer(.snapshot(.failed(error)))
+                case .serve, .download, .store, .discard: break
                 }
             }
         }
@@ -99,7 +99,7 @@ enum SnapshotThread {
 private struct SnapshotWorker {
     var store: SnapshotStore
     var download: SnapshotDownload<PosixDisk>
-    var pace: Pace
+    var pace: Pacer
     /// The directory for snapshots, and the space that must stay free there.
     let directory: String
     let freeBytesMin: Int
@@ -111,20 +111,20 @@ private struct SnapshotWorker {
     private var source: NodeID?
     private var requests = PieceRequests()
     /// The index that was last reported with `logNeeded`.
-    private var kept: LogIndex?
+    private var reportedOldestIndex: LogIndex?
     /// Whether a member waits for the next snapshot.
     private var isAwaited = false
     /// The earliest time at which members' requests may start another snapshot.
-    private var mayWantAt = MonotonicTime.zero
+    private var nextSnapshotAllowedAt = MonotonicTime.zero
     /// After a failure, nothing is requested until this time.
-    private var restsUntil = MonotonicTime.zero
+    private var pausedUntil = MonotonicTime.zero
     private var backups: WaitingBackups
 
     /// A source that is silent for this long, or has no snapshot yet, is asked again.
     private static let timeout = Milliseconds(1_000)
-    static let restAfterFailure = Milliseconds.seconds(10)
+    static let pauseAfterFailure = Milliseconds.seconds(10)
     /// How often to check for old snapshots.
-    private static let tidyInterval = Milliseconds.seconds(10)
+    private static let cleanupInterval = Milliseconds.seconds(10)
 
     init(
         _ directory: DataDirectory, _ identity: DirectoryIdentity, inbox: Mailbox<SnapshotTask>,
@@ -134,7 +134,7 @@ private struct SnapshotWorker {
         download = try SnapshotDownload(
             disk: PosixDisk(), folder: directory.incomingDirectory,
             cluster: identity.node.cluster, shardCount: identity.shardCount)
-        pace = Pace(bytesPerSecond: directory.configuration.snapshotBytesPerSecondMax)
+        pace = Pacer(bytesPerSecond: directory.configuration.snapshotBytesPerSecondMax)
         self.directory = directory.path
         freeBytesMin = directory.configuration.diskFreeBytesMin
         self.inbox = inbox
@@ -157,12 +157,12 @@ private struct SnapshotWorker {
                 attempt { (worker) throws(SnapshotError) in try worker.carryOut(task) }
             }
             attempt { (worker) throws(SnapshotError) in
-                try worker.store.tidy(at: SystemClock.monotonicNow())
+                try worker.store.removeIdle(at: SystemClock.monotonicNow())
             }
-            askWhenDue()
-            if store.oldest != kept {
-                kept = store.oldest
-                report(.keeps(kept))
+            requestDueParts()
+            if store.oldest != reportedOldestIndex {
+                reportedOldestIndex = store.oldest
+                report(.logNeeded(reportedOldestIndex))
             }
         }
     }
@@ -172,10 +172,10 @@ private struct SnapshotWorker {
         do throws(SnapshotError) {
             try work(&self)
         } catch {
-            restsUntil = SystemClock.monotonicNow() + Self.restAfterFailure
+            pausedUntil = SystemClock.monotonicNow() + Self.pauseAfterFailure
             leaveSource()
             // Half a snapshot would keep a full disk full.
-            if error.isFullDisk, download.whole == nil { try? download.forget() }
+            if error.isFullDisk, download.whole == nil { try? download.discard() }
             report(.failed(error))
         }
     }
@@ -196,7 +196,7 @@ private struct SnapshotWorker {
 
     /// How long to wait for tasks before there is other work.
     private var waitTime: Milliseconds {
-        guard source != nil, !due.isEmpty else { return Self.tidyInterval }
+        guard source != nil, !requestableParts.isEmpty else { return Self.cleanupInterval }
         return max(.zero, pace.dueAt.milliseconds(since: SystemClock.monotonicNow()))
             + Milliseconds(1)
     }
@@ -207,20 +207,20 @@ private struct SnapshotWorker {
             guard let copies = copies.take() else { return }
             try make(position, copies)
             // This snapshot began before the remaining backups were requested.
-            if !backups.isEmpty { report(.wanted) }
-        case .give(let part, let peer):
+            if !backups.isEmpty { report(.snapshotNeeded) }
+        case .serve(let part, let peer):
             let content = try store.content(of: part, at: SystemClock.monotonicNow())
-            if content == .notReady { want() }
+            if content == .notReady { requestSnapshot() }
             report(.answer(SnapshotPiece(part: part, content: content), to: peer))
-        case .need(let index, let peer): try need(index, from: peer)
-        case .take(let piece): try take(piece)
-        case .forget(let position):
+        case .download(let index, let peer): try beginDownload(index, from: peer)
+        case .store(let piece): try take(piece)
+        case .discard(let position):
             guard download.whole == position else { return }
-            do { try download.forget() } catch { throw .disk(error) }
+            do { try download.discard() } catch { throw .disk(error) }
         case .backUp(let request):
             backups.append(request)
-            report(.wanted)
-        case .notCopied(let error):
+            report(.snapshotNeeded)
+        case .copyFailed(let error):
             let error = SnapshotError(error)
             backups.refuseAll(because: error)
             throw error
@@ -229,12 +229,12 @@ private struct SnapshotWorker {
 
     /// Asks the node for a snapshot on behalf of a member. One snapshot serves all requests, so
     /// this asks only every few seconds.
-    private mutating func want() {
+    private mutating func requestSnapshot() {
         isAwaited = true
         let now = SystemClock.monotonicNow()
-        guard now >= mayWantAt else { return }
-        mayWantAt = now + Self.restAfterFailure
-        report(.wanted)
+        guard now >= nextSnapshotAllowedAt else { return }
+        nextSnapshotAllowedAt = now + Self.pauseAfterFailure
+        report(.snapshotNeeded)
     }
 
     private mutating func make(
@@ -248,9 +248,9 @@ private struct SnapshotWorker {
             let made = try store.make(
                 at: position, copies, now: { SystemClock.monotonicNow() }
             ) {
-                pace.moved(ShardCopy.bytesAtOnce, at: SystemClock.monotonicNow())
+                pace.record(ShardCopy.bytesAtOnce, at: SystemClock.monotonicNow())
                 Self.sleep(until: pace.dueAt, whileOpen: inbox)
-                return inbox.isClosed ? .end : .goOn
+                return inbox.isClosed ? .end : .proceed
             }
             report(.made(position, bytes: made.manifest.bytes))
             guard let tail = backups.tail(behind: position) else {
@@ -264,7 +264,7 @@ private struct SnapshotWorker {
             // The entries are applied to a second copy of the state, which is read in pieces.
             try requireMemory(copies.reduce(0) { $0 + $1.loadingBytes } / 2)
             defer { store.clear(made.folder) }
-            if let (manifest, reach) = try store.salvage(tail, from: made.folder) {
+            if let (manifest, reach) = try store.applyUnconfirmed(tail, from: made.folder) {
                 backups.begin(manifest, in: made.folder, reaching: reach)
             }
         } catch {
@@ -282,15 +282,16 @@ private struct SnapshotWorker {
         }
     }
 
-    private mutating func need(_ index: LogIndex, from peer: NodeID) throws(SnapshotError) {
+    private mutating func beginDownload(_ index: LogIndex, from peer: NodeID) throws(SnapshotError)
+    {
         if let whole = download.whole {
             guard whole.index <= index else { return report(.arrived(whole)) }
             // The snapshot arrived too late, because the node now needs a newer one.
-            do { try download.forget() } catch { throw .disk(error) }
+            do { try download.discard() } catch { throw .disk(error) }
         }
         let now = SystemClock.monotonicNow()
         if requests.silence(at: now) >= Self.timeout { leaveSource() }
-        guard source == nil, now >= restsUntil else { return }
+        guard source == nil, now >= pausedUntil else { return }
         source = peer
     }
 
@@ -301,25 +302,25 @@ private struct SnapshotWorker {
     }
 
     /// The parts that may be requested, besides those already in flight.
-    private var due: ArraySlice<(part: SnapshotPart, bytes: Int)> {
+    private var requestableParts: ArraySlice<(part: SnapshotPart, bytes: Int)> {
         download.next(requests.countMax).dropFirst(requests.count)
     }
 
     private mutating func take(_ piece: SnapshotPiece) throws(SnapshotError) {
-        if piece.part == .manifest, download.wanted == .manifest,
+        if piece.part == .manifest, download.nextPart == .manifest,
             case .bytes(let bytes) = piece.content
         {
             guard let manifest = SnapshotManifest(bytes) else { throw .otherFormat }
             try requireSpace(for: manifest.bytes)
         }
         let progress: SnapshotDownload<PosixDisk>.Progress
-        do { progress = try download.take(piece) } catch { throw .disk(error) }
+        do { progress = try download.store(piece) } catch { throw .disk(error) }
         if case .bytes(let bytes) = piece.content, progress != .ignored {
             report(.received(bytes: bytes.count))
         }
         switch progress {
         case .more:
-            requests.finishFirst(at: SystemClock.monotonicNow(), next: download.wanted)
+            requests.finishFirst(at: SystemClock.monotonicNow(), next: download.nextPart)
         case .later, .ignored: break
         case .arrived(let position):
             leaveSource()
@@ -327,12 +328,12 @@ private struct SnapshotWorker {
         }
     }
 
-    private mutating func askWhenDue() {
+    private mutating func requestDueParts() {
         guard let source else { return }
-        for (part, bytes) in due {
+        for (part, bytes) in requestableParts {
             let now = SystemClock.monotonicNow()
             guard pace.dueAt <= now else { return }
-            pace.moved(bytes, at: now)
+            pace.record(bytes, at: now)
             requests.add(part, at: now)
             report(.ask(part, of: source))
         }

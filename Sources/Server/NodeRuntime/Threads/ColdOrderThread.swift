@@ -4,8 +4,8 @@ import Storage
 import SystemIO
 
 /// A task for the thread that reads cold orders.
-enum ShelfTask: Sendable {
-    case read([PastQuery])
+enum ColdOrderTask: Sendable {
+    case read([ColdOrderQuery])
     /// Many orders have left memory, so it can be given back to the system.
     case trimMemory
 }
@@ -15,18 +15,18 @@ enum ShelfTask: Sendable {
 ///
 /// It has its own SQLite connections, so that no read waits for a write. While it is idle, it
 /// checks all cold orders for damage, and begins again an hour later.
-struct ShelfThread {
-    private let shelves: Shelves
+struct ColdOrderThread {
+    private let files: ColdOrderStore
     private let shardCount: Int
     private let mailboxes: NodeMailboxes
-    private var check = (shard: 0, progress: ShelfCheck())
+    private var check = (shard: 0, progress: ColdOrderCheck())
 
-    private init(shelves: Shelves, shardCount: Int, mailboxes: NodeMailboxes) {
-        (self.shelves, self.shardCount, self.mailboxes) = (shelves, shardCount, mailboxes)
+    private init(files: ColdOrderStore, shardCount: Int, mailboxes: NodeMailboxes) {
+        (self.files, self.shardCount, self.mailboxes) = (files, shardCount, mailboxes)
     }
 
     /// After each step, the check pauses for this many times as long as the step took.
-    private static let checkShare: Int64 = 20
+    private static let checkPauseFactor: Int64 = 20
     private static let firstCheckDelay = Milliseconds.seconds(2)
     private static let checkInterval = Milliseconds.seconds(3_600)
 
@@ -34,8 +34,9 @@ struct ShelfThread {
         in directory: String, shardCount: Int, _ mailboxes: NodeMailboxes
     ) throws(SystemError) -> Thread {
         try Thread.start(name: "holdfast-shelf", priority: .low) {
-            var thread = ShelfThread(
-                shelves: Shelves(directory: directory), shardCount: shardCount, mailboxes: mailboxes
+            var thread = ColdOrderThread(
+                files: ColdOrderStore(directory: directory), shardCount: shardCount,
+                mailboxes: mailboxes
             )
             thread.run()
         }
@@ -44,12 +45,12 @@ struct ShelfThread {
     private mutating func run() {
         // Return the memory of the rows that were read at startup.
         trimMalloc()
-        var tasks: [ShelfTask] = []
+        var tasks: [ColdOrderTask] = []
         var checkAt = SystemClock.monotonicNow() + Self.firstCheckDelay
         while true {
             let now = SystemClock.monotonicNow()
             let wait = checkAt > now ? checkAt.milliseconds(since: now) : .zero
-            if case .closed = mailboxes.shelf.wait(into: &tasks, atMost: wait) { return }
+            if case .closed = mailboxes.coldOrders.wait(into: &tasks, atMost: wait) { return }
             for task in tasks {
                 switch task {
                 case .read(let queries): read(queries)
@@ -65,19 +66,19 @@ struct ShelfThread {
 
     /// Answers the queries. Stops early once the answers have as many orders as the node can handle
     /// at once. The node asks for the rest again.
-    private func read(_ queries: [PastQuery]) {
-        var (answers, failed, orderCount) = ([PastAnswer](), [PastQuery](), 0)
-        for query in queries where orderCount < PastQuery.ordersMax {
+    private func read(_ queries: [ColdOrderQuery]) {
+        var (answers, failed, orderCount) = ([ColdOrderAnswer](), [ColdOrderQuery](), 0)
+        for query in queries where orderCount < ColdOrderQuery.ordersMax {
             do throws(StoreError) {
-                let answer = try shelves.answer(query)
+                let answer = try files.answer(query)
                 orderCount += answer.orders.count + answer.numbers.count / 64
                 answers.append(answer)
             } catch {
                 failed.append(query)
-                _ = mailboxes.node.offer(.pastUnreadable(error))
+                _ = mailboxes.node.offer(.coldOrdersUnreadable(error))
             }
         }
-        _ = mailboxes.node.offer(.past(answers, failed: failed))
+        _ = mailboxes.node.offer(.coldOrdersRead(answers, failed: failed))
     }
 
     /// Does one step of the check for damage, and returns the time until the next step.
@@ -85,13 +86,13 @@ struct ShelfThread {
         let (shard, began) = (ShardID(UInt8(check.shard)), SystemClock.monotonicNow())
         var hasMore = false
         do throws(StoreError) {
-            hasMore = try shelves.advance(&check.progress, in: shard)
+            hasMore = try files.advance(&check.progress, in: shard)
         } catch {
-            _ = mailboxes.node.offer(.pastUnreadable(error))
+            _ = mailboxes.node.offer(.coldOrdersUnreadable(error))
         }
-        if !hasMore { check = ((check.shard + 1) % shardCount, ShelfCheck()) }
+        if !hasMore { check = ((check.shard + 1) % shardCount, ColdOrderCheck()) }
         if !hasMore, check.shard == 0 { return Self.checkInterval }
         let spent = SystemClock.monotonicNow().milliseconds(since: began)
-        return Milliseconds((spent.rawValue + 1) * Self.checkShare)
+        return Milliseconds((spent.rawValue + 1) * Self.checkPauseFactor)
     }
 }

@@ -27,7 +27,7 @@ import Storage
 enum LogTask: Sendable {
     case write(LogWrite)
     case fetch(LogFetch)
-    case cut(LogCut)
+    case compact(LogCompaction)
     case read(LogRead)
 }
 
@@ -40,7 +40,7 @@ struct LogSpace: Sendable {
     /// The space that must stay free, despite preallocation.
     let freeBytesMin: Int
 
-    func has(_ bytes: Int) -> Bool {
+    func hasSpace(_ bytes: Int) -> Bool {
         guard let free = try? FileSystem.freeBytes(at: path) else { return true }
         return free - bytes >= freeBytesMin
     }
@@ -56,9 +56,9 @@ struct LogThread {
     /// Reports a full disk separately for the preallocated segment.
     private var fullDiskForSpare: FullDiskWatch
     /// Entries up to here may be removed from the front of the log.
-    private var dispensable = LogIndex.zero
+    private var removableIndex = LogIndex.zero
     /// The segment that was last found unreadable.
-    private var unreadable: SegmentNumber?
+    private var unreadableSegment: SegmentNumber?
     private var filesCheckedAt = MonotonicTime.zero
     private var fileLoss: FileLoss?
     private var wereFilesDeleted = false
@@ -108,7 +108,7 @@ struct LogThread {
                 let pauseEnd = try writeLogTasks(tasks)
                 try fetch(tasks)
                 try answerReads(tasks)
-                for case .cut(let compaction) in tasks { try carryOut(compaction) }
+                for case .compact(let compaction) in tasks { try compact(compaction) }
                 SystemClock.sleep(until: pauseEnd)
             case .timedOut:
                 if timeout != nil { timeout = try useIdleTime() }
@@ -172,7 +172,7 @@ struct LogThread {
             do throws(WALError) {
                 let report = try log.sync()
                 fullDisk.writeSucceeded()
-                tellOfSpare()
+                reportPreallocation()
                 return report
             } catch {
                 guard case .refused(let cause) = error, !inbox.isClosed else { throw error }
@@ -182,7 +182,7 @@ struct LogThread {
         }
     }
 
-    private mutating func tellOfSpare() {
+    private mutating func reportPreallocation() {
         guard let error = log.spareRefusal else { return fullDiskForSpare.writeSucceeded() }
         fullDiskForSpare.writeFailed(because: "\(error)")
     }
@@ -253,20 +253,22 @@ struct LogThread {
             return try log.read(from: index, bytesMax: bytesMax)
         } catch {
             guard let segment = error.segment else { throw error }
-            if segment != unreadable { post(.logUnreadable(error)) }
-            unreadable = segment
-            try carryOut(LogCut(mayGo: dispensable, shouldGo: dispensable))
+            if segment != unreadableSegment { post(.logUnreadable(error)) }
+            unreadableSegment = segment
+            try compact(LogCompaction(safeIndex: removableIndex, targetIndex: removableIndex))
             return []
         }
     }
 
-    private mutating func carryOut(_ compaction: LogCut) throws(WALError) {
-        dispensable = compaction.mayGo
+    private mutating func compact(_ compaction: LogCompaction) throws(WALError) {
+        removableIndex = compaction.safeIndex
         let (base, bytesMax) = (log.base, space.bytesMax)
         try attemptBackgroundWrite { (log) throws(WALError) in
-            try log.cut(shouldGo: compaction.shouldGo, mayGo: compaction.mayGo, bytesMax: bytesMax)
+            try log.compact(
+                targetIndex: compaction.targetIndex, safeIndex: compaction.safeIndex,
+                bytesMax: bytesMax)
         }
-        if log.base != base { post(.logCut(log.base)) }
+        if log.base != base { post(.logCompacted(log.base)) }
         metrics.show(log)
     }
 
@@ -275,12 +277,12 @@ struct LogThread {
     private mutating func useIdleTime() throws(WALError) -> Milliseconds? {
         try attemptBackgroundWrite { (log) throws(WALError) in try log.appendIdleMark() }
         // Preallocation must not fill the disk.
-        guard space.has(log.spareBytesMissing) else {
+        guard space.hasSpace(log.spareBytesMissing) else {
             log.dropSpare()
             return nil
         }
         let progress = try log.prepareSpare()
-        tellOfSpare()
+        reportPreallocation()
         switch progress {
         case .more: return Self.idleAfter
         case .refused: return Self.sparePause

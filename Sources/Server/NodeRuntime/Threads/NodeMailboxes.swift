@@ -19,7 +19,7 @@ struct NodeMailboxes {
     let log: Mailbox<LogTask>
     let storage: Mailbox<StorageTask>
     let snapshots: Mailbox<SnapshotTask>
-    let shelf: Mailbox<ShelfTask>
+    let coldOrders: Mailbox<ColdOrderTask>
     let loops: [Loop]
     /// Read by the first HTTP loop. Nil if there is none.
     let payments: Mailbox<PaymentTask>?
@@ -40,11 +40,11 @@ struct NodeMailboxes {
         wakeup = try Wakeup()
         node = Mailbox(capacity: Self.capacity, wakeup: wakeup)
         self.requestsMax = requestsMax
-        requests = Mailbox(capacity: Precedence.payment.share(of: requestsMax), wakeup: wakeup)
+        requests = Mailbox(capacity: RequestPriority.payment.share(of: requestsMax), wakeup: wakeup)
         log = Mailbox(capacity: Self.capacity, wakeup: try Wakeup())
         storage = Mailbox(capacity: Self.capacity, wakeup: try Wakeup())
         snapshots = Mailbox(capacity: Self.snapshotTasksMax, wakeup: try Wakeup())
-        shelf = Mailbox(capacity: Self.capacity, wakeup: try Wakeup())
+        coldOrders = Mailbox(capacity: Self.capacity, wakeup: try Wakeup())
         var loops: [Loop] = []
         for _ in 0..<loopCount {
             let wakeup = try Wakeup()
@@ -60,7 +60,7 @@ struct NodeMailboxes {
         log.close()
         storage.close()
         snapshots.close()
-        shelf.close()
+        coldOrders.close()
         for loop in loops { loop.inbox.close() }
     }
 }

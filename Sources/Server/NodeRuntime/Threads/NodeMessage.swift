@@ -15,7 +15,7 @@ enum NodeMessage: Sendable {
     /// Entries that were read from the log for a member that is behind.
     case fetched(LogFetch, [Entry])
     /// The log was compacted, and now begins after this entry.
-    case logCut(LogPosition)
+    case logCompacted(LogPosition)
     case logFailed(WALError)
     /// A part of the log can't be read, so it can't be sent to members that need it.
     case logUnreadable(WALError)
@@ -30,17 +30,17 @@ enum NodeMessage: Sendable {
     case stored(rows: Int)
     /// This shard's file now has new cold orders: orders of archived events, which are kept on
     /// disk.
-    case shelved(ShardID)
+    case coldOrdersWritten(ShardID)
     /// The results of reading cold orders.
-    case past([PastAnswer], failed: [PastQuery])
-    case pastUnreadable(StoreError)
+    case coldOrdersRead([ColdOrderAnswer], failed: [ColdOrderQuery])
+    case coldOrdersUnreadable(StoreError)
     case flushed(RequestID)
     /// Every shard's file holds everything up to here durably.
     case checkpointed(LogIndex)
     case snapshot(SnapshotReport)
     case storeFailed(StoreError)
     /// This node, which waits for a cluster, has been told to found one.
-    case toldToFound
+    case foundingRequested
     /// A backup can restore the entries up to here, and its last ones are those of this log.
     case backupMatched(LogIndex)
     /// The members' addresses, for the membership with this number.
@@ -61,7 +61,7 @@ struct FullDiskWatch {
     private let file: StoredFile
     private let outbox: Mailbox<NodeMessage>
     private let metrics: StorageMetrics
-    private var isTold = false
+    private var isReported = false
 
     init(_ file: StoredFile, _ outbox: Mailbox<NodeMessage>, _ metrics: StorageMetrics) {
         self.file = file
@@ -72,14 +72,14 @@ struct FullDiskWatch {
     /// - Parameter isOutOfSpace: whether the cause is certainly a lack of space.
     mutating func writeFailed(because reason: String, isOutOfSpace: Bool = false) {
         metrics.diskRefusals[file].add()
-        guard !isTold else { return }
-        isTold = true
+        guard !isReported else { return }
+        isReported = true
         _ = outbox.offer(.diskFull(for: file, reason: reason, isOutOfSpace: isOutOfSpace))
     }
 
     mutating func writeSucceeded() {
-        guard isTold else { return }
-        isTold = false
+        guard isReported else { return }
+        isReported = false
         _ = outbox.offer(.diskHasSpace(for: file))
     }
 }

@@ -11,11 +11,11 @@ import Telemetry
 enum StorageTask: Sendable {
     case write(ShardDelta)
     /// A flush request, which is answered once everything before it is in the files.
-    case mark(RequestID)
+    case flush(RequestID)
     /// A snapshot begins here. Earlier tasks have brought every file to this position.
     case copy(LogPosition)
     /// The current voters, and whether they come from the log of a cluster that has begun.
-    case voters([NodeID], areOfLog: Bool)
+    case voters([NodeID], isFromLog: Bool)
 }
 
 /// The thread that writes changed rows to the shards' SQLite files, some time after they changed in
@@ -29,14 +29,14 @@ struct StorageThread {
     private let metrics: StorageMetrics
     /// The indexes of the shards that need a checkpoint. The one that has waited longest comes
     /// first, because most of its WAL is already on the disk.
-    private var unsettled: [Int]
+    private var shardsToCheckpoint: [Int]
     /// The current voters, until they are recorded in the directory.
     private var voters: [NodeID]?
     /// Whether this node knows no members yet, and so may be told to found a cluster.
     private var waitsForCluster = true
     /// Whether a venue has been imported since freed memory was last returned to the system.
     /// Importing a large venue takes many times the memory that it keeps.
-    private var hasImported = false
+    private var hasImportedVenue = false
     /// Rows that haven't been written to the files yet, in order.
     private var unwritten: [ShardDelta] = []
     private var fullDisk: FullDiskWatch
@@ -56,7 +56,7 @@ struct StorageThread {
             guard let store = store.take() else { return }
             var thread = StorageThread(
                 store: store, directory: directory, mailboxes: mailboxes, metrics: metrics,
-                unsettled: Array(store.shards.indices),
+                shardsToCheckpoint: Array(store.shards.indices),
                 fullDisk: FullDiskWatch(.shards, mailboxes.node, metrics))
             do throws(StoreError) {
                 try thread.run()
@@ -77,20 +77,20 @@ struct StorageThread {
                 try carryOut(tasks)
                 tasks.removeAll(keepingCapacity: true)
             case .timedOut: break
-            case .closed: return noteVoters()
+            case .closed: return recordVoters()
             }
             let now = SystemClock.monotonicNow()
             guard now >= checkpointAt else { continue }
             checkpointAt = now + Self.checkpointInterval
             measureSpace()
-            noteVoters()
+            recordVoters()
             if waitsForCluster, directory.isFoundingRequested {
-                _ = mailboxes.node.offer(.toldToFound)
+                _ = mailboxes.node.offer(.foundingRequested)
             }
             try writeDeltas()
             try checkpoint()
-            if hasImported { trimMalloc() }
-            hasImported = false
+            if hasImportedVenue { trimMalloc() }
+            hasImportedVenue = false
             if store.durableIndex > durableIndex {
                 durableIndex = store.durableIndex
                 _ = mailboxes.node.offer(.checkpointed(durableIndex))
@@ -101,15 +101,15 @@ struct StorageThread {
     /// Checkpoints the shard that has waited longest. Data that doesn't fit on a full disk stays in
     /// the WAL.
     private mutating func checkpoint() throws(StoreError) {
-        guard let shard = unsettled.first else { return }
-        unsettled.removeFirst()
+        guard let shard = shardsToCheckpoint.first else { return }
+        shardsToCheckpoint.removeFirst()
         do throws(StoreError) {
             let report = try store.shards[shard].checkpoint()
             metrics.show(report, of: shard)
-            if report.outcome != .complete { unsettled.append(shard) }
+            if report.outcome != .complete { shardsToCheckpoint.append(shard) }
             if unwritten.isEmpty { fullDisk.writeSucceeded() }
         } catch {
-            unsettled.append(shard)
+            shardsToCheckpoint.append(shard)
             try awaitSpace(after: error)
         }
     }
@@ -123,10 +123,10 @@ struct StorageThread {
     }
 
     /// Records the voters in the directory. If that fails, as on a full disk, a later call retries.
-    private mutating func noteVoters() {
+    private mutating func recordVoters() {
         guard let voters else { return }
         do throws(DiskError) {
-            try directory.note(voters: voters)
+            try directory.record(voters: voters)
             self.voters = nil
         } catch {}
     }
@@ -146,7 +146,7 @@ struct StorageThread {
         for task in tasks {
             switch task {
             case .write(let delta): take(delta)
-            case .mark(let request): marks.append(request)
+            case .flush(let request): marks.append(request)
             case .copy(let position):
                 try writeDeltas()
                 beginCopies(position)
@@ -163,8 +163,8 @@ struct StorageThread {
     }
 
     private mutating func take(_ delta: ShardDelta) {
-        let index = store.place(of: delta.shard)
-        if !delta.changes.venueParts.isEmpty { hasImported = true }
+        let index = store.position(of: delta.shard)
+        if !delta.changes.venueParts.isEmpty { hasImportedVenue = true }
         metrics.shardRowsWritten[index].add(UInt64(delta.changes.count))
         unwritten.append(delta)
     }
@@ -175,15 +175,15 @@ struct StorageThread {
         guard !unwritten.isEmpty else { return }
         let before = unwrittenRows
         do throws(StoreError) {
-            let betweenRows = pauses()
+            let betweenRows = makePacer()
             while let shard = unwritten.first?.shard {
                 let deltas = unwritten.filter { $0.shard == shard }
                 try store[shard].write(deltas, betweenRows: betweenRows)
                 unwritten.removeAll { $0.shard == shard }
-                let index = store.place(of: shard)
-                if !unsettled.contains(index) { unsettled.append(index) }
-                if deltas.contains(where: \.changes.past.shelves) {
-                    _ = mailboxes.node.offer(.shelved(shard))
+                let index = store.position(of: shard)
+                if !shardsToCheckpoint.contains(index) { shardsToCheckpoint.append(index) }
+                if deltas.contains(where: \.changes.coldOrders.addsColdOrders) {
+                    _ = mailboxes.node.offer(.coldOrdersWritten(shard))
                 }
             }
         } catch {
@@ -198,7 +198,7 @@ struct StorageThread {
     /// Returns the function to call between rows, which pauses now and then. On a small machine,
     /// writing a second's rows at once would occupy a processor long enough to delay holds. There
     /// are no pauses while another task is waiting.
-    private func pauses() -> () -> Void {
+    private func makePacer() -> () -> Void {
         var workingSince = SystemClock.monotonicNow()
         return {
             let now = SystemClock.monotonicNow()
@@ -218,7 +218,7 @@ struct StorageThread {
             if !unwritten.isEmpty, let writeError { throw writeError }
             for shard in store.shards { copies.append(try shard.beginCopy()) }
         } catch {
-            _ = mailboxes.snapshots.offer(.notCopied(error))
+            _ = mailboxes.snapshots.offer(.copyFailed(error))
             return
         }
         invariant(

@@ -57,11 +57,11 @@ enum DevCommand {
         return try DevProcess(options, in: folder, listener: listener).run()
     }
 
-    private static func listen(_ options: DevOptions) throws(CommandFailure) -> ListeningSocket {
+    private static func listen(_ options: DevOptions) throws(CommandError) -> ListeningSocket {
         do {
             return try ListeningSocket(at: options.addresses)
         } catch {
-            throw CommandFailure("\(error). Choose another --host or --port; 0 takes a free port")
+            throw CommandError("\(error). Choose another --host or --port; 0 takes a free port")
         }
     }
 }

@@ -68,7 +68,7 @@ final class DevFolder {
         }
         let secondsMax = DevClock.leadMax.rawValue / 1_000
         guard let seconds = Int64(try text(Self.clockName, else: "0")), 0...secondsMax ~= seconds
-        else { throw CommandFailure("\(path)/\(Self.clockName) is damaged; use another --dir") }
+        else { throw CommandError("\(path)/\(Self.clockName) is damaged; use another --dir") }
         self.path = path
         lead = .seconds(seconds)
         keys = (
@@ -81,14 +81,14 @@ final class DevFolder {
     }
 
     /// Throws if the folder may belong to a real node, whose files `holdfast dev` would overwrite.
-    private static func requireNoNode(in path: String) throws(CommandFailure) {
+    private static func requireNoNode(in path: String) throws(CommandError) {
         let names = FileSystem.names(in: path)
         guard !names.contains(clockName) else { return }
         let name = names.first { name in
             reservedNames.contains(name) || FileSystem.exists("\(path)/\(name)/identity")
         }
         guard let name else { return }
-        throw CommandFailure(
+        throw CommandError(
             "\(path) may belong to a real node, because `holdfast dev` didn't make \(name) there. "
                 + "Choose another --dir")
     }

@@ -114,7 +114,7 @@ final class DevProcess: DevHost {
 
     func save(lead: Milliseconds) throws { try folder.save(lead: lead) }
 
-    func hurryProvider() {
+    func runDueProviderWork() {
         runProvider()
         provider?.answerWaitingClients()
     }
@@ -127,7 +127,7 @@ final class DevProcess: DevHost {
         runProvider()
         guard isReady, !hasAnnounced else { return }
         hasAnnounced = true
-        writeToStandardOutput(isReadByPerson ? greeting : announcement)
+        writeToStandardOutput(isStandardOutputTerminal ? greeting : announcement)
     }
 
     private func runProvider() {

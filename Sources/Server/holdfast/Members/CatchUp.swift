@@ -33,12 +33,12 @@ struct CatchUp {
 
     private let node: Newcomer
     /// The client, and the time limit of `--wait`.
-    private let patience: Patience
+    private let retry: StartupRetry
     /// The node's traffic from before it was added.
     private let initial: Traffic?
     private var latest: Traffic?
     /// The smallest number of entries that the node has lacked.
-    private var lackedMin = Int64.max
+    private var lagMin = Int64.max
     /// Extra time to wait after a snapshot has arrived. A node restarts to install a snapshot, and
     /// doesn't answer in the meantime.
     private var installationTime = Milliseconds.zero
@@ -52,8 +52,8 @@ struct CatchUp {
     private static let connectedFactor: Int64 = 4
 
     /// Call this before you add the node.
-    init(of node: Newcomer, _ startupRetry: Patience) {
-        (self.node, self.patience) = (node, startupRetry)
+    init(of node: Newcomer, _ startupRetry: StartupRetry) {
+        (self.node, self.retry) = (node, startupRetry)
         initial = Traffic(of: node.url, startupRetry.client)
         latest = initial
     }
@@ -62,15 +62,15 @@ struct CatchUp {
     /// - Parameter poll: returns the cluster's status.
     /// - Returns: the status in which the node votes and the replaced member is gone.
     mutating func awaitVote(
-        replacing replaced: String?, look: () -> ClusterStatus?
-    ) throws(CommandFailure) -> ClusterStatus {
+        replacing replaced: String?, poll: () -> ClusterStatus?
+    ) throws(CommandError) -> ClusterStatus {
         var progressAt = SystemClock.monotonicNow()
         var answeredAt = progressAt
         var wasConnected = false
         while true {
-            let cluster = look()
+            let cluster = poll()
             let member = cluster?.member(node.id)
-            let own = try? patience.client.status(of: node.url)
+            let own = try? retry.client.status(of: node.url)
             if let cluster, let member {
                 let isGone = replaced.map { cluster.member($0) == nil } ?? true
                 // A node can have an entry in its log, and still exit when it applies the entry.
@@ -82,14 +82,14 @@ struct CatchUp {
             }
             let now = SystemClock.monotonicNow()
             if own != nil { (answeredAt, wasConnected) = (now, wasConnected || isConnected) }
-            let seconds = patience.seconds * (wasConnected ? Self.connectedFactor : 1)
+            let seconds = retry.seconds * (wasConnected ? Self.connectedFactor : 1)
             let deadline =
                 own == nil
-                ? answeredAt + .seconds(patience.seconds) : progressAt + .seconds(seconds)
+                ? answeredAt + .seconds(retry.seconds) : progressAt + .seconds(seconds)
             guard now <= deadline + installationTime else {
-                throw CommandFailure("node \(node.id) \(obstacle(after: seconds))")
+                throw CommandError("node \(node.id) \(diagnosis(after: seconds))")
             }
-            patience.client.wait(Milliseconds(500))
+            retry.client.wait(Milliseconds(500))
         }
     }
 
@@ -104,10 +104,10 @@ struct CatchUp {
     ///   snapshot.
     private mutating func reportProgress(_ match: Int64, of commit: Int64) -> Bool {
         let earlier = latest
-        latest = Traffic(of: node.url, patience.client) ?? earlier
+        latest = Traffic(of: node.url, retry.client) ?? earlier
         let lag = max(commit, 0) - max(min(match, commit), 0)
-        if lag < lackedMin {
-            lackedMin = lag
+        if lag < lagMin {
+            lagMin = lag
             writeToStandardOutput("node \(node.id) has \(match) of \(commit) entries\n")
             return true
         }
@@ -121,14 +121,14 @@ struct CatchUp {
     }
 
     /// Explains why the node doesn't catch up. The text completes the sentence "node 4 …".
-    private func obstacle(after seconds: Int64) -> String {
+    private func diagnosis(after seconds: Int64) -> String {
         let own: ClusterStatus
-        do throws(CommandFailure) {
-            own = try patience.client.status(of: node.url)
+        do throws(CommandError) {
+            own = try retry.client.status(of: node.url)
         } catch {
             return "has stopped while it was catching up (\(error.reason)); its log says why"
         }
-        if let initial, let traffic = Traffic(of: node.url, patience.client) {
+        if let initial, let traffic = Traffic(of: node.url, retry.client) {
             let address = node.status.introduction?.raftAddress ?? "its raft_address"
             let hasHeard = traffic.receivedBytes != initial.receivedBytes
             if !hasHeard, traffic.refused > initial.refused {

@@ -32,25 +32,26 @@ enum ClusterCommand {
                 change(
                     "add", "add the running node at URL, and wait until it votes",
                     [
-                        .word(
+                        .positional(
                             "URL", "a new node, or a member that has moved, to update its addresses"
                         ), folder,
                     ],
                     example: "holdfast cluster add http://10.0.0.4:8101 --key-file admin-key"
                 ) { try $0.add($1[0], replacing: nil) },
                 change(
-                    "remove", "remove a member", [.word("ID"), folder],
+                    "remove", "remove a member", [.positional("ID"), folder],
                     example: "holdfast cluster remove 3 --key-file admin-key"
                 ) { try $0.remove($1[0]) },
                 change(
                     "replace", "add the node at URL, and remove member ID once the new node votes",
-                    [.word("ID"), .word("URL"), folder],
+                    [.positional("ID"), .positional("URL"), folder],
                     example: "holdfast cluster replace 3 http://10.0.0.4:8101 --key-file admin-key"
                 ) { try $0.add($1[1], replacing: $1[0]) },
                 change(
                     "transfer",
                     "transfer leadership to a member, by default the most up-to-date one",
-                    [.word("[ID]")], example: "holdfast cluster transfer 2 --key-file admin-key"
+                    [.positional("[ID]")],
+                    example: "holdfast cluster transfer 2 --key-file admin-key"
                 ) { try $0.transfer(to: $1.first) },
             ])
     }
@@ -72,14 +73,14 @@ enum ClusterCommand {
             parameters: parameters + [wait, .url, .operatorKey, .json.ignored], examples: [example]
         ) { arguments in
             let folder = arguments.value("--dir").map(SiteFolder.init)
-            let retry = try Patience(arguments, seconds: 30)
-            try run(MemberChanges(retry, arguments.url, folder), arguments.words)
+            let retry = try StartupRetry(arguments, seconds: 30)
+            try run(MemberChanges(retry, arguments.url, folder), arguments.positionals)
             return ExitCode.success
         }
     }
 
     private static func status(_ arguments: ParsedArguments) throws -> Int32 {
-        let retry = try Patience(arguments, seconds: 10)
+        let retry = try StartupRetry(arguments, seconds: 10)
         let (client, status) = (retry.client, try retry.clusterStatus(at: arguments.url))
         switch arguments.form {
         case .json: writeToStandardOutput(json: status.bytes)

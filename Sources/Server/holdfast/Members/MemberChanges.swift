@@ -6,48 +6,50 @@ import SystemIO
 /// Implements `holdfast cluster add`, `replace`, `remove` and `transfer`. Each calls the cluster's
 /// HTTP API, and waits until the change is complete.
 struct MemberChanges {
-    private let patience: Patience
+    private let retry: StartupRetry
     /// The URL of any member.
     private let url: String
     /// The cluster's folder (`--dir`), in which the change is recorded too.
     private let folder: SiteFolder?
 
-    private var client: ClusterClient { patience.client }
+    private var client: ClusterClient { retry.client }
 
-    init(_ retry: Patience, _ url: String, _ folder: SiteFolder?) {
-        self.patience = retry
+    init(_ retry: StartupRetry, _ url: String, _ folder: SiteFolder?) {
+        self.retry = retry
         self.url = url
         self.folder = folder
     }
 
-    func add(_ newURL: String, replacing replaced: String?) throws(CommandFailure) {
-        let node = try Newcomer(at: newURL.withoutTrailingSlashes, patience)
-        let asked = try patience.status(of: url)
+    func add(_ newURL: String, replacing replaced: String?) throws(CommandError) {
+        let node = try Newcomer(at: newURL.withoutTrailingSlashes, retry)
+        let asked = try retry.status(of: url)
         try node.check(against: asked, at: url, client)
-        let cluster = look(orAt: node) ?? asked
+        let cluster = clusterStatus(fallingBackTo: node) ?? asked
         if let replaced { try checkID(of: node, in: cluster, replacing: replaced) }
         // A wrong folder must be refused before anything changes.
         _ = try siteMembers(of: cluster, adding: node.id, removing: replaced)
         if let replaced, let status = try finishedReplacement(of: replaced, by: node, in: cluster) {
             return try reportAdded(node.id, replacing: replaced, to: status)
         }
-        var catchUp = CatchUp(of: node, patience)
-        try introduce(node, to: cluster, replacing: replaced)
+        var catchUp = CatchUp(of: node, retry)
+        try addLearner(node, to: cluster, replacing: replaced)
         let status: ClusterStatus
-        do throws(CommandFailure) {
-            status = try catchUp.awaitVote(replacing: replaced) { look(orAt: node) }
+        do throws(CommandError) {
+            status = try catchUp.awaitVote(replacing: replaced) {
+                clusterStatus(fallingBackTo: node)
+            }
         } catch {
             // A member that has lost its data is a learner too, and must stay a member.
             let isNew = cluster.member(node.id) == nil || replaced != nil
             let members = withdraw(node, isNew: isNew, replacing: replaced)
-            throw CommandFailure("\(error.reason). \(members)")
+            throw CommandError("\(error.reason). \(members)")
         }
         try reportAdded(node.id, replacing: replaced, to: status)
     }
 
     /// Returns the cluster's status. If the member at `url` knows no leader, asks the new node
     /// instead, because that member may be the one that has just been replaced.
-    private func look(orAt node: Newcomer) -> ClusterStatus? {
+    private func clusterStatus(fallingBackTo node: Newcomer) -> ClusterStatus? {
         let status = try? client.clusterStatus(at: url)
         guard status?.leader == nil, let other = try? client.clusterStatus(at: node.url),
             other.leader != nil
@@ -57,14 +59,14 @@ struct MemberChanges {
 
     private func checkID(
         of node: Newcomer, in cluster: ClusterStatus, replacing replaced: String
-    ) throws(CommandFailure) {
+    ) throws(CommandError) {
         guard node.id != replaced else {
-            throw CommandFailure(
+            throw CommandError(
                 "the node at \(node.url) is node \(node.id) itself, so there is nothing to "
                     + "replace. Give the new node another id")
         }
         if let member = cluster.member(node.id), member.url != node.status.introduction?.url {
-            throw CommandFailure(
+            throw CommandError(
                 "the id \(node.id) belongs to the member at \(member.url); give the new node "
                     + "another id")
         }
@@ -75,22 +77,24 @@ struct MemberChanges {
     /// last step may still be in flight. It takes only a moment, so this throws after five seconds.
     private func finishedReplacement(
         of replaced: String, by node: Newcomer, in cluster: ClusterStatus
-    ) throws(CommandFailure) -> ClusterStatus? {
+    ) throws(CommandError) -> ClusterStatus? {
         guard cluster.member(node.id)?.votes == true else { return nil }
         for _ in 0..<5 {
-            if let status = look(orAt: node), status.member(replaced) == nil { return status }
+            if let status = clusterStatus(fallingBackTo: node), status.member(replaced) == nil {
+                return status
+            }
             client.wait(.seconds(1))
         }
-        throw CommandFailure(
+        throw CommandError(
             "node \(node.id) already votes; run only `holdfast cluster remove \(replaced)`")
     }
 
     /// Makes the node a learner, or updates its addresses if it is a member.
-    private func introduce(
+    private func addLearner(
         _ node: Newcomer, to cluster: ClusterStatus, replacing replaced: String?
-    ) throws(CommandFailure) {
+    ) throws(CommandError) {
         guard let introduction = node.status.introduction else {
-            throw CommandFailure("the node at \(node.url) runs an older version; upgrade it first")
+            throw CommandError("the node at \(node.url) runs an older version; upgrade it first")
         }
         let body = jsonBody { object in
             object.field("node_id", node.id)
@@ -104,7 +108,7 @@ struct MemberChanges {
         let leads = node.status.role == "leader" && cluster.member(node.id) != nil
         let target = "\(leads ? node.url : url)/cluster/members"
         _ = try client.answer(
-            to: .init(method: .post, url: target, body: body, repetition: .always))
+            to: .init(method: .post, url: target, body: body, retryPolicy: .always))
     }
 
     /// Removes a new learner that failed to catch up, so that it can't replace a member later, when
@@ -112,18 +116,20 @@ struct MemberChanges {
     /// - Returns: a sentence about the members, for the error message.
     private func withdraw(_ node: Newcomer, isNew: Bool, replacing replaced: String?) -> String {
         let advice = "To give up, run `holdfast cluster remove \(node.id)`"
-        guard let cluster = look(orAt: node) else { return advice }
+        guard let cluster = clusterStatus(fallingBackTo: node) else { return advice }
         guard cluster.member(node.id)?.votes != true else {
             return "It is a voter, so repair it or replace it"
         }
         guard isNew else { return "It stays a learner. \(advice)" }
-        do throws(CommandFailure) {
+        do throws(CommandError) {
             _ = try client.answer(
                 to: .init(
-                    method: .delete, url: "\(url)/cluster/members/\(node.id)", repetition: .always,
-                    returned: [404]))
+                    method: .delete, url: "\(url)/cluster/members/\(node.id)", retryPolicy: .always,
+                    handledStatuses: [404]))
             // The learner may have caught up while its removal waited.
-            if let replaced, let after = look(orAt: node), after.member(replaced) == nil {
+            if let replaced, let after = clusterStatus(fallingBackTo: node),
+                after.member(replaced) == nil
+            {
                 return "Node \(replaced) is no longer a member, so add a node with `cluster add`"
             }
             return "The members are as before, and you can repeat this command"
@@ -135,18 +141,18 @@ struct MemberChanges {
     /// Prepares the change to the cluster's folder. Nil without `--dir`.
     private func siteMembers(
         of cluster: ClusterStatus, adding added: String? = nil, removing removed: String?
-    ) throws(CommandFailure) -> SiteMembers? {
+    ) throws(CommandError) -> SiteMembers? {
         guard let folder else { return nil }
         let ids = cluster.members.map(\.id).filter { $0 != removed } + [added].compactMap { $0 }
         return try SiteMembers(ids, ofCluster: cluster.cluster, in: folder)
     }
 
     /// Updates the folder, and prints the lists of addresses that the operator has to update.
-    private func record(_ cluster: ClusterStatus, without removed: String?) throws(CommandFailure) {
+    private func record(_ cluster: ClusterStatus, without removed: String?) throws(CommandError) {
         do {
             try siteMembers(of: cluster, removing: removed)?.write()
         } catch {
-            throw CommandFailure(
+            throw CommandError(
                 "the members have changed, but the folder hasn't: \(error). Repeat this command")
         }
         let members = cluster.members.filter { $0.id != removed }
@@ -155,20 +161,20 @@ struct MemberChanges {
 
     private func reportAdded(
         _ id: String, replacing replaced: String?, to cluster: ClusterStatus
-    ) throws(CommandFailure) {
+    ) throws(CommandError) {
         try record(cluster, without: replaced)
-        say("node \(id) now votes")
-        if let replaced { say("node \(replaced) was removed; stop its process") }
+        printLine("node \(id) now votes")
+        if let replaced { printLine("node \(replaced) was removed; stop its process") }
     }
 
-    func remove(_ id: String) throws(CommandFailure) {
-        _ = try patience.status(of: url)
+    func remove(_ id: String) throws(CommandError) {
+        _ = try retry.status(of: url)
         let cluster = try client.clusterStatus(at: url)
         let wasMember = cluster.member(id) != nil
         _ = try siteMembers(of: cluster, removing: id)
-        do throws(CommandFailure) {
+        do throws(CommandError) {
             let call = ClusterClient.Call(
-                method: .delete, url: "\(url)/cluster/members/\(id)", returned: [404])
+                method: .delete, url: "\(url)/cluster/members/\(id)", handledStatuses: [404])
             let answer = try client.answer(to: call)
             // The node was already removed, or its id was mistyped.
             if answer.status == 404, !wasMember {
@@ -182,25 +188,25 @@ struct MemberChanges {
             else { throw error }
         }
         try record(cluster, without: id)
-        say("node \(id) was removed; stop its process")
+        printLine("node \(id) was removed; stop its process")
     }
 
-    func transfer(to id: String?) throws(CommandFailure) {
-        let before = try patience.status(of: url)
-        if let id, id == before.leader { return say("node \(id) is already the leader") }
+    func transfer(to id: String?) throws(CommandError) {
+        let before = try retry.status(of: url)
+        if let id, id == before.leader { return printLine("node \(id) is already the leader") }
         var body: [UInt8] = []
         body.appendJSONObject { $0.field("to", id) }
         try client.change(.post, "\(url)/cluster/transfer", body)
         for _ in 0..<50 {
             if let leader = try? client.status(of: url).leader, leader != before.leader {
-                return say("node \(leader) is now the leader")
+                return printLine("node \(leader) is now the leader")
             }
             client.wait(Milliseconds(100))
         }
-        throw CommandFailure(
+        throw CommandError(
             "node \(before.leader ?? "?") is still the leader because the other node didn't take "
                 + "over in time; see `holdfast cluster status` for healthy nodes")
     }
 
-    private func say(_ text: String) { writeToStandardOutput(text + "\n") }
+    private func printLine(_ text: String) { writeToStandardOutput(text + "\n") }
 }

@@ -9,9 +9,9 @@ struct Newcomer {
 
     var id: String { status.node }
 
-    init(at url: String, _ retry: Patience) throws(CommandFailure) {
+    init(at url: String, _ retry: StartupRetry) throws(CommandError) {
         self.url = url
-        do throws(CommandFailure) {
+        do throws(CommandError) {
             var status = try retry.status(of: url)
             // Until its first tick, a node reports level 1 instead of its own.
             retry.wait(for: "\(url) to start") {
@@ -21,7 +21,7 @@ struct Newcomer {
             }
             self.status = status
         } catch  where !error.isMisuse {
-            throw CommandFailure(
+            throw CommandError(
                 "\(error.reason). Start the new node first with `holdfast init --join` and "
                     + "`holdfast serve`, or its service. If it has exited, its log says why")
         }
@@ -31,21 +31,21 @@ struct Newcomer {
     /// - Parameter memberURL: the address of a member, as the operator typed it.
     func check(
         against cluster: ClusterStatus, at memberURL: String, _ client: ClusterClient
-    ) throws(CommandFailure) {
+    ) throws(CommandError) {
         if let own = Self.group(at: url, client), let group = Self.group(at: memberURL, client),
             own != group
         {
-            throw CommandFailure(
+            throw CommandError(
                 "the node at \(url) belongs to group \(own), not \(group); pass a member of its "
                     + "group with --url, or correct its `group` and initialise it again")
         }
         guard status.cluster == cluster.cluster else {
-            throw CommandFailure(
+            throw CommandError(
                 "the node at \(url) belongs to cluster \(status.cluster), not "
                     + "\(cluster.cluster); correct its cluster_id and initialise it again")
         }
         guard status.shards == cluster.shards else {
-            throw CommandFailure(
+            throw CommandError(
                 "`shards` is \(status.shards ?? 0) at \(url), but \(cluster.shards ?? 0) in the "
                     + "cluster; correct it on the new node, and initialise that node again")
         }
@@ -60,13 +60,13 @@ struct Newcomer {
 
     /// Throws if the node has bootstrapped its own cluster, or is about to. It has a different log
     /// under the same cluster id, so it would never accept this cluster's entries.
-    private func checkHistory(against cluster: ClusterStatus) throws(CommandFailure) {
+    private func checkHistory(against cluster: ClusterStatus) throws(CommandError) {
         let isElsewhere =
             status.bootstrapNode != nil && cluster.bootstrapNode != nil
             && status.bootstrapNode != cluster.bootstrapNode
         guard isElsewhere || status.awaitsBootstrap && cluster.member(id) == nil else { return }
         let state = isElsewhere ? "is in a cluster of its own" : "is about to found a cluster"
-        throw CommandFailure(
+        throw CommandError(
             "the node at \(url) \(state) because it was initialised without --join. "
                 + "If it is the new node, stop it, move its `identity`, `wal` and `shards` to "
                 + "another folder, and run `holdfast init --join` on it")
@@ -74,7 +74,7 @@ struct Newcomer {
 
     /// Throws if the node doesn't support the cluster's feature level. Such a node would exit at
     /// the first entry that it can't read, and by then it may have replaced a voter.
-    private func checkLevel(against cluster: ClusterStatus) throws(CommandFailure) {
+    private func checkLevel(against cluster: ClusterStatus) throws(CommandError) {
         guard let needed = cluster.featureLevel else { return }
         let commands = status.document?["program"]?["commands"]?.integer
         // A node that knows no members reports the highest level that it accepts.
@@ -88,7 +88,7 @@ struct Newcomer {
                 "is too old: it supports feature level \(commands ?? level), but the cluster is "
                     + "at \(needed); upgrade it to the members' version"
             }
-        throw CommandFailure("the node at \(url) \(problem)")
+        throw CommandError("the node at \(url) \(problem)")
     }
 }
 

@@ -5,7 +5,7 @@ import SystemIO
 
 /// Retries calls to nodes that are just starting, because `systemctl` returns before a node
 /// listens.
-struct Patience {
+struct StartupRetry {
     let client: ClusterClient
     /// How long to keep trying (`--wait`).
     let seconds: Int64
@@ -16,13 +16,13 @@ struct Patience {
     }
 
     /// Waits until the node answers.
-    func status(of url: String) throws(CommandFailure) -> ClusterStatus {
+    func status(of url: String) throws(CommandError) -> ClusterStatus {
         let call = ClusterClient.Call(method: .get, url: "\(url)/cluster/status")
-        var failure: CommandFailure?
+        var failure: CommandError?
         wait(for: "\(url) to answer") {
-            do throws(CommandFailure) {
+            do throws(CommandError) {
                 let answer = try client.send(call, with: .key)
-                failure = answer.status == 503 ? CommandFailure("\(url): \(answer.detail)") : nil
+                failure = answer.status == 503 ? CommandError("\(url): \(answer.detail)") : nil
             } catch {
                 failure = error
             }
@@ -34,7 +34,7 @@ struct Patience {
 
     /// Waits until the node answers and knows a leader. Returns the node's own status if it doesn't
     /// get to know one.
-    func clusterStatus(at url: String) throws(CommandFailure) -> ClusterStatus {
+    func clusterStatus(at url: String) throws(CommandError) -> ClusterStatus {
         var status = try status(of: url)
         wait(for: "a leader") {
             status = (try? client.clusterStatus(at: url)) ?? status

@@ -27,7 +27,7 @@ extension NewCluster {
               name: holdfast-cluster
             data:
               CLUSTER_ID: "\(id)"
-            \(model?.sharedSettings ?? shared)
+            \(templateGroup?.sharedSettings ?? shared)
             ---
             apiVersion: v1
             kind: Secret

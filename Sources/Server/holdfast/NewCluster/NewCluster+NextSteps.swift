@@ -28,7 +28,7 @@ extension NewCluster {
               holdfast-install \(directory) --certificate FILE --certificate-key FILE
 
             """
-        return start + (payments.isCompany ? companySteps : "")
+        return start + (payments.isRealProvider ? companySteps : "")
             + (webhooks == nil ? "" : "Give your shop the file hook-secret.\n")
     }
 
@@ -107,7 +107,7 @@ extension NewCluster {
 
                 """
         }
-        if payments == .stripe, model != nil, publishableKey == nil {
+        if payments == .stripe, templateGroup != nil, publishableKey == nil {
             text += "If group 0's ARGUMENTS have --publishable-key, add that too.\n"
         }
         return text + """

@@ -54,7 +54,7 @@ struct NewCluster {
 
         /// Whether a real payment provider takes the money. Nodes reach it through a payment
         /// program.
-        var isCompany: Bool { self == .stripe || self == .razorpay }
+        var isRealProvider: Bool { self == .stripe || self == .razorpay }
     }
 
     struct File {
@@ -86,7 +86,7 @@ struct NewCluster {
     var origins: [String] = []
     let mailKey = random(24)
     /// With `--beside`, the running group whose keys and settings this one copies.
-    var model: RunningGroup?
+    var templateGroup: RunningGroup?
     /// Whether some nodes share a machine, for trying things out. If so, each node's data is beside
     /// its configuration.
     var isLocal: Bool
@@ -132,7 +132,7 @@ struct NewCluster {
     // MARK: files
 
     var keyFiles: [File] {
-        guard model == nil else { return [] }
+        guard templateGroup == nil else { return [] }
         var files = [
             ("admin-key", keys.admin), ("shop-key", keys.shop), ("seller-key", keys.seller),
         ]
@@ -187,27 +187,29 @@ struct NewCluster {
             """
         let key = File(path: "backup/holdfast-backup/key", text: keys.backup + "\n")
         return [File(path: "backup/holdfast-backup/settings\(serviceSuffix)", text: settings)]
-            + (model == nil ? [key] : [])
+            + (templateGroup == nil ? [key] : [])
     }
 
     /// Whether this node's machine runs a payment program. Real payments go through a program
     /// beside each node. The simulated provider keeps its own record of payments, so it runs only
     /// once.
     func hasPaymentProgram(_ node: Node) -> Bool {
-        hasProvider && payments != .own && (node.id == 1 || payments.isCompany && !isLocal)
+        hasProvider && payments != .own && (node.id == 1 || payments.isRealProvider && !isLocal)
     }
 
     /// Whether the provider's webhooks can go from the edge to a program on the same machine.
-    var hasPaymentProgramAtEdge: Bool { payments.isCompany && edges.isEmpty && groupCount == 1 }
+    var hasPaymentProgramAtEdge: Bool {
+        payments.isRealProvider && edges.isEmpty && groupCount == 1
+    }
 
-    var hasProvider: Bool { model == nil || model?.payments != nil }
+    var hasProvider: Bool { templateGroup == nil || templateGroup?.payments != nil }
 
     var isSimulated: Bool { hasProvider && payments == .simulated }
 
     private func configuration(of node: Node) -> String {
         let dataDirectory = isLocal ? "data" : "/var/lib/holdfast"
         // An edge may run beside any node. Proxies must be given as addresses, not names.
-        let others = edges + (model?.trustedProxies ?? [])
+        let others = edges + (templateGroup?.trustedProxies ?? [])
         let proxies = ["127.0.0.1"] + nodes.map(\.host).filter(Self.isAddress) + others
         let trusted = proxies.reduce(into: [String]()) { list, proxy in
             let address = proxy.filter { !"[]".contains($0) }
@@ -229,7 +231,7 @@ struct NewCluster {
                 // Edges that may name the client they forward for.
                 "trusted_proxies": \(Self.list(trusted)),
 
-            \(model?.sharedSettings ?? sharedSettings)\(hasProvider ? providerSettings : "")}
+            \(templateGroup?.sharedSettings ?? sharedSettings)\(hasProvider ? providerSettings : "")}
 
             """
     }

@@ -136,7 +136,7 @@ extension NewCluster {
     /// Kubernetes. It has the nodes of all new groups, and `NewGroups` divides it.
     init(
         _ arguments: ParsedArguments, groups: Int = 1, model: RunningGroup? = nil
-    ) throws(CommandFailure) {
+    ) throws(CommandError) {
         let site = try NewSite(arguments)
         let shop = try NewShop(arguments, site: site)
         if shop != nil { try Self.checkShopOptions(arguments) }
@@ -170,7 +170,7 @@ extension NewCluster {
         }
         let publishableKey = arguments.value("--publishable-key")
         if let key = publishableKey,
-            !key.hasPrefix("pk_") || !NewShop.isPlain(key) || key.contains(" ")
+            !key.hasPrefix("pk_") || !NewShop.isSafeInQuotes(key) || key.contains(" ")
                 || payments != .stripe
         {
             throw .misused("--publishable-key must begin with pk_, and needs --payments stripe")
@@ -180,14 +180,14 @@ extension NewCluster {
         self.publishableKey = publishableKey
         self.shop = shop
         self.site = site
-        self.model = model
+        self.templateGroup = model
         leavesPaymentsToOverlay =
             nodes.isEmpty && model == nil && arguments.value("--payments") == nil
         try readCheckoutOptions(arguments)
     }
 
     /// The options for a shop that has its own pages and checkout.
-    private mutating func readCheckoutOptions(_ arguments: ParsedArguments) throws(CommandFailure) {
+    private mutating func readCheckoutOptions(_ arguments: ParsedArguments) throws(CommandError) {
         guard !nodes.isEmpty || !arguments.hasAny(["--domain", "--origin", "--webhooks"]) else {
             throw .misused("--kubernetes can't be combined with --domain, --origin or --webhooks")
         }
@@ -197,7 +197,8 @@ extension NewCluster {
                 "--domain needs --payments own, stripe or razorpay, or simulated for a trial")
         }
         origins = arguments.values("--origin")
-        if let text = origins.first(where: { WebOrigin($0) == nil || !NewShop.isPlain($0) }) {
+        if let text = origins.first(where: { WebOrigin($0) == nil || !NewShop.isSafeInQuotes($0) })
+        {
             throw .misused(
                 "--origin must be like https://shop.example.org, in lower case and without a "
                     + "path, not \(text)")
@@ -205,7 +206,7 @@ extension NewCluster {
         webhooks = try NewWebhooks(arguments)
     }
 
-    private static func checkShopOptions(_ arguments: ParsedArguments) throws(CommandFailure) {
+    private static func checkShopOptions(_ arguments: ParsedArguments) throws(CommandError) {
         guard !arguments.hasAny(["--node", "--edge", "--domain"]), !arguments.has("--kubernetes")
         else {
             throw .misused("--shop can't be combined with --node, --edge, --domain or --kubernetes")
@@ -230,7 +231,7 @@ struct NewFolder {
     /// Creates the folder. Throws if it exists, because it may hold the only copy of some keys.
     init(_ path: String) throws {
         guard !FileSystem.exists(path) else {
-            throw CommandFailure(
+            throw CommandError(
                 "\(path) already exists, and its keys are never overwritten; choose another "
                     + "folder with --dir, or delete this one if nothing needs it")
         }

@@ -16,7 +16,7 @@ struct NewGroups {
     /// Never empty.
     let groups: [NewCluster]
 
-    init(_ arguments: ParsedArguments) throws(CommandFailure) {
+    init(_ arguments: ParsedArguments) throws(CommandError) {
         let running = try Self.runningGroups(arguments)
         let capacity = Self.groupsMax - running.count
         guard let count = Int(arguments.value("--groups") ?? "1"), count >= 1, count <= capacity
@@ -53,7 +53,7 @@ struct NewGroups {
     /// Reads the groups that `--beside` names, in the order of their numbers.
     private static func runningGroups(
         _ arguments: ParsedArguments
-    ) throws(CommandFailure) -> [RunningGroup] {
+    ) throws(CommandError) -> [RunningGroup] {
         var groups: [RunningGroup] = []
         for path in arguments.values("--beside") {
             guard arguments.value("--payments") == nil else {
@@ -123,7 +123,7 @@ struct NewGroups {
 
             """
         text += groups[0].site?.nextSteps(in: directory) ?? ""
-        if groups[0].payments.isCompany, count > Self.groupsAtUsualLimitMax {
+        if groups[0].payments.isRealProvider, count > Self.groupsAtUsualLimitMax {
             text += """
 
                 PAYMENTS

@@ -19,19 +19,19 @@ extension NewNode {
             \(folder) has the new node's files, with the cluster's secrets, so keep it safe.
             \(isInstalled ? installation : isLocal ? localSteps(folder) : steps(folder))\
             Then add the node, or use `replace ID` instead of `add` to remove member ID as well:
-              holdfast cluster add \(node.url) --url \(model.httpURL) --key-file \(options)
+              holdfast cluster add \(node.url) --url \(template.httpURL) --key-file \(options)
 
             """
     }
 
     var warnings: [String] {
         var warnings: [String] = []
-        if !isLocal, Self.isLoopback(model.httpURL) {
+        if !isLocal, Self.isLoopback(template.httpURL) {
             warnings.append(
-                "node \(model.nodeID) is at \(model.httpURL), which another machine can't reach. "
+                "node \(template.nodeID) is at \(template.httpURL), which another machine can't reach. "
                     + "First move it to an address of its network, then write this folder again")
         }
-        if let url = model.payments.url, !isLocal, Self.isLoopback(url), !hasPaymentProgram {
+        if let url = template.payments.url, !isLocal, Self.isLoopback(url), !hasPaymentProgram {
             warnings.append(
                 "the new node looks for the payment program at \(url), on its own machine. It "
                     + "can't take payments until one answers there")
@@ -41,7 +41,7 @@ extension NewNode {
 
     private func localSteps(_ folder: String) -> String {
         """
-        To start it on the machine of node \(model.nodeID):
+        To start it on the machine of node \(template.nodeID):
           holdfast init --join --config \(folder)/holdfast/node.json
           holdfast serve --config \(folder)/holdfast/node.json 2> \(folder).log &
 

@@ -10,7 +10,7 @@ import SystemIO
 /// copies the settings and secrets of an existing member, the `template`.
 struct NewNode {
     let node: NewCluster.Node
-    let model: NodeConfiguration
+    let template: NodeConfiguration
     /// The paths start at the node's folder.
     private(set) var files: [(path: String, bytes: [UInt8])] = []
 
@@ -21,31 +21,32 @@ struct NewNode {
 
     init(_ node: NewCluster.Node, like path: String) throws {
         self.node = node
-        model = try NodeConfiguration(file: path)
-        try checkIsFree()
+        template = try NodeConfiguration(file: path)
+        try checkIDAndAddressesAreFree()
         let bytes = try readFile(path)
         let original =
             try (try? JSONValue(parsing: bytes, dialect: .configuration))
             ?? JSONValue(parsing: normalizedJSON(bytes) ?? bytes, dialect: .configuration)
         let text = configuration(with: copyingSecrets(of: original))
-        let record = DataDirectory(of: model).foundingRecord
+        let record = DataDirectory(of: template).foundingRecord
         files.append((Self.configurationPath, Array(text.utf8)))
         // This file says that the cluster has begun, so `holdfast init` won't found it again.
         files.append((Self.configurationPath + ".began", Array(record.utf8)))
         if needsPaymentProgram { try copyPaymentProgram() }
     }
 
-    private func checkIsFree() throws(CommandFailure) {
+    private func checkIDAndAddressesAreFree() throws(CommandError) {
         let own = [node.address, node.raftAddress].map { "http://\($0)" }.map(Self.endpoint)
-        for member in model.members {
+        for member in template.members {
             guard member.id.rawValue != node.id else {
-                throw CommandFailure(
-                    "the id \(node.id) is taken in \(model.file); choose one that was never used")
+                throw CommandError(
+                    "the id \(node.id) is taken in \(template.file); choose one that was never used"
+                )
             }
             let taken = [member.httpURL, "http://\(member.raftAddress)"].map(Self.endpoint)
-            if !isSucceeded(member), let endpoint = taken.first(where: own.contains) {
-                throw CommandFailure(
-                    "\(endpoint) is taken by node \(member.id) in \(model.file); choose another "
+            if !takesOverAddress(member), let endpoint = taken.first(where: own.contains) {
+                throw CommandError(
+                    "\(endpoint) is taken by node \(member.id) in \(template.file); choose another "
                         + "address or port")
             }
         }
@@ -53,8 +54,8 @@ struct NewNode {
 
     /// Whether the new node has this member's address. That is allowed, because a dead machine may
     /// have been set up again, and the template's list doesn't show who has left since.
-    private func isSucceeded(_ member: MemberAddress) -> Bool {
-        member.id != model.nodeID && Self.endpoint(member.httpURL) == Self.endpoint(node.url)
+    private func takesOverAddress(_ member: MemberAddress) -> Bool {
+        member.id != template.nodeID && Self.endpoint(member.httpURL) == Self.endpoint(node.url)
     }
 
     // MARK: where it runs
@@ -76,13 +77,13 @@ struct NewNode {
     /// Whether the new node shares the template's machine. If so, its data is beside its
     /// configuration.
     var isLocal: Bool {
-        Self.isLoopback(node.url) || Self.host(node.url) == Self.host(model.httpURL)
+        Self.isLoopback(node.url) || Self.host(node.url) == Self.host(template.httpURL)
     }
 
     /// Whether each machine has its own payment program.
     var needsPaymentProgram: Bool {
-        !isLocal && model.payments.provider != .simulated
-            && model.payments.url.map(Self.isLoopback) == true
+        !isLocal && template.payments.provider != .simulated
+            && template.payments.url.map(Self.isLoopback) == true
     }
 
     var hasPaymentProgram: Bool { files.contains { $0.path == "holdfast-payments/settings" } }
@@ -90,14 +91,14 @@ struct NewNode {
     // MARK: files
 
     private var modelFolder: String {
-        model.file.lastIndex(of: "/").map { String(model.file[..<$0]) } ?? "."
+        template.file.lastIndex(of: "/").map { String(template.file[..<$0]) } ?? "."
     }
 
     private func configuration(with original: JSONValue) -> String {
         guard case .object(let settings) = original else {
             invariantFailure("INV-73: a checked configuration is not an object")
         }
-        let others = model.members.filter { !isSucceeded($0) }
+        let others = template.members.filter { !takesOverAddress($0) }
             .suffix(VoterSets.votersMax - 1).map {
                 NewCluster.Node.entry(
                     id: Int($0.id.rawValue), raftAddress: $0.raftAddress, url: $0.httpURL)
@@ -107,13 +108,13 @@ struct NewNode {
         return """
             \(node.heading(by: "new-node"))
             {
-                "cluster_id": "\(model.clusterID.hex)",
+                "cluster_id": "\(template.clusterID.hex)",
             \(node.ownSettings(dataDirectory: isLocal ? "data" : absolute ?? "/var/lib/holdfast"))
                 // Where this node looks for the cluster until it has been added.
                 "members": [
             \(others.joined())\(node.entry)    ],
 
-                // The same as on node \(model.nodeID).
+                // The same as on node \(template.nodeID).
             \(shared.map { $0.value.setting($0.key) }.joined())}
 
             """

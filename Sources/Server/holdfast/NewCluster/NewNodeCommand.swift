@@ -19,7 +19,7 @@ enum NewNodeCommand {
             "new-node", "write the configuration and secrets of a further member",
             description: description,
             parameters: [
-                .word("HOST[:PORT]"),
+                .positional("HOST[:PORT]"),
                 .option("--like FILE", "a member's node.json, as the member runs it today")
                     .required,
                 .option(
@@ -33,12 +33,12 @@ enum NewNodeCommand {
             examples: ["holdfast new-node 10.0.0.4 --like /etc/holdfast/node.json --id 4"]
         ) { arguments in
             guard let id = try arguments.integer("--id", in: 1...65_535) else {
-                throw CommandFailure.misused("--id is missing")
+                throw CommandError.misused("--id is missing")
             }
-            guard let node = NewCluster.Node(arguments.words[0], id: id) else {
-                throw CommandFailure.misused("\(arguments.words[0]) is not HOST or HOST:PORT")
+            guard let node = NewCluster.Node(arguments.positionals[0], id: id) else {
+                throw CommandError.misused("\(arguments.positionals[0]) is not HOST or HOST:PORT")
             }
-            let new = try NewNode(node, like: try arguments.needed("--like"))
+            let new = try NewNode(node, like: try arguments.required("--like"))
             let directory =
                 arguments.value("--dir")?.withoutTrailingSlashes ?? NewFolder.defaultPath
             let folder = try NewFolder("\(directory)/node-\(id)")

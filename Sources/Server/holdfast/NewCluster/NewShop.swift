@@ -15,7 +15,7 @@ struct NewShop {
             let server = text.split(separator: "@", omittingEmptySubsequences: false).last ?? ""
             let hasPort = server.contains(":")
             guard let url = HTTPURL("http://\(server)\(hasPort ? "" : ":587")"),
-                NewShop.isHostName(url.host), NewShop.isPlain(text), !text.hasPrefix("@"),
+                NewShop.isHostName(url.host), NewShop.isSafeInQuotes(text), !text.hasPrefix("@"),
                 !text.contains(" "), !server.contains(where: "/?".contains)
             else { return nil }
             user = server.count == text.count ? nil : String(text.dropLast(server.count + 1))
@@ -40,7 +40,7 @@ struct NewShop {
     }
 
     /// Nil without `--shop`.
-    init?(_ arguments: ParsedArguments, site: NewSite?) throws(CommandFailure) {
+    init?(_ arguments: ParsedArguments, site: NewSite?) throws(CommandError) {
         let smtp = arguments.value("--smtp")
         let from = arguments.value("--from")
         guard smtp != nil || from == nil else { throw .misused("--from needs --smtp") }
@@ -55,7 +55,7 @@ struct NewShop {
         }
         sender = from ?? "tickets@\(site.domain)"
         let parts = senderAddress.split(separator: "@", omittingEmptySubsequences: false)
-        guard Self.isPlain(sender), parts.count == 2, !parts[0].isEmpty,
+        guard Self.isSafeInQuotes(sender), parts.count == 2, !parts[0].isEmpty,
             !parts[0].contains(where: " <>".contains), Self.isHostName(parts[1])
         else {
             throw .misused(
@@ -71,7 +71,7 @@ struct NewShop {
     }
 
     /// Whether systemd and shells read the text unchanged between double quotes.
-    static func isPlain(_ text: String) -> Bool {
+    static func isSafeInQuotes(_ text: String) -> Bool {
         text.utf8.allSatisfy { $0 >= 0x20 && !"\"$`\\".utf8.contains($0) }
     }
 }
@@ -89,7 +89,7 @@ extension NewShop {
 
     func nextSteps(in directory: String, payments: NewCluster.Payments) -> String {
         var text = "To open the shop at \(url), run as root:\n  holdfast-install \(directory)\n"
-        if payments.isCompany {
+        if payments.isRealProvider {
             text += "It asks for the secret of the provider's webhook for \(url)/webhooks.\n"
         }
         return text + (mailServer == nil ? "Buyers get no mail, because --smtp is missing.\n" : "")

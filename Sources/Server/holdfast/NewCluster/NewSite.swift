@@ -17,7 +17,7 @@ struct NewSite {
     var url: String { "https://\(domain)" }
 
     /// Nil without `--shop` and `--domain`.
-    init?(_ arguments: ParsedArguments) throws(CommandFailure) {
+    init?(_ arguments: ParsedArguments) throws(CommandError) {
         inside = arguments.values("--inside")
         let option = arguments.value("--shop") == nil ? "--domain" : "--shop"
         guard let domain = arguments.value(option)?.lowercased() else {

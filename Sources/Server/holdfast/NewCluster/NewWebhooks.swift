@@ -16,7 +16,7 @@ struct NewWebhooks {
     let secret = "whsec_" + Base64.encode(SecureRandom.bytes(count: 32))
 
     /// Nil without `--webhooks`.
-    init?(_ arguments: ParsedArguments) throws(CommandFailure) {
+    init?(_ arguments: ParsedArguments) throws(CommandError) {
         guard let receiver = arguments.value("--webhooks") else {
             guard !arguments.hasAny(["--at-once"]) else {
                 throw .misused("--at-once needs --webhooks")
@@ -29,7 +29,7 @@ struct NewWebhooks {
             throw .misused("\(error)")
         }
         // The URL is written between quotes, and systemd splits it at blanks and other quotes.
-        guard HTTPURL(receiver) != nil, NewShop.isPlain(receiver),
+        guard HTTPURL(receiver) != nil, NewShop.isSafeInQuotes(receiver),
             !receiver.contains(where: " '".contains)
         else { throw .misused("--webhooks must be an http or https URL without quotes or $") }
         self.receiver = receiver
@@ -55,6 +55,6 @@ struct NewWebhooks {
             File(path: "\(written)/secret", text: secret + "\n"),
         ]
         return [File(path: "\(written)/settings\(suffix)", text: settings)]
-            + (cluster.model == nil ? secrets : [])
+            + (cluster.templateGroup == nil ? secrets : [])
     }
 }

@@ -26,15 +26,15 @@ struct RunningGroup {
 
     /// Reads a node's configuration, but not the secrets that it names, which may be elsewhere.
     /// - Parameter watchesWebhooks: whether the new group gets a webhook program to watch.
-    init(configuration path: String, watchesWebhooks: Bool = false) throws(CommandFailure) {
+    init(configuration path: String, watchesWebhooks: Bool = false) throws(CommandError) {
         guard let file = try? JSONValue(parsing: Self.contents(path), dialect: .configuration),
             case .object(let settings) = file, case .array(let members)? = file["members"]
-        else { throw CommandFailure("\(path) can't be read as a node's configuration") }
+        else { throw CommandError("\(path) can't be read as a node's configuration") }
         number = Int(file["group"]?.integer ?? 0)
         groupCount = Int(file["groups"]?.integer ?? 1)
         for member in members {
             guard let url = member["http_url"]?.text.flatMap({ HTTPURL($0) }) else {
-                throw CommandFailure("\(path) has a member without a valid http_url")
+                throw CommandError("\(path) has a member without a valid http_url")
             }
             addresses.append("\(url.host.contains(":") ? "[\(url.host)]" : url.host):\(url.port)")
         }
@@ -55,20 +55,20 @@ struct RunningGroup {
     }
 
     /// Reads the file that `--kubernetes` wrote.
-    init(manifest path: String) throws(CommandFailure) {
+    init(manifest path: String) throws(CommandError) {
         let text = String(decoding: try Self.contents(path), as: UTF8.self)
         let digests = text.split(separator: "\n").filter {
             $0.hasPrefix("  ") && $0.prefix { $0 != ":" }.hasSuffix("_KEY_SHA256")
         }
-        guard !digests.isEmpty else { throw CommandFailure("\(path) has no digests of keys") }
+        guard !digests.isEmpty else { throw CommandError("\(path) has no digests of keys") }
         let provider = text.split(separator: "\n").filter {
             $0.hasPrefix("  \(NewCluster.providerKey):")
         }
         sharedSettings = (digests + provider).joined(separator: "\n")
     }
 
-    private static func contents(_ path: String) throws(CommandFailure) -> [UInt8] {
-        guard let bytes = try? readFile(path) else { throw CommandFailure("\(path) can't be read") }
+    private static func contents(_ path: String) throws(CommandError) -> [UInt8] {
+        guard let bytes = try? readFile(path) else { throw CommandError("\(path) can't be read") }
         return bytes
     }
 }

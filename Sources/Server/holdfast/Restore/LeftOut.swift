@@ -20,12 +20,12 @@ import Wire
 /// `left-out.json`, for `holdfast order compare`.
 final class LeftOut {
     private var inventory: Inventory
-    private let files: Shelves
+    private let files: ColdOrderStore
     private let group: GroupID
     private var money = LeftOutMoney()
-    private var applying: LogIndex?
+    private var currentIndex: LogIndex?
     /// How often each command occurs, so that those without a line of their own are named too.
-    private var commands: [String: Int] = [:]
+    private var commandCounts: [String: Int] = [:]
     /// The requests to erase a user's data, each with the time of its last step.
     private var erasures: [ErasePersonalData: WallTime] = [:]
     private var advice: Set<String> = []
@@ -39,7 +39,8 @@ final class LeftOut {
     /// - Parameter configuration: the restored node's. Its files have the cold orders (those of
     ///   archived events), which aren't in memory.
     init(after state: consuming Inventory, in configuration: NodeConfiguration) throws {
-        files = Shelves(directory: DirectoryLayout(configuration.dataDirectory).shardDirectory)
+        files = ColdOrderStore(
+            directory: DirectoryLayout(configuration.dataDirectory).shardDirectory)
         inventory = state
         // Give the changes' cursors the old cluster's history. By this, a later repair knows
         // between which two restores a change was made.
@@ -54,13 +55,13 @@ final class LeftOut {
     /// - Parameter read: passes the left-out entries to its argument, in order.
     func list(_ read: (_ take: (Entry) throws -> Void) throws -> Void) {
         Trap.watch { [weak self] in
-            guard let self, let index = applying else { return }
+            guard let self, let index = currentIndex else { return }
             finish([:], "Entry \(index.rawValue) traps, so no money has moved from there on.")
             exitAtOnce(ExitCode.success)
         }
         var (users, caveat): ([UInt128: String], String?) = ([:], nil)
         do {
-            try read(take)
+            try read(process)
             users = inventory.users(withDigests: Set(erasures.keys.map(\.user)))
             for (erasure, at) in erasures.sorted(by: { $0.value < $1.value }) {
                 guard let user = users[erasure.user] else { continue }
@@ -76,38 +77,38 @@ final class LeftOut {
         finish(users, caveat)
     }
 
-    private func take(_ entry: Entry) throws {
+    private func process(_ entry: Entry) throws {
         let batch = entry.kind == .commands ? try CommandBatch(decoding: entry.data) : nil
         let keys = inventory.keyring
-        applying = entry.index
-        defer { applying = nil }
+        currentIndex = entry.index
+        defer { currentIndex = nil }
         try inventory.replay(entry, files: files)
         guard let batch else { return }
-        if commands.isEmpty { writeToStandardOutput("Left out:\n") }
+        if commandCounts.isEmpty { writeToStandardOutput("Left out:\n") }
         for command in batch.commands {
-            commands[command.word, default: 0] += 1
-            switch command.trace {
+            commandCounts[command.name, default: 0] += 1
+            switch command.leftOutReport {
             case .erasure(let erasure): erasures[erasure] = inventory.clock
             case .holderErasure(let order):
-                say(
+                printLine(
                     ["name erased", order.text, #"ERASE IT AGAIN: PATCH it with "holder": null"#],
                     entry)
             case .advice(let line): advice.insert(line.lineForTerminal)
             case .revocation(let revocation):
                 guard let key = keys[revocation.key]?.content else { continue }
-                say(
+                printLine(
                     ["key revoked", key.name, "REVOKE IT AGAIN: DELETE /keys/\(key.id.text)"], entry
                 )
                 try write(.keyRevoked, at: inventory.clock) { $0.field("key_id", key.id.text) }
             case .feed, .count: break
             }
         }
-        try noteChanges(of: entry)
-        money.take(entry, &inventory)
+        try recordChanges(of: entry)
+        money.process(entry, &inventory)
     }
 
     /// Prints and writes the changes that the entry has added to the feed (`GET /changes`).
-    private func noteChanges(of entry: Entry) throws {
+    private func recordChanges(of entry: Entry) throws {
         var position = FeedPosition.end(of: entry.index.previous)
         while let page = inventory.changes(after: position, limit: 100), let last = page.last {
             position = last
@@ -115,7 +116,7 @@ final class LeftOut {
                 let json = change.json(in: inventory.history, of: group)
                 try write(json)
                 let document = try JSONValue(parsing: json)
-                say([document["type"]?.text ?? ""] + change.kind.words(of: document), entry)
+                printLine([document["type"]?.text ?? ""] + change.kind.columns(of: document), entry)
             }
         }
     }
@@ -137,7 +138,7 @@ final class LeftOut {
         bytes += json.count + 1
     }
 
-    private func say(_ columns: [String], _ entry: Entry) {
+    private func printLine(_ columns: [String], _ entry: Entry) {
         let line = ["", "entry \(entry.index.rawValue)", inventory.clock.text] + columns
         writeToStandardOutput(line.joined(separator: "  ").lineForTerminal + "\n")
     }
@@ -152,18 +153,18 @@ final class LeftOut {
             return
                 "personal data erased  ERASE IT AGAIN: DELETE /users/\(user)/personal-data\(owner)"
         }
-        let counts = commands.sorted { $0.key < $1.key }.map { "\($1) \($0)" }
+        let counts = commandCounts.sorted { $0.key < $1.key }.map { "\($1) \($0)" }
         let lines =
             advice.sorted() + erased.sorted() + money.summary
             + ["commands: \(counts.joined(separator: ", "))"]
         writeToStandardOutput(
-            commands.isEmpty
+            commandCounts.isEmpty
                 ? "The source ends there. Any later sale is missing, and can't be listed.\n"
                 : lines.map { "  \($0)\n" }.joined()
                     + "To settle these, run `holdfast order compare` with --changes \(path)\n"
         )
         // An empty list would tell `order compare` that nothing is lost.
-        if commands.isEmpty { try? disk.remove(path) }
+        if commandCounts.isEmpty { try? disk.remove(path) }
         if let caveat { writeToStandardOutput("\(caveat)\n") }
     }
 }

@@ -11,7 +11,7 @@ import Primitives
 
 extension Command {
     /// How a restore reports a command that it leaves out.
-    enum Trace {
+    enum LeftOutReport {
         /// By its changes in the feed, which `holdfast order compare` reads too. If a payment
         /// begins or fails without such a change, `LeftOutMoney` names it.
         case feed
@@ -25,16 +25,16 @@ extension Command {
         case count
     }
 
-    var trace: Trace {
+    var leftOutReport: LeftOutReport {
         switch self {
-        case .system(let command): command.trace
-        case .shard(_, let command), .signed(_, _, let command): command.trace
+        case .system(let command): command.leftOutReport
+        case .shard(_, let command), .attributed(_, _, let command): command.leftOutReport
         }
     }
 }
 
 extension SystemCommand {
-    fileprivate var trace: Command.Trace {
+    fileprivate var leftOutReport: Command.LeftOutReport {
         switch self {
         case .feature(.keys(.revoke(let revocation))): .revocation(revocation)
         case .feature(.keys(.issue(let key))):
@@ -48,7 +48,7 @@ extension SystemCommand {
 }
 
 extension ShardCommand {
-    fileprivate var trace: Command.Trace {
+    fileprivate var leftOutReport: Command.LeftOutReport {
         switch self {
         case .giveOrder(let change)
         where change.user == nil && change.annotations?.holder?.namesSomebody == false:
@@ -75,7 +75,7 @@ extension ShardCommand {
 extension FeedKind {
     /// The columns that follow the change's type in its printed line.
     /// - Parameter change: as `GET /changes` shows it.
-    func words(of change: JSONValue) -> [String] {
+    func columns(of change: JSONValue) -> [String] {
         let (order, event) = (change["order"] ?? .null, change["event"] ?? .null)
         let currency = Currency(order["currency"]?.text ?? "")
         func amountText(_ owner: JSONValue?) -> JSONValue? {

@@ -24,7 +24,7 @@ struct LeftOutMoney {
 
     /// Prints the money that one entry has moved.
     /// - Parameter inventory: the state, which has just applied the entry.
-    mutating func take(_ entry: Entry, _ inventory: inout Inventory) {
+    mutating func process(_ entry: Entry, _ inventory: inout Inventory) {
         let since = since ?? inventory.clock
         self.since = since
         for shard in inventory.shards {
@@ -37,11 +37,11 @@ struct LeftOutMoney {
             where row.createdAt >= since
                 || row.provider == PaymentRow.external && row.settledAt ?? .zero >= since
             {
-                unsettled[row.id] = Self.fate(of: row, since: since).flatMap {
+                unsettled[row.id] = Self.unsettledLabel(of: row, since: since).flatMap {
                     line($0, row.amount, row.id.text, of: row.id, in: entry, inventory)
                 }
                 guard row.status == .succeeded else { continue }
-                note("paid", row.amount, row.id.text, of: row.id, in: entry, inventory) {
+                record("paid", row.amount, row.id.text, of: row.id, in: entry, inventory) {
                     $0.paid += $1
                 }
             }
@@ -53,7 +53,7 @@ struct LeftOutMoney {
                 guard let payment = inventory.refund(row.id)?.payment,
                     refunds[shard]?.contains(row.original ?? 0) != true
                 else { continue }
-                note("refunded", row.amount, row.id.text, of: payment, in: entry, inventory) {
+                record("refunded", row.amount, row.id.text, of: payment, in: entry, inventory) {
                     $0.refunded += $1
                 }
             }
@@ -62,14 +62,14 @@ struct LeftOutMoney {
 
     /// The label for a payment that the operator has to settle. Nil if the payment has succeeded,
     /// or has left nothing to settle.
-    private static func fate(of row: PaymentRow, since: WallTime) -> String? {
+    private static func unsettledLabel(of row: PaymentRow, since: WallTime) -> String? {
         if row.status.isOpen { return row.reservedUntil == nil ? "MAY HAVE PAID" : "reserved" }
         return row.status != .succeeded && row.createdAt < since
             ? "ENDED UNPAID, so run `holdfast order release`:" : nil
     }
 
     /// Prints a payment or refund, unless it has been printed before, and adds it to the totals.
-    private mutating func note(
+    private mutating func record(
         _ verb: String, _ amount: Int64, _ id: String, of paymentID: PaymentID, in entry: Entry,
         _ inventory: borrowing Inventory,
         add: (inout (paid: Int64, refunded: Int64), Int64) -> Void

@@ -28,44 +28,47 @@ struct NewestCopy {
     /// Nil unless `source` has folders such as `node-1/now`.
     init?(in source: String, of cluster: String?, to point: RestorePoint) throws {
         let paths = FileSystem.names(in: source).map { "\(source)/\($0)/now" }
-            .filter(BackupFolder.isAt)
-        guard !paths.isEmpty, !BackupFolder.isAt(source) else { return nil }
+            .filter(BackupFolder.exists)
+        guard !paths.isEmpty, !BackupFolder.exists(source) else { return nil }
         var candidates: [Candidate] = []
         var isAnyFlawed = false
         for path in paths {
             do throws(BackupError) {
                 let folder = try BackupFolder(path, of: cluster)
                 guard folder.source != nil || cluster == nil else { continue }
-                let (_, end, flaw) = try folder.way(to: point)
-                Self.say("\(path) reaches \(end)\(flaw.map { ", because \($0)" } ?? "")")
+                let (_, end, flaw) = try folder.restorePlan(to: point)
+                Self.report("\(path) reaches \(end)\(flaw.map { ", because \($0)" } ?? "")")
                 candidates.append(Candidate(folder: folder, end: end, isWhole: flaw == nil))
                 if flaw != nil { isAnyFlawed = true }
             } catch {
                 if case .mixed = error { throw error }
-                Self.say("\(path) can't be used: \(error)")
+                Self.report("\(path) can't be used: \(error)")
                 isAnyFlawed = true
             }
         }
         guard let best = candidates.max(by: { $0.rank < $1.rank }) else {
-            throw CommandFailure("none of the copies in \(source) can be restored")
+            throw CommandError("none of the copies in \(source) can be restored")
         }
         // After a restore to an earlier time, the old cluster's copy still has the longer log.
         guard candidates.allSatisfy({ $0.folder.source == best.folder.source }) else {
             let choices = candidates.map {
                 "\n  --cluster \($0.folder.source?.cluster.hex ?? "")   # \($0.folder.path)"
             }
-            throw CommandFailure(
+            throw CommandError(
                 "\(source) has copies from before and after a restore. Choose one:"
                     + choices.joined()
             )
         }
         path = best.folder.path
-        Self.say("using \(path)")
+        Self.report("using \(path)")
         mayMissLaterEntries = isAnyFlawed
         if isAnyFlawed {
-            Self.say("WARNING: entries after \(best.end) may be MISSING, because a copy is flawed")
+            Self.report(
+                "WARNING: entries after \(best.end) may be MISSING, because a copy is flawed")
         }
     }
 
-    private static func say(_ text: String) { writeToStandardError("holdfast restore: \(text)\n") }
+    private static func report(_ text: String) {
+        writeToStandardError("holdfast restore: \(text)\n")
+    }
 }

@@ -45,7 +45,7 @@ enum RestoreCommand {
             "restore", "create a new node's data directory from a backup or an old node",
             description: description,
             parameters: [
-                .word("SOURCE").file,
+                .positional("SOURCE").file,
                 .option("--config CONFIG", "the new node's configuration").file.required,
                 .option("--until TIME", "stop at this time, such as 2027-01-16T14:59:30+01:00"),
                 .option("--before INDEX", "stop before this entry of the log, instead of a time"),
@@ -73,7 +73,7 @@ enum RestoreCommand {
     }
 
     private static func run(_ arguments: ParsedArguments) throws {
-        var path = arguments.words[0]
+        var path = arguments.positionals[0]
         let replay = replay(to: try point(arguments))
         let configuration = try arguments.configuration
         let directory = DataDirectory(of: configuration)
@@ -84,11 +84,11 @@ enum RestoreCommand {
             path = copy.path
             if copy.mayMissLaterEntries { sales = .paused }
         }
-        if BackupFolder.isAt(path) {
+        if BackupFolder.exists(path) {
             let folder = try BackupFolder(path, of: arguments.value("--cluster"))
             var restoration = try directory.restore(
                 from: folder, sales: sales, repairKey: repairKey, replay)
-            tell(restoration, configuration, repairFile)
+            report(restoration, configuration, repairFile)
             guard let state = restoration.stateBeforeLeftOutEntries.take() else { return }
             try LeftOut(after: state, in: configuration).list {
                 try folder.forEachEntry(after: restoration.index, $0)
@@ -97,7 +97,7 @@ enum RestoreCommand {
             let node = try StoppedNode(directory: path)
             var restoration = try directory.restore(
                 from: node, sales: sales, repairKey: repairKey, replay)
-            tell(restoration, configuration, repairFile)
+            report(restoration, configuration, repairFile)
             guard let state = restoration.stateBeforeLeftOutEntries.take() else { return }
             try LeftOut(after: state, in: configuration).list {
                 try node.forEachEntry(after: restoration.index, $0)
@@ -105,9 +105,9 @@ enum RestoreCommand {
         } else {
             let file = try BackupFile(path)
             guard replay.point == .end else {
-                throw CommandFailure.misused("--until and --before need a folder, not a file")
+                throw CommandError.misused("--until and --before need a folder, not a file")
             }
-            tell(
+            report(
                 try directory.restore(from: file, sales: sales, repairKey: repairKey),
                 configuration, repairFile
             )
@@ -128,7 +128,7 @@ enum RestoreCommand {
         }
         let key = try readFile(path).filter { $0 > UInt8(ascii: " ") }
         guard KnownKeys.mayHaveIssued(key[...]) else {
-            throw CommandFailure(
+            throw CommandError(
                 "\(path) has no repair's key. Name a new file, to have one created")
         }
         return SHA256.digest(key)
@@ -140,7 +140,7 @@ enum RestoreCommand {
         case (nil, nil): return .end
         case (let index?, nil): return .before(LogIndex(index))
         case (nil, let text?): return .until(try WallTime(typed: text, for: "--until"))
-        case (_?, _?): throw CommandFailure.misused("use either --until or --before")
+        case (_?, _?): throw CommandError.misused("use either --until or --before")
         }
     }
 
@@ -155,7 +155,7 @@ enum RestoreCommand {
                 "holdfast restore: applying entry \(index.rawValue) of \(last.rawValue)\n")
         }
         Trap.watch {
-            guard let index = replay.applying?.rawValue else { return }
+            guard let index = replay.currentIndex?.rawValue else { return }
             writeToStandardError(
                 "holdfast restore: entry \(index) traps when it is applied. Restore with --before "
                     + "\(index); see \(TrappedEntry.runbook)\n")
@@ -166,7 +166,7 @@ enum RestoreCommand {
 
     /// Prints what was restored, and what to do next.
     /// - Parameter restoration: nil if the node already existed.
-    private static func tell(
+    private static func report(
         _ restoration: Restoration?, _ configuration: NodeConfiguration, _ repairFile: String?
     ) {
         let nodeDescription = "node \(configuration.nodeID) in \(configuration.dataDirectory)"
@@ -185,15 +185,15 @@ enum RestoreCommand {
         writeToStandardOutput(
             "restored \(nodeDescription): \(restoration.summary)\n"
                 + "Make sure that the old cluster has stopped selling.\n"
-                + (restoration.clockLead.map(note(onClockLead:)) ?? "")
-                + restoration.sparedEvents.map {
+                + (restoration.clockLead.map(message(onClockLead:)) ?? "")
+                + restoration.uncancelledEvents.map {
                     "\($0.id.text) (\($0.name.lineForTerminal)) won't be cancelled: its "
                         + "cancel_at is cleared, and its sale stays stopped.\n"
                 }.joined()
                 + (nextSteps ?? advice(on: restoration.pausedEvents, at: url)))
     }
 
-    private static func note(onClockLead lead: Milliseconds) -> String {
+    private static func message(onClockLead lead: Milliseconds) -> String {
         "The old cluster's clock was \(lead.rawValue / 1_000) s ahead of this machine's. The new "
             + "cluster begins at this machine's time.\n"
     }

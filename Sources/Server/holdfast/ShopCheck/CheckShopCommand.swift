@@ -20,14 +20,14 @@ enum CheckShopCommand {
             "check-shop", "check whether a cluster is ready for your own checkout",
             description: description,
             parameters: [
-                .word("DIR"),
+                .positional("DIR"),
                 .option(
                     "--webhooks-settings FILE",
                     "the service's settings, /etc/holdfast-webhooks/settings by default"),
             ],
             examples: ["holdfast check-shop holdfast-cluster"]
         ) { arguments in
-            let shop = try ShopCheck(directory: arguments.words[0].withoutTrailingSlashes)
+            let shop = try ShopCheck(directory: arguments.positionals[0].withoutTrailingSlashes)
             let settings = arguments.value("--webhooks-settings")
             let webhooks = { try shop.webhooks(settings ?? "/etc/holdfast-webhooks/settings") }
             let results = [

@@ -14,9 +14,9 @@ extension ShopCheck {
     private static let renewalTime = Milliseconds.seconds(21 * 86_400)
     private static let noEvent = "evt_" + String(repeating: "0", count: 29)
     private static let noHold = "hold_" + String(repeating: "0", count: 29)
-    private static let holding = (path: "/events/\(noEvent)/reservations", body: "{}")
-    private static let paying = commit(#""paying": {}"#)
-    private static let paid = commit(
+    private static let holdRequest = (path: "/events/\(noEvent)/reservations", body: "{}")
+    private static let payingCommit = commit(#""paying": {}"#)
+    private static let paidCommit = commit(
         #""paid": {"method": "cash", "reference": "check", "amount": 1, "currency": "EUR"}"#)
 
     private static func commit(_ form: String) -> (path: String, body: String) {
@@ -27,13 +27,13 @@ extension ShopCheck {
         // A payment token is refused only for a real hold, which this check doesn't make. So it
         // relies on the `provider` check to show that buyers can't pay with a token.
         guard (try? provider()) != nil else {
-            throw CommandFailure("buyers may be able to book with a token. Fix `provider` first.")
+            throw CommandError("buyers may be able to book with a token. Fix `provider` first.")
         }
         for url in nodeURLs {
-            try expect([401], from: url, Self.holding, as: nil) {
+            try expect([401], from: url, Self.holdRequest, as: nil) {
                 "\(url) lets anybody hold seats. " + Self.set(#""open_sales": false"#)
             }
-            for call in [Self.paying, Self.paid] {
+            for call in [Self.payingCommit, Self.paidCommit] {
                 for client in [nil, buyer] {
                     try expect([401, 403], from: url, call, as: client) {
                         "\(url) lets shop-key book seats without paying. "
@@ -47,8 +47,8 @@ extension ShopCheck {
 
     func keys() throws -> String {
         let uses = [
-            (buyer, "shop-key", "buyer", Self.holding),
-            (seller, "seller-key", "seller", Self.paying),
+            (buyer, "shop-key", "buyer", Self.holdRequest),
+            (seller, "seller-key", "seller", Self.payingCommit),
         ]
         for url in try nodeURLs + [edgeURL] {
             for (client, name, role, call) in uses {
@@ -67,7 +67,7 @@ extension ShopCheck {
         // the node belongs to this cluster.
         let answer = try get("\(url)/venues?limit=1", as: admin)
         guard answer.status == 200, answer.document?["data"] != nil else {
-            throw CommandFailure(
+            throw CommandError(
                 "\(url) answers \(answer.status), and doesn't lead to these nodes. Check "
                     + "`upstream` in /etc/nginx/sites-available/holdfast.")
         }
@@ -86,7 +86,7 @@ extension ShopCheck {
                 guard end < SystemClock.wallNow() + Self.renewalTime else { return nil }
                 return "the certificate at \(address) expires at \(end.text). \(fix)"
             case .invalid(let reason):
-                throw CommandFailure("the certificate at \(address) is invalid: \(reason). \(fix)")
+                throw CommandError("the certificate at \(address) is invalid: \(reason). \(fix)")
             case .unknown(let reason):
                 return "the certificate at \(address) couldn't be checked: \(reason)"
             }
@@ -95,21 +95,21 @@ extension ShopCheck {
 
     func map() throws -> String {
         guard !origins.isEmpty else {
-            throw CommandFailure(
+            throw CommandError(
                 "no page may show the map. Add your shop to `cors_origins`, in each "
                     + "/etc/holdfast/node.json and in \(directory).")
         }
         for url in try nodeURLs + [edgeURL] {
             let frame = try get("\(url)/pages/buyer/frame.html")
             guard frame.status == 200, try get("\(url)/pages/buyer/embed.js").status == 200 else {
-                throw CommandFailure(
+                throw CommandError(
                     "\(url) doesn't serve the map. Include holdfast-pages.conf in nginx's site.")
             }
             let allowed =
                 (frame.fields.text("content-security-policy") ?? "").split(separator: ";")
                 .map { $0.split(separator: " ") }.first { $0.first == "frame-ancestors" } ?? []
             if let origin = origins.first(where: { !allowed.contains($0[...]) }) {
-                throw CommandFailure(
+                throw CommandError(
                     "\(url) doesn't let \(origin) show the map. "
                         + Self.set(#""cors_origins": ["\#(origin)"]"#))
             }
@@ -124,7 +124,7 @@ extension ShopCheck {
     private var edgeURL: String {
         get throws {
             guard let bytes = try? readFile("\(directory)/edge/domain") else {
-                throw CommandFailure(
+                throw CommandError(
                     "the edge is unknown. Write its domain to \(directory)/edge/domain.")
             }
             return "https://" + String(decoding: bytes, as: UTF8.self).filter { !$0.isWhitespace }
@@ -146,10 +146,10 @@ extension ShopCheck {
     ) throws {
         // Only a node's own refusals have a `detail`.
         guard [400, 401, 403, 404].contains(answer.status), answer.document?["detail"] != nil else {
-            throw CommandFailure(
+            throw CommandError(
                 "\(url) answers \(answer.status), which proves nothing. Fix `nodes` and `edge`."
             )
         }
-        guard statuses.contains(answer.status) else { throw CommandFailure(problem()) }
+        guard statuses.contains(answer.status) else { throw CommandError(problem()) }
     }
 }

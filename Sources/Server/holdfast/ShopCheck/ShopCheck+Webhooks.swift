@@ -17,10 +17,10 @@ extension ShopCheck {
     private static let takeoverTime = Milliseconds.seconds(30)
 
     func webhooks(_ settingsFile: String) throws -> String {
-        let arguments = words(in: settingsFile) { $0.isWhitespace || $0 == "\"" }
+        let arguments = tokens(in: settingsFile) { $0.isWhitespace || $0 == "\"" }
         func value(of option: String) throws -> String {
             guard let value = arguments.drop(while: { $0 != option }).dropFirst().first else {
-                throw CommandFailure(
+                throw CommandError(
                     "\(settingsFile) can't be read, or has no \(option). Install the service "
                         + "\(Self.service), and run this as root on its machine.")
             }
@@ -36,7 +36,7 @@ extension ShopCheck {
                 (try? get("\($0)/changes?limit=1", as: daemon))?.status == 200
             })
         else {
-            throw CommandFailure(
+            throw CommandError(
                 "no node gives their program the changes. Correct --url and the key in "
                     + "\(settingsFile)."
             )
@@ -44,16 +44,16 @@ extension ShopCheck {
         let isStandby = arguments.contains("--standby")
         // During a sale, a saved cursor is never the latest, so it has to move instead.
         var first: String?
-        return try patiently(for: isStandby ? Self.takeoverTime : Self.patience) {
+        return try retrying(for: isStandby ? Self.takeoverTime : Self.retryTime) {
             guard isLocked(cursorFile + ".lock") else {
-                throw CommandFailure(
+                throw CommandError(
                     "their program isn't running. Start the service \(Self.service). "
                         + Self.seeLog(of: Self.service))
             }
             let current = isStandby ? try cursorOfSender(as: daemon) : cursor(in: cursorFile)
             first = first ?? current
             guard let current, current != first || isLatest(current) else {
-                throw CommandFailure(
+                throw CommandError(
                     "their program doesn't deliver the changes. \(Self.seeLog(of: Self.service))")
             }
             return "their program follows the changes, and your receiver verifies their signature"
@@ -71,7 +71,7 @@ extension ShopCheck {
                 && $0["age_ms"]?.integer ?? .max <= Self.reportAgeMax.rawValue
         }
         guard running.count >= min(nodeURLs.count, 2) else {
-            throw CommandFailure(
+            throw CommandError(
                 "no other machine would take their program over. Run `holdfast-install "
                     + "\(directory)`, or start the service \(Self.service) on each machine.")
         }
@@ -81,21 +81,21 @@ extension ShopCheck {
     }
 
     private func callReceiver(_ receiver: String, secretFile: String) throws {
-        let secrets = words(in: secretFile, separatedBy: \.isWhitespace).compactMap {
+        let secrets = tokens(in: secretFile, separatedBy: \.isWhitespace).compactMap {
             Base64.decode($0.utf8.dropFirst("whsec_".count))
         }
         guard !secrets.isEmpty else {
-            throw CommandFailure(
+            throw CommandError(
                 "\(secretFile) has no secret. Copy \(directory)/hook-secret there.")
         }
         let status = try post(to: receiver, signedWith: secrets)
         guard (200..<300).contains(status) else {
-            throw CommandFailure(
+            throw CommandError(
                 "your receiver answers \(status). It needs the secret in \(secretFile), and has to "
                     + "answer types that it doesn't know with 2xx.")
         }
         guard try post(to: receiver, signedWith: [SecureRandom.bytes(count: 32)]) >= 300 else {
-            throw CommandFailure(
+            throw CommandError(
                 "\(receiver) accepts a wrong signature. Check that this is your receiver's "
                     + "address, and that it verifies each message.")
         }
@@ -121,9 +121,9 @@ extension ShopCheck {
                 ("webhook-signature", signatures.joined(separator: " ")),
             ], bodyBytesMax: 64 << 20)
         do {
-            return try stranger.send(call, with: .none).status
+            return try keylessClient.send(call, with: .none).status
         } catch {
-            throw CommandFailure("\(error). Start your receiver, or correct --to in the settings.")
+            throw CommandError("\(error). Start your receiver, or correct --to in the settings.")
         }
     }
 
@@ -141,7 +141,7 @@ extension ShopCheck {
 
     /// Nil until the program has read from the cluster, and has delivered its first change.
     private func cursor(in file: String) -> String? {
-        let line = words(in: file, separatedBy: \.isWhitespace)
+        let line = tokens(in: file, separatedBy: \.isWhitespace)
         return line.first == "after" ? line.dropFirst().first : nil
     }
 
@@ -153,7 +153,7 @@ extension ShopCheck {
     }
 
     /// Splits a file into tokens, and leaves out comment lines. Empty if the file can't be read.
-    private func words(in file: String, separatedBy isSeparator: (Character) -> Bool) -> [String] {
+    private func tokens(in file: String, separatedBy isSeparator: (Character) -> Bool) -> [String] {
         String(decoding: (try? readFile(file)) ?? [], as: UTF8.self).split(separator: "\n")
             .filter { !$0.hasPrefix("#") }
             .flatMap { $0.split(whereSeparator: isSeparator).map(String.init) }

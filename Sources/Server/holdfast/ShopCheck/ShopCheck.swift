@@ -16,20 +16,20 @@ struct ShopCheck {
     let admin: ClusterClient
     let buyer: ClusterClient
     let seller: ClusterClient
-    let stranger: ClusterClient
+    let keylessClient: ClusterClient
 
     /// How long a failing check is retried: longer than an election, and than the pause between two
     /// calls of the backup or webhook program.
-    static let patience = Milliseconds.seconds(12)
+    static let retryTime = Milliseconds.seconds(12)
 
-    init(directory: String) throws(CommandFailure) {
+    init(directory: String) throws(CommandError) {
         guard !FileSystem.exists("\(directory)/group-0") else {
-            throw CommandFailure("\(directory) has several groups, and only one can be checked")
+            throw CommandError("\(directory) has several groups, and only one can be checked")
         }
         let configuration = SiteFolder(directory).firstConfiguration
         let group = try RunningGroup(configuration: configuration)
         guard !group.addresses.isEmpty else {
-            throw CommandFailure("\(configuration) has no members")
+            throw CommandError("\(configuration) has no members")
         }
         self.directory = directory
         nodeURLs = group.addresses.map { "http://\($0)" }
@@ -37,32 +37,32 @@ struct ShopCheck {
         admin = try ClusterClient(keyFile: "\(directory)/admin-key")
         buyer = try ClusterClient(keyFile: "\(directory)/shop-key")
         seller = try ClusterClient(keyFile: "\(directory)/seller-key")
-        stranger = try ClusterClient(keyFile: nil)
+        keylessClient = try ClusterClient(keyFile: nil)
     }
 
     // MARK: the cluster
 
     func nodes() throws -> String {
-        try patiently {
+        try retrying {
             let statuses = try nodeURLs.map(status)
             guard let leader = statuses.first(where: { $0.role == "leader" }),
                 statuses.allSatisfy({ $0.cluster == leader.cluster && $0.leader == leader.node })
             else {
-                throw CommandFailure(
+                throw CommandError(
                     "the nodes don't follow one leader. A new cluster needs `holdfast init "
                         + "--new-cluster` on each. Otherwise, see \"No leader\" in the runbook.")
             }
             guard Set(leader.members.map(\.id)) == Set(statuses.map(\.node)) else {
-                throw CommandFailure("the members have changed. \(updateMembers)")
+                throw CommandError("the members have changed. \(updateMembers)")
             }
             for (url, status) in zip(nodeURLs, statuses) {
                 if let impairment = status.impairments.first {
-                    throw CommandFailure(
+                    throw CommandError(
                         "\(url): \(impairment.detail) Look up \(impairment.code) in the runbook.")
                 }
                 guard let member = leader.member(status.node), member.isHealthy, member.votes,
                     try get("\(url)/readyz").status == 200
-                else { throw CommandFailure("\(url) doesn't keep up. \(Self.seeLog())") }
+                else { throw CommandError("\(url) doesn't keep up. \(Self.seeLog())") }
             }
             return "all \(statuses.count) are ready, and node \(leader.node) leads"
         }
@@ -73,7 +73,7 @@ struct ShopCheck {
             let kind = try status(of: url).paymentProvider
             guard kind != "own" else { continue }
             let harm = kind == "simulated" ? ", so buyers get tickets for free" : ""
-            throw CommandFailure(
+            throw CommandError(
                 "the provider of \(url) is \(kind ?? "unknown")\(harm). "
                     + Self.set(#""payment_provider": {"kind": "own"}"#))
         }
@@ -85,7 +85,7 @@ struct ShopCheck {
             let answer = try get("\(url)/health", as: admin)
             guard answer.status != 200 else { continue }
             let details = answer.document?.list("problems").compactMap { $0["detail"]?.text } ?? []
-            throw CommandFailure(details.isEmpty ? answer.detail : details.joined(separator: " "))
+            throw CommandError(details.isEmpty ? answer.detail : details.joined(separator: " "))
         }
         return "no node knows of a problem"
     }
@@ -94,12 +94,12 @@ struct ShopCheck {
     /// while the backup matches its log.
     func backup() throws -> String {
         let before = try backupTime()
-        return try patiently {
+        return try retrying {
             // The first value after a restart proves nothing, so a later one has to follow it.
             let first = before > 0 ? before : try backupTime()
             admin.wait(.seconds(2))
             guard first > 0, try backupTime() > first else {
-                throw CommandFailure(
+                throw CommandError(
                     "no backup keeps up with the nodes. Start the service holdfast-backup. "
                         + Self.seeLog(of: "holdfast-backup"))
             }
@@ -122,7 +122,7 @@ struct ShopCheck {
     private func status(of url: String) throws -> ClusterStatus {
         let answer = try get("\(url)/cluster/status", as: admin)
         guard let status = ClusterStatus(answer.bytes) else {
-            throw CommandFailure("\(url): \(answer.detail) Is it a node of \(directory)?")
+            throw CommandError("\(url): \(answer.detail) Is it a node of \(directory)?")
         }
         return status
     }
@@ -134,19 +134,19 @@ struct ShopCheck {
     /// - Parameter client: nil sends no key.
     func send(_ call: ClusterClient.Call, as client: ClusterClient?) throws -> Answer {
         do {
-            return try (client ?? stranger).send(call, with: .key)
+            return try (client ?? keylessClient).send(call, with: .key)
         } catch {
             let isNode = nodeURLs.contains { call.url.hasPrefix($0 + "/") }
             let fix =
                 isNode
                 ? "Start the node. \(Self.seeLog()) Was it removed? \(updateMembers)"
                 : "Check the domain's addresses, the certificate and its chain, and nginx."
-            throw CommandFailure("\(error). \(fix)")
+            throw CommandError("\(error). \(fix)")
         }
     }
 
     /// Repeats a check that may fail for a moment, such as right after a restart.
-    func patiently(for time: Milliseconds = patience, _ check: () throws -> String) throws -> String
+    func retrying(for time: Milliseconds = retryTime, _ check: () throws -> String) throws -> String
     {
         let end = SystemClock.monotonicNow() + time
         while SystemClock.monotonicNow() < end {

@@ -9,10 +9,10 @@ struct ConfigurationText {
     let settings: JSONValue
     private(set) var bytes: [UInt8]
 
-    init(path: String) throws(CommandFailure) {
+    init(path: String) throws(CommandError) {
         let bytes = (try? readFile(path)).map { normalizedJSON($0) ?? $0 } ?? []
         guard let settings = try? JSONValue(parsing: bytes, dialect: .configuration) else {
-            throw CommandFailure("\(path) can't be read as a node's configuration")
+            throw CommandError("\(path) can't be read as a node's configuration")
         }
         (self.path, self.settings, self.bytes) = (path, settings, bytes)
     }

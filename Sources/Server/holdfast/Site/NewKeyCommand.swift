@@ -17,7 +17,7 @@ enum NewKeyCommand {
         Subcommand(
             "new-key", "replace a key in a cluster's folder", description: description,
             parameters: [
-                .word("NAME", "the key's holder")
+                .positional("NAME", "the key's holder")
                     .choices(["admin", "shop", "seller", "backup", "webhooks", "mail"]),
                 .option("--dir DIR", "the folder that `holdfast new-cluster` wrote").required,
                 .option(
@@ -30,7 +30,8 @@ enum NewKeyCommand {
                 "holdfast new-key shop --dir holdfast-cluster --revoke-old",
             ]
         ) { arguments in
-            let key = try SiteKey(arguments.words[0], in: SiteFolder(arguments.needed("--dir")))
+            let key = try SiteKey(
+                arguments.positionals[0], in: SiteFolder(arguments.required("--dir")))
             let changed = try arguments.has("--revoke-old") ? key.revokeOld() : key.renew()
             writeToStandardOutput(changed.map { "changed \($0)\n" }.joined())
             return ExitCode.success
@@ -57,7 +58,7 @@ private struct SiteKey {
             files = (parts.map { "\($0.path)/\(name)" } + ["\(folder.path)/etc"])
                 .map { "\($0)/holdfast-\(name)/key" }.filter(FileSystem.isFile)
         default:
-            throw CommandFailure.misused(
+            throw CommandError.misused(
                 "NAME must be admin, shop, seller, backup, webhooks or mail, not \(name)")
         }
         holder = name == "admin" ? "operations" : name
@@ -68,7 +69,7 @@ private struct SiteKey {
             configurations.append(try ConfigurationText(path: path))
         }
         guard !configurations.isEmpty, !files.isEmpty else {
-            throw CommandFailure("\(folder.path) has no node.json, or no key for \(name)")
+            throw CommandError("\(folder.path) has no node.json, or no key for \(name)")
         }
     }
 
@@ -77,7 +78,7 @@ private struct SiteKey {
         var edited = configurations
         for index in edited.indices {
             guard let role = entries(in: edited[index]).last?["role"]?.text else {
-                throw CommandFailure("\(edited[index].path) has no key with the name \(holder)")
+                throw CommandError("\(edited[index].path) has no key with the name \(holder)")
             }
             let entry = NewCluster.keyEntry(name: holder, key: key, role: role)
             edited[index].edit("api_keys", removing: { _ in false }, adding: ["\n" + entry])
@@ -108,7 +109,7 @@ private struct SiteKey {
         }
         if let other = configurations.first(where: { !entries(in: $0).contains(where: isCurrent) })
         {
-            throw CommandFailure(
+            throw CommandError(
                 "\(other.path) doesn't know the key in \(files[0]), so \(holder) would have no "
                     + "key left. Run the command without --revoke-old first")
         }

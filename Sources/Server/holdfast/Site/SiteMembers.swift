@@ -33,19 +33,19 @@ struct SiteMembers {
     private var listed: [Member] = []
 
     /// Changes nothing yet. Throws if the folder can't describe these members.
-    init(_ ids: [String], ofCluster cluster: String, in folder: SiteFolder) throws(CommandFailure) {
+    init(_ ids: [String], ofCluster cluster: String, in folder: SiteFolder) throws(CommandError) {
         self.folder = folder
         for id in Set(ids.compactMap { Int($0) }).sorted() {
             let path = folder.configuration(of: id)
             guard FileSystem.exists(path) else {
-                throw CommandFailure(
+                throw CommandError(
                     "\(path) is missing. Copy it there, with the other files in that node's "
                         + "/etc/holdfast. With groups, --dir must be the group's folder")
             }
             let configuration = try ConfigurationText(path: path)
             let entries = configuration.settings.list("members").compactMap(Member.init)
             guard let member = entries.first(where: { $0.id == id }) else {
-                throw CommandFailure("`members` in \(path) lacks node \(id) itself")
+                throw CommandError("`members` in \(path) lacks node \(id) itself")
             }
             configurations.append(configuration)
             members.append(member)
@@ -53,7 +53,7 @@ struct SiteMembers {
         }
         // After a restore, only the files of newer members may have the new id.
         guard configurations.contains(where: { $0.settings["cluster_id"]?.text == cluster }) else {
-            throw CommandFailure(
+            throw CommandError(
                 "\(folder.path) is not the folder of cluster \(cluster). After a restore, correct "
                     + "its `cluster_id`")
         }

@@ -8,18 +8,18 @@ import Inventory
 import Primitives
 
 /// How far a check of a file's cold orders has come, while the file keeps changing.
-package struct ShelfCheck: Sendable {
+package struct ColdOrderCheck: Sendable {
     fileprivate var lastOrder: UInt64 = 0
     fileprivate var lastEvent: UInt32 = 0
     package init() {}
 }
 
-extension ShelfReader {
+extension ColdOrderReader {
     /// Checks some orders and their keys, and at the end each event's list, in short transactions.
     /// - Returns: false once everything is checked.
-    func advance(_ check: inout ShelfCheck) throws(StoreError) -> Bool {
+    func advance(_ check: inout ColdOrderCheck) throws(StoreError) -> Bool {
         try inTransaction { () throws(StoreError) in
-            let numbers = try shelvedNumbers(after: check.lastOrder, count: 128)
+            let numbers = try coldOrderNumbers(after: check.lastOrder, count: 128)
             if let last = numbers.last {
                 for cold in try orders(numbers) {
                     try checkKeys(cold.keys + times(of: cold), of: cold)
@@ -38,17 +38,17 @@ extension ShelfReader {
         } ?? false
     }
 
-    private typealias Keys = [(key: PastKey, rank: Int64)]
+    private typealias Keys = [(key: ColdOrderKey, rank: Int64)]
 
-    private func times(of cold: PastOrder) throws(StoreError) -> Keys {
-        guard try format >= ShelvedTimesTable.format else { return [] }
+    private func times(of cold: ColdOrder) throws(StoreError) -> Keys {
+        guard try format >= ColdOrderTimesTable.format else { return [] }
         return cold.movementTimes.map { (.movements, $0.rawValue) }
     }
 
-    private func checkKeys(_ keys: Keys, of cold: PastOrder) throws(StoreError) {
+    private func checkKeys(_ keys: Keys, of cold: ColdOrder) throws(StoreError) {
         for (key, rank) in keys {
-            let cursor = PastCursor(rank: rank, order: cold.order.number)
-            guard try cursors(PastSearch(key, from: cursor, count: 1)) == [cursor] else {
+            let cursor = ColdOrderCursor(rank: rank, order: cold.order.number)
+            guard try cursors(ColdOrderSearch(key, from: cursor, count: 1)) == [cursor] else {
                 throw connection.damaged("order \(cursor.order) has lost a key")
             }
         }
@@ -61,12 +61,12 @@ extension ShelfReader {
             var (last, keySum): (UInt64, UInt64) = (0, 0)
             var counts: [GrowingTable: Int] = [:]
             while true {
-                let numbers = try shelvedNumbers(after: last, count: ShardStore.rowsPerPiece)
+                let numbers = try coldOrderNumbers(after: last, count: ShardStore.rowsPerPiece)
                 guard let highest = numbers.last else { break }
-                for (cold, digest) in try sealedOrders(numbers) {
+                for (cold, digest) in try verifiedOrders(numbers) {
                     let sum = sums[cold.order.eventNumber] ?? (0, 0)
                     sums[cold.order.eventNumber] = (sum.count + 1, sum.digest &+ digest)
-                    for key in ShelfTables.keys(of: cold) { keySum &+= key.hash }
+                    for key in ColdOrderIndexTables.keys(of: cold) { keySum &+= key.hash }
                     try checkKeys(times(of: cold), of: cold)
                     for (table, rows) in RowNumbers(cold).byTable {
                         counts[table, default: 0] += rows.count
@@ -74,11 +74,11 @@ extension ShelfReader {
                 }
                 last = highest
             }
-            for row in try ShelfTables.events.load(connection)
+            for row in try ColdOrderIndexTables.events.load(connection)
             where sums.removeValue(forKey: row.number) ?? (0, 0) != (row.orderCount, row.digest) {
                 throw connection.damaged("event \(row.number) has lost shelved orders")
             }
-            guard sums.isEmpty, keySum == (try ShelfTables.sumKeys(connection)) else {
+            guard sums.isEmpty, keySum == (try ColdOrderIndexTables.sumKeys(connection)) else {
                 throw connection.damaged("the index of shelved orders doesn't match them")
             }
             try checkStrays(beside: counts)
@@ -87,7 +87,7 @@ extension ShelfReader {
 
     /// Checks that each row is either listed in `present_rows` or belongs to a cold order.
     private func checkStrays(beside coldCounts: [GrowingTable: Int]) throws(StoreError) {
-        for table in GrowingTable.allCases where table.isShelved {
+        for table in GrowingTable.allCases where table.canBeCold {
             let name = table.keys.table
             let others = try connection.value(
                 """
@@ -100,7 +100,7 @@ extension ShelfReader {
         }
     }
 
-    private func shelvedNumbers(after last: UInt64, count: Int) throws(StoreError) -> [UInt64] {
+    private func coldOrderNumbers(after last: UInt64, count: Int) throws(StoreError) -> [UInt64] {
         let rows = try connection.prepare(
             "SELECT order_no FROM shelved_orders WHERE order_no > ? ORDER BY 1 LIMIT ?")
         last.bind(to: rows)

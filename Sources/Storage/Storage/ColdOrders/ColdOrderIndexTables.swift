@@ -8,11 +8,11 @@ import Primitives
 /// For example, when order 7 becomes cold, its rows are struck from `present_rows`, the list of
 /// rows that startup reads. `shelved_orders` gets its checksum, `shelved_keys` lets queries find it
 /// by user or seat, and `shelved_events` gets its event's new totals.
-enum ShelfTables: TableGroup {
+enum ColdOrderIndexTables: TableGroup {
     static let format = 17
     static let schema =
         presentRows.schema + orders.schema + keys.schema + events.schema
-        + GrowingTable.allCases.filter(\.isShelved).map { table in
+        + GrowingTable.allCases.filter(\.canBeCold).map { table in
             let (name, key, _) = table.keys
             return "INSERT INTO present_rows SELECT '\(name)', \(key) FROM \(name);"
         }.joined()
@@ -39,7 +39,7 @@ enum ShelfTables: TableGroup {
         var payments: [Int64] = []
         var refunds: [Int64] = []
         var linked: [Int64] = []
-        var seal: Int64 = 0
+        var checksum: Int64 = 0
     }
 
     static let orders = Table(
@@ -60,7 +60,7 @@ enum ShelfTables: TableGroup {
         try column("payments", &row.payments)
         try column("refunds", &row.refunds)
         try column("linked", &row.linked)
-        try column("seal", &row.seal)
+        try column("seal", &row.checksum)
     }
 
     private static let keys = Table(
@@ -108,22 +108,22 @@ enum ShelfTables: TableGroup {
             seal        INTEGER NOT NULL
         ) STRICT;
         """,
-        blank: PastEvent(number: 0)
+        blank: ColdOrderTotals(number: 0)
     ) { row, column throws(StoreError) in
         var (digest, figures) = (Int64(bitPattern: row.digest), row.figures)
-        var seal = Int64(bitPattern: row.seal)
+        var seal = Int64(bitPattern: row.checksum)
         try column("event_no", &row.number, .key)
         try column("order_count", &row.orderCount)
         try column("digest", &digest)
         try column("figures", &figures)
         try column("seal", &seal)
         row.digest = UInt64(bitPattern: digest)
-        let isSound = row.setFigures(figures) && row.seal == UInt64(bitPattern: seal)
+        let isSound = row.setFigures(figures) && row.checksum == UInt64(bitPattern: seal)
         try column.require(isSound, "the sums of event \(row.number)")
     }
 
     /// The order's rows in `shelved_keys`. Its other keys have indexes in their own tables.
-    static func keys(of cold: PastOrder) -> [Key] {
+    static func keys(of cold: ColdOrder) -> [Key] {
         cold.keys.filter { $0.key.ownIndex == nil }.map {
             Key(
                 key: $0.key.column, kind: $0.key.kind.rawValue, rank: $0.rank,
@@ -138,7 +138,7 @@ enum ShelfTables: TableGroup {
         return sum
     }
 
-    static func isNeeded(for changes: RowChanges) -> Bool { changes.past.count > 0 }
+    static func isNeeded(for changes: RowChanges) -> Bool { changes.coldOrders.count > 0 }
 
     static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
         let rows = RowNumbers(
@@ -147,19 +147,19 @@ enum ShelfTables: TableGroup {
             changes.holdPrices.map(\.holdNumber))
         try mark(rows, asPresent: true, transaction)
         var newKeys: [Key] = []
-        for change in changes.past.orders {
+        for change in changes.coldOrders.orders {
             switch change {
-            case .shelve(let cold):
-                try shelve(cold, transaction)
+            case .makeCold(let cold):
+                try makeCold(cold, transaction)
                 newKeys += keys(of: cold)
-            case .unshelve(let cold):
+            case .makeHot(let cold):
                 try insert(&newKeys, transaction)
-                try unshelve(cold, transaction)
+                try makeHot(cold, transaction)
             }
             transaction.betweenRows()
         }
         try insert(&newKeys, transaction)
-        for row in changes.past.events { try transaction.save(row, in: events) }
+        for row in changes.coldOrders.events { try transaction.save(row, in: events) }
     }
 
     /// Inserts the keys in sorted order, so that each page is written once, even if the cache can't
@@ -174,19 +174,19 @@ enum ShelfTables: TableGroup {
         new = []
     }
 
-    private static func shelve(_ cold: PastOrder, _ transaction: WriteTransaction)
+    private static func makeCold(_ cold: ColdOrder, _ transaction: WriteTransaction)
         throws(StoreError)
     {
         let row = Order(
             number: cold.order.number, event: cold.order.eventNumber,
             payments: cold.payments.map { Int64($0.number) },
             refunds: cold.refunds.map { Int64($0.number) }, linked: cold.linked.map { Int64($0) },
-            seal: Int64(bitPattern: cold.seal(digest: cold.digest)))
+            checksum: Int64(bitPattern: cold.checksum(digest: cold.digest)))
         try transaction.save(row, in: orders)
         try mark(RowNumbers(cold), asPresent: false, transaction)
     }
 
-    private static func unshelve(_ cold: PastOrder, _ transaction: WriteTransaction)
+    private static func makeHot(_ cold: ColdOrder, _ transaction: WriteTransaction)
         throws(StoreError)
     {
         try transaction.delete(from: orders, cold.order.number)
@@ -266,7 +266,7 @@ struct RowNumbers {
         ]
     }
 
-    init(_ cold: PastOrder) {
+    init(_ cold: ColdOrder) {
         let hold = [cold.order.holdNumber]
         self.init(
             [cold.order.number], cold.payments.map(\.number), cold.refunds.map(\.number),
@@ -276,7 +276,7 @@ struct RowNumbers {
 
 extension GrowingTable {
     /// Whether the table's rows become cold together with their order.
-    var isShelved: Bool {
+    var canBeCold: Bool {
         switch self {
         case .orders, .payments, .refunds, .holdPrices, .holdTerms: true
         case .seats, .holds, .feed: false
@@ -284,7 +284,7 @@ extension GrowingTable {
     }
 }
 
-extension PastKey {
+extension ColdOrderKey {
     /// The key as `shelved_keys` stores it. Half of the bits are enough, because a false match only
     /// loads an order that wasn't needed.
     var column: Int64 { Int64(truncatingIfNeeded: bits) }

@@ -10,26 +10,28 @@ package import Primitives
 
 /// Reads the cold orders of a node's files over connections of its own, while a `SeatStore` may
 /// keep writing. Only one thread may use it at a time.
-package final class Shelves {
+package final class ColdOrderStore {
     private let directory: String
-    private var readers: [ShardID: ShelfReader] = [:]
+    private var readers: [ShardID: ColdOrderReader] = [:]
 
     /// Opens each file when it is first needed.
     package init(directory: String) { self.directory = directory }
 
-    package func answer(_ query: PastQuery) throws(StoreError) -> PastAnswer {
+    package func answer(_ query: ColdOrderQuery) throws(StoreError) -> ColdOrderAnswer {
         try read(query.shard) { reader throws(StoreError) in try reader.read(query) }
     }
 
     /// Checks some more of the shard's cold orders.
     /// - Returns: false once all are checked.
-    package func advance(_ check: inout ShelfCheck, in shard: ShardID) throws(StoreError) -> Bool {
+    package func advance(_ check: inout ColdOrderCheck, in shard: ShardID) throws(StoreError)
+        -> Bool
+    {
         try read(shard) { reader throws(StoreError) in try reader.advance(&check) }
     }
 
     /// After an error, the connection is dropped, because a statement may have been left halfway.
     private func read<Value>(
-        _ shard: ShardID, _ body: (ShelfReader) throws(StoreError) -> Value
+        _ shard: ShardID, _ body: (ColdOrderReader) throws(StoreError) -> Value
     ) throws(StoreError) -> Value {
         let reader =
             if let open = readers.removeValue(forKey: shard) { open } else { try open(shard) }
@@ -38,19 +40,19 @@ package final class Shelves {
         return value
     }
 
-    private func open(_ shard: ShardID) throws(StoreError) -> ShelfReader {
+    private func open(_ shard: ShardID) throws(StoreError) -> ColdOrderReader {
         let connection = try Connection(path: "\(directory)/\(shard.name).sqlite", mode: .existing)
         // See `ShardCopy`.
         connection.leaveWAL()
         // The kernel caches the pages anyway.
         try connection.execute(
             "PRAGMA busy_timeout = \(ShardFile.busyTimeoutMilliseconds); PRAGMA cache_size = -256")
-        return ShelfReader(connection, shard: shard)
+        return ColdOrderReader(connection, shard: shard)
     }
 }
 
 /// Reads one shard's cold orders, and verifies each against its checksum.
-final class ShelfReader {
+final class ColdOrderReader {
     let shard: ShardID
     let connection: Connection
     private let statements: PreparedStatements
@@ -60,8 +62,8 @@ final class ShelfReader {
         statements = PreparedStatements(connection)
     }
 
-    func read(_ query: PastQuery) throws(StoreError) -> PastAnswer {
-        try inTransaction { () throws(StoreError) in try answer(query) } ?? PastAnswer(query)
+    func read(_ query: ColdOrderQuery) throws(StoreError) -> ColdOrderAnswer {
+        try inTransaction { () throws(StoreError) in try answer(query) } ?? ColdOrderAnswer(query)
     }
 
     /// Runs `body` in a read transaction.
@@ -69,7 +71,7 @@ final class ShelfReader {
     func inTransaction<Value>(_ body: () throws(StoreError) -> Value) throws(StoreError) -> Value? {
         try statements.prepared("BEGIN").run()
         defer { connection.rollBack() }
-        guard try format >= ShelfTables.format else { return nil }
+        guard try format >= ColdOrderIndexTables.format else { return nil }
         return try body()
     }
 
@@ -89,8 +91,8 @@ final class ShelfReader {
     }
 }
 
-extension ShelfReader: PastFile {
-    func cursors(_ search: PastSearch) throws(StoreError) -> [PastCursor] {
+extension ColdOrderReader: ColdOrderFile {
+    func cursors(_ search: ColdOrderSearch) throws(StoreError) -> [ColdOrderCursor] {
         let (key, first) = (search.key, search.first)
         if let sql = key.ownIndex { return try order(withID: key, sql) }
         let byKey = """
@@ -101,22 +103,23 @@ extension ShelfReader: PastFile {
             ORDER BY 1, 2 LIMIT ?
             """
         let rows = try statements.prepared(
-            key == .movements ? ShelvedTimesTable.query(for: search, format: format) : byKey)
+            key == .movements ? ColdOrderTimesTable.query(for: search, format: format) : byKey)
         for value in [key.column, Int64(key.kind.rawValue), first.rank, Int64(first.order)] {
             rows.bind(value)
         }
         search.organization.map { Owner(name: "", organization: $0).text }.bind(to: rows)
         search.count.bind(to: rows)
-        var found: [PastCursor] = []
+        var found: [ColdOrderCursor] = []
         while try rows.step() {
-            found.append(PastCursor(rank: rows.int64(), order: UInt64(clamping: rows.int64())))
+            found.append(ColdOrderCursor(rank: rows.int64(), order: UInt64(clamping: rows.int64())))
         }
         return found
     }
 
     /// Finds the cold order that has this id of an order, payment or refund. Other orders are
     /// skipped, because those are in memory or have been purged.
-    private func order(withID key: PastKey, _ sql: StaticString) throws(StoreError) -> [PastCursor]
+    private func order(withID key: ColdOrderKey, _ sql: StaticString) throws(StoreError)
+        -> [ColdOrderCursor]
     {
         let group = try group
         let id =
@@ -130,7 +133,8 @@ extension ShelfReader: PastFile {
         }
         let present = try statements.prepared(
             "SELECT 1 FROM present_rows WHERE table_name = 'orders' AND row_no = ?")
-        return try present.firstValue(for: number) == 1 ? [] : [PastCursor(rank: 0, order: number)]
+        return try present.firstValue(for: number) == 1
+            ? [] : [ColdOrderCursor(rank: 0, order: number)]
     }
 
     func numbers(ofEvent event: UInt32) throws(StoreError) -> [UInt64] {
@@ -139,24 +143,25 @@ extension ShelfReader: PastFile {
             SELECT order_no FROM shelved_keys CROSS JOIN shelved_orders USING (order_no)
             WHERE key = ? AND kind = ? AND rank = 0 AND event_no = ? ORDER BY 1
             """)
-        let key = PastKey(event: event)
+        let key = ColdOrderKey(event: event)
         for value in [key.column, Int64(key.kind.rawValue), Int64(event)] { rows.bind(value) }
         var numbers: [UInt64] = []
         while try rows.step() { numbers.append(UInt64(clamping: rows.int64())) }
-        let sums = try ShelfTables.events.load(connection, in: KeyRange(only: [Int64(event)]))
+        let sums = try ColdOrderIndexTables.events.load(
+            connection, in: KeyRange(only: [Int64(event)]))
         guard numbers.count == sums.first?.orderCount ?? 0 else {
             throw connection.damaged("event \(event) has lost shelved orders")
         }
         return numbers
     }
 
-    func orders(_ numbers: [UInt64]) throws(StoreError) -> [PastOrder] {
-        try sealedOrders(numbers).map(\.order)
+    func orders(_ numbers: [UInt64]) throws(StoreError) -> [ColdOrder] {
+        try verifiedOrders(numbers).map(\.order)
     }
 
     /// Loads the orders with their digests. Throws unless each one matches its stored checksum.
-    func sealedOrders(_ numbers: [UInt64]) throws(StoreError) -> [(
-        order: PastOrder, digest: UInt64
+    func verifiedOrders(_ numbers: [UInt64]) throws(StoreError) -> [(
+        order: ColdOrder, digest: UInt64
     )] {
         let tables = ShardTables(of: shard, format: try format)
         var image = ShardImage(
@@ -168,7 +173,7 @@ extension ShelfReader: PastFile {
         }
         let group = try group
         let wanted = numbers.map { Int64(clamping: $0) }
-        let rows = try ShelfTables.orders.load(connection, in: KeyRange(only: wanted))
+        let rows = try ColdOrderIndexTables.orders.load(connection, in: KeyRange(only: wanted))
         try load(.orders, wanted)
         try load(.payments, rows.flatMap(\.payments))
         try load(.refunds, rows.flatMap(\.refunds))
@@ -178,14 +183,14 @@ extension ShelfReader: PastFile {
             throw connection.damaged("some of the orders \(numbers.prefix(1))… are missing")
         }
         return try zip(rows, image.orders).map { row, order throws(StoreError) in
-            var cold = PastOrder(order)
+            var cold = ColdOrder(order)
             cold.payments = row.payments.compactMap { image.payments.row($0, by: \.number) }
             cold.refunds = row.refunds.compactMap { image.refunds.row($0, by: \.number) }
             cold.terms = image.terms.holds.row(Int64(order.holdNumber), by: \.holdNumber)
             cold.prices = image.holdPrices.row(Int64(order.holdNumber), by: \.holdNumber)
             cold.linked = row.linked.map { UInt64(bitPattern: $0) }
             let digest = cold.digest
-            guard cold.seal(digest: digest) == UInt64(bitPattern: row.seal),
+            guard cold.checksum(digest: digest) == UInt64(bitPattern: row.checksum),
                 cold.isOf(shard, in: group),
                 row.event == order.eventNumber
             else { throw connection.damaged("order \(row.number) is not what was shelved") }

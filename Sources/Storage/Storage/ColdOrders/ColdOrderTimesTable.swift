@@ -4,7 +4,7 @@ import Primitives
 /// An index of the times at which money moved for cold orders, which are the orders of archived
 /// events that are loaded only on demand. The ledger uses it to find the orders for a span of time.
 /// An extra row is harmless, because it only loads an order that wasn't needed.
-enum ShelvedTimesTable: TableGroup {
+enum ColdOrderTimesTable: TableGroup {
     static let format = 19
     static let schema = """
         CREATE TABLE shelved_times (
@@ -34,21 +34,21 @@ enum ShelvedTimesTable: TableGroup {
     private static let organization =
         "nullif(substr(owner, 1, max(0, instr(owner, char(\(Owner.separator))) - 1)), '')"
 
-    static func isNeeded(for changes: RowChanges) -> Bool { changes.past.needsTimes }
+    static func isNeeded(for changes: RowChanges) -> Bool { changes.coldOrders.needsTimeIndex }
 
     static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
-        guard !changes.past.orders.isEmpty else { return }
+        guard !changes.coldOrders.orders.isEmpty else { return }
         let statements = transaction.statements
         let insert = try statements.prepared(
             "INSERT INTO shelved_times SELECT ?, ?, \(organization) FROM events WHERE event_no = ?")
         let delete = try statements.prepared("DELETE FROM shelved_times WHERE order_no = ?")
-        for change in changes.past.orders {
+        for change in changes.coldOrders.orders {
             switch change {
-            case .shelve(let cold):
+            case .makeCold(let cold):
                 for time in cold.movementTimes {
                     try insert.run(with: cold.order.number, time, cold.order.eventNumber)
                 }
-            case .unshelve(let cold): try delete.run(with: cold.order.number)
+            case .makeHot(let cold): try delete.run(with: cold.order.number)
             }
             transaction.betweenRows()
         }
@@ -57,7 +57,7 @@ enum ShelvedTimesTable: TableGroup {
     /// The query for orders by time. `ColdOrderReader.cursors` binds its parameters. Until the
     /// whole cluster is upgraded, files lack the table, and the query reads all their payments
     /// instead.
-    static func query(for search: PastSearch, format found: Int) -> String {
+    static func query(for search: ColdOrderSearch, format found: Int) -> String {
         """
         SELECT DISTINCT at_ms, order_no FROM \(found < format ? "(\(olderRows))" : "shelved_times")
         WHERE (at_ms, order_no) >= (?3, ?4)

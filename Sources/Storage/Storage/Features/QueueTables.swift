@@ -164,8 +164,8 @@ extension QueuePlaceRow {
     fileprivate var key: UInt64 { UInt64(eventNumber) << 32 | UInt64(place) }
 }
 
-extension QueueState: StatusWord, ColumnValue {
-    package var word: StaticString {
+extension QueueState: NamedStatus, ColumnValue {
+    package var name: StaticString {
         switch self {
         case .off: "off"
         case .open: "open"

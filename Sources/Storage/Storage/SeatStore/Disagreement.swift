@@ -81,9 +81,9 @@ extension Disagreement.Fact: CustomStringConvertible {
         case .versionStep(let seat, let from, let to):
             "\(seat): version \(from) became \(to)"
         case .oversold(let seat, let order, let owner):
-            "OVERSELL \(seat): order \(order.mark) booked a seat of order number \(owner)"
+            "OVERSELL \(seat): order \(order.redactedText) booked a seat of order number \(owner)"
         case .notBooked(let seat, let order):
-            "\(seat): order \(order.mark) released a seat that it did not own"
+            "\(seat): order \(order.redactedText) released a seat that it did not own"
         case .otherRow(let table, let number):
             "\(table) \(number) differs from the row in memory"
         case .missingRow(let table, let number):
@@ -101,5 +101,5 @@ extension SeatAddress: CustomStringConvertible {
 }
 
 extension SeatImage {
-    var text: String { "\(state.word) version \(version) hold \(holdNumber)" }
+    var text: String { "\(state.name) version \(version) hold \(holdNumber)" }
 }

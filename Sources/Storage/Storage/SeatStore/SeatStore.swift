@@ -27,13 +27,13 @@ package final class SeatStore {
 
     /// The shard's store; the shard must be one of this node's.
     package subscript(shard: ShardID) -> ShardStore {
-        let index = place(of: shard)
+        let index = position(of: shard)
         invariant(shards[index].shard == shard, "no shard \(shard.name) of \(shards.count)")
         return shards[index]
     }
 
     /// The shard's position in `shards`.
-    package func place(of shard: ShardID) -> Int {
+    package func position(of shard: ShardID) -> Int {
         shard.isSystem ? shards.count - 1 : Int(shard.rawValue)
     }
 
@@ -88,7 +88,7 @@ package final class SeatStore {
         _ deltas: [ShardDelta], betweenRows: @escaping () -> Void = {}
     ) throws(StoreError) {
         var batches = [[ShardDelta]](repeating: [], count: shards.count)
-        for delta in deltas { batches[place(of: delta.shard)].append(delta) }
+        for delta in deltas { batches[position(of: delta.shard)].append(delta) }
         for (shard, batch) in zip(shards, batches) {
             try shard.write(batch, betweenRows: betweenRows)
         }

@@ -18,27 +18,28 @@ extension ShardStore {
 
     /// Reads all rows at once, even those of cold orders. An inventory that is built from them
     /// doesn't know which orders are cold, so its changes must not be written to this file.
-    package func load() throws(StoreError) -> ShardImage { try load(withShelved: true) }
+    package func load() throws(StoreError) -> ShardImage { try load(withColdOrders: true) }
 
     /// Reads the rows that startup needs, at once.
-    package func loadPresent() throws(StoreError) -> ShardImage { try load(withShelved: false) }
+    package func loadPresent() throws(StoreError) -> ShardImage { try load(withColdOrders: false) }
 
-    private func load(withShelved: Bool) throws(StoreError) -> ShardImage {
+    private func load(withColdOrders: Bool) throws(StoreError) -> ShardImage {
         try read { image, check throws(StoreError) in
             guard !shard.isSystem else { return image }
-            let skipsColdOrders = hasShelf && !withShelved
+            let skipsColdOrders = hasColdOrderTables && !withColdOrders
             for table in GrowingTable.allCases {
                 let ranges =
-                    skipsColdOrders && table.isShelved ? try pieces(of: table, .max) : [KeyRange()]
+                    skipsColdOrders && table.canBeCold ? try pieces(of: table, .max) : [KeyRange()]
                 for range in ranges {
                     let piece = Piece(table: table, range: range, connection: connection)
                     try tables.load(piece, into: &image)
                 }
             }
             if skipsColdOrders {
-                image.pastEventsOfFeed = try ShelfTables.eventsOfFeed(in: KeyRange(), connection)
+                image.coldOrderEventsOfFeed = try ColdOrderIndexTables.eventsOfFeed(
+                    in: KeyRange(), connection)
             } else {
-                image.pastEvents = []
+                image.coldOrderTotals = []
             }
             try check?.check(image)
             try check?.finish()
@@ -78,7 +79,7 @@ extension ShardStore {
     package func findDamage(rowsMax: Int = rowsPerPiece) throws(StoreError)
         -> InventoryRestoreError?
     {
-        try checkShelf()
+        try checkColdOrders()
         return try read { image, check throws(StoreError) in
             let sums = try sums(of: image, rowsMax, &check)
             do throws(InventoryRestoreError) {
@@ -95,15 +96,17 @@ extension ShardStore {
     }
 
     /// Throws `damaged` unless the cold orders are the ones that were stored.
-    package func checkShelf() throws(StoreError) {
-        if hasShelf { try ShelfReader(connection, shard: shard).checkAll() }
+    package func checkColdOrders() throws(StoreError) {
+        if hasColdOrderTables { try ColdOrderReader(connection, shard: shard).checkAll() }
     }
 
-    package func answer(_ query: PastQuery) throws(StoreError) -> PastAnswer {
-        try ShelfReader(connection, shard: shard).read(query)
+    package func answer(_ query: ColdOrderQuery) throws(StoreError) -> ColdOrderAnswer {
+        try ColdOrderReader(connection, shard: shard).read(query)
     }
 
-    private var hasShelf: Bool { !shard.isSystem && format >= ShelfTables.format }
+    private var hasColdOrderTables: Bool {
+        !shard.isSystem && format >= ColdOrderIndexTables.format
+    }
 
     /// Passes `body` everything except the growing tables, in one transaction.
     private func read<Value>(
@@ -118,9 +121,11 @@ extension ShardStore {
             digest: progress.digest, checksum: progress.checksum)
         image.group = try MetaTable.owner(in: connection).group
         try tables.load(into: &image, connection)
-        if hasShelf { image.pastEvents = try ShelfTables.events.load(connection) }
+        if hasColdOrderTables {
+            image.coldOrderTotals = try ColdOrderIndexTables.events.load(connection)
+        }
         var check = shard.isSystem ? nil : try BookedSeatsCheck(of: image, connection)
-        let staleEvents = check?.strays ?? []
+        let staleEvents = check?.eventsWithStaleRows ?? []
         let value = try body(&image, &check)
         connection.rollBack()
         if !staleEvents.isEmpty, mode != .readOnly {
@@ -155,8 +160,9 @@ extension ShardStore {
     ) throws(StoreError) -> ShardImage {
         var piece = image
         try tables.load(Piece(table: table, range: range, connection: connection), into: &piece)
-        if hasShelf, table == .feed {
-            piece.pastEventsOfFeed = try ShelfTables.eventsOfFeed(in: range, connection)
+        if hasColdOrderTables, table == .feed {
+            piece.coldOrderEventsOfFeed = try ColdOrderIndexTables.eventsOfFeed(
+                in: range, connection)
         }
         return piece
     }
@@ -176,7 +182,8 @@ extension Connection {
             )
         // The estimate is eight times the file's size, plus 48 bytes for each seat of a live event.
         let bytes = try number("PRAGMA page_count") * ShardFile.pageBytes * 8
-        guard !shard.isSystem, try number("PRAGMA user_version") >= ShelfTables.format else {
+        guard !shard.isSystem, try number("PRAGMA user_version") >= ColdOrderIndexTables.format
+        else {
             return bytes + seats * 48
         }
         // Most of the file may be cold orders, so allow 1 KiB for each row that startup reads

@@ -69,7 +69,7 @@ package final class ShardStore {
         _ deltas: [ShardDelta], _ betweenRows: @escaping () -> Void
     ) throws(StoreError) {
         guard let first = deltas.first, let last = deltas.last else { return }
-        try makeSpace(for: deltas)
+        try migrateIfNeeded(for: deltas)
         let transaction = WriteTransaction(
             statements: statements, shard: shard, indexes: first.appliedIndex...last.appliedIndex,
             betweenRows: betweenRows)
@@ -87,7 +87,7 @@ package final class ShardStore {
     }
 
     /// Converts the file if it lacks a table for some of the rows.
-    private func makeSpace(for deltas: [ShardDelta]) throws(StoreError) {
+    private func migrateIfNeeded(for deltas: [ShardDelta]) throws(StoreError) {
         let needed = formats.number(for: deltas, from: format)
         guard needed > format else { return }
         try formats.convert(connection, of: shard, from: format, to: needed)
@@ -102,7 +102,8 @@ package final class ShardStore {
             invariant(
                 delta.shard == shard, "a delta of shard \(delta.shard.name) for \(shard.name)")
             // Making orders cold needs no log entry, so such a delta may repeat the index.
-            let addsColdOrders = delta.appliedIndex == index && delta.changes.past.shelves
+            let addsColdOrders =
+                delta.appliedIndex == index && delta.changes.coldOrders.addsColdOrders
             invariant(
                 (delta.appliedIndex > index || addsColdOrders) && delta.clock >= time,
                 "INV-80: \(shard.name) at \(index) \(time) got \(delta.appliedIndex) \(delta.clock)"
@@ -120,7 +121,7 @@ package final class ShardStore {
     /// row against the schema's constraints. Reads the whole file. Throws `damaged` with the first
     /// problems.
     package func checkIntegrity() throws(StoreError) {
-        let rows = try connection.prepare("PRAGMA integrity_check(\(Self.faultsToldMax))")
+        let rows = try connection.prepare("PRAGMA integrity_check(\(Self.problemsReportedMax))")
         var problems: [String] = []
         while try rows.step() { problems.append(rows.text()) }
         guard problems == ["ok"] else {
@@ -128,7 +129,7 @@ package final class ShardStore {
         }
     }
 
-    private static let faultsToldMax = 3
+    private static let problemsReportedMax = 3
 
     /// A view of the rows as they are now, to be copied while this store keeps writing. As long as
     /// it lives SQLite can't reuse the WAL, and the durable index does not rise.

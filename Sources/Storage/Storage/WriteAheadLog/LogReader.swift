@@ -39,7 +39,7 @@ package struct LogReader<D: Disk>: EntrySource {
         disk: D, directory: String, identity: NodeIdentity?, after old: SegmentNumber? = nil
     ) throws(WALError) {
         var recovery = LogRecovery(disk: disk, directory: directory, identity: identity)
-        var found: [LogRecovery<D>.Found] = []
+        var found: [LogRecovery<D>.OpenSegment] = []
         var damage: WALError?
         do {
             try recovery.findSegments(after: old, into: &found)

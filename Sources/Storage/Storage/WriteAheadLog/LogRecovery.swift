@@ -20,7 +20,7 @@ import Wire
 
 struct LogRecovery<D: Disk> {
     /// A segment's open file and its valid header.
-    struct Found {
+    struct OpenSegment {
         var header: SegmentHeader
         var file: FileHandle
     }
@@ -54,7 +54,7 @@ struct LogRecovery<D: Disk> {
     /// Finds all segments after `old`, oldest first, without a gap. If it throws, `found` has the
     /// segments before the faulty one.
     mutating func findSegments(
-        after old: SegmentNumber? = nil, into found: inout [Found]
+        after old: SegmentNumber? = nil, into found: inout [OpenSegment]
     ) throws(WALError) {
         for number in try segmentNumbers() where old.map({ $0 < number }) ?? true {
             let file = try onDisk { () throws(DiskError) in
@@ -67,7 +67,7 @@ struct LogRecovery<D: Disk> {
                     throw .damaged(number, offset: 0, .previousSegmentMissing)
                 }
                 identity = header.identity
-                found.append(Found(header: header, file: file))
+                found.append(OpenSegment(header: header, file: file))
             } catch {
                 disk.close(file)
                 throw error
@@ -95,7 +95,7 @@ struct LogRecovery<D: Disk> {
     /// that the log can't begin with, and the scan starts again at the next. If this throws, the
     /// scan has everything before the damage.
     mutating func scan(
-        _ found: [Found], into scan: inout LogScan
+        _ found: [OpenSegment], into scan: inout LogScan
     ) throws(WALError) -> Newest {
         for oldest in found.indices {
             scan = LogScan(oldest: found[oldest].header)
@@ -106,7 +106,7 @@ struct LogRecovery<D: Disk> {
 
     /// Nil when the log can't begin with the first of these segments.
     private mutating func read(
-        _ found: ArraySlice<Found>, into scan: inout LogScan
+        _ found: ArraySlice<OpenSegment>, into scan: inout LogScan
     ) throws(WALError) -> Newest? {
         for index in found.indices {
             let (header, file) = (found[index].header, found[index].file)

@@ -154,7 +154,7 @@ struct LogScan {
                 metadata.terms.append(head.position)
                 segments[current].append(
                     head.position.index,
-                    at: EntryPlace(offset: offset, dataBytes: head.data.count))
+                    at: EntryLocation(offset: offset, dataBytes: head.data.count))
             }
         }
         segments[current].end = record.end

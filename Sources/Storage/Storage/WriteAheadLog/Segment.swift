@@ -11,7 +11,7 @@ struct Segment {
     /// The index of the first live entry here, that of `entries[0]`.
     private(set) var first: LogIndex
     /// The location of each live entry. All other entries in this file are truncated.
-    private(set) var entries: [EntryPlace] = []
+    private(set) var entries: [EntryLocation] = []
     /// Whether `base` is an entry of the log. A truncation at or below it, in this segment or a
     /// later one, makes this false for good. The log then can't begin here.
     private(set) var baseIsLive = true
@@ -28,7 +28,7 @@ struct Segment {
     /// The index after the last live entry.
     var endIndex: LogIndex { first.advanced(by: entries.count) }
 
-    mutating func append(_ index: LogIndex, at location: EntryPlace) {
+    mutating func append(_ index: LogIndex, at location: EntryLocation) {
         if entries.isEmpty { first = index }
         invariant(index == endIndex, "entry \(index) after \(endIndex) in \(number)")
         entries.append(location)
@@ -43,7 +43,7 @@ struct Segment {
 }
 
 /// Where an entry's record starts, and how much data the entry has, in 8 bytes.
-struct EntryPlace {
+struct EntryLocation {
     var offset: UInt32
     var dataBytes: UInt32
 

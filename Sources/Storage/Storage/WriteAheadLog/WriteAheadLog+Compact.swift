@@ -21,21 +21,21 @@ extension WriteAheadLog {
     /// - Parameters:
     ///   - targetIndex: entries up to here are always removed.
     ///   - safeIndex: entries up to here are removed while the log has more than `bytesMax` bytes.
-    package mutating func cut(
-        shouldGo: LogIndex, mayGo: LogIndex, bytesMax: Int
+    package mutating func compact(
+        targetIndex: LogIndex, safeIndex: LogIndex, bytesMax: Int
     ) throws(WALError) {
-        var oldest = beginning(after: shouldGo) ?? 0
+        var oldest = beginning(after: targetIndex) ?? 0
         var kept = segments[oldest...].reduce(0) { $0 + $1.end }
         while kept > bytesMax,
             let next = segments.indices[(oldest + 1)...].first(where: mayBegin),
-            segments[next].base.index <= mayGo
+            segments[next].base.index <= safeIndex
         {
             kept -= segments[oldest..<next].reduce(0) { $0 + $1.end }
             oldest = next
         }
         guard oldest > 0 else { return try requireRunning() }
         try stoppingOnFailure { (log) throws(WALError) in
-            defer { log.metadata.terms.cut(to: log.segments[0].base) }
+            defer { log.metadata.terms.compact(to: log.segments[0].base) }
             for _ in 0..<oldest { try log.removeOldest() }
         }
     }

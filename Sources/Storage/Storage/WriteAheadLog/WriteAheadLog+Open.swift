@@ -64,7 +64,7 @@ extension WriteAheadLog {
     ) throws(WALError) -> (log: WriteAheadLog, restored: RestoredLog) {
         var recovery = LogRecovery(disk: disk, directory: directory, identity: identity)
         defer { disk = recovery.disk }
-        var found: [LogRecovery<D>.Found] = []
+        var found: [LogRecovery<D>.OpenSegment] = []
         do throws(WALError) {
             try recovery.findSegments(after: old?.last, into: &found)
             var scan = LogScan(oldest: found[0].header)

@@ -21,7 +21,7 @@ extension WriteAheadLog {
         var budget = bytesMax
         while let window = window(from: next, bytesMax: budget, mustAdvance: entries.isEmpty) {
             try read(window, into: &entries)
-            next = next.advanced(by: window.places.count)
+            next = next.advanced(by: window.locations.count)
             budget -= window.range.count
         }
         return entries
@@ -31,7 +31,7 @@ extension WriteAheadLog {
     private struct Window {
         var segment: Int
         var first: LogIndex
-        var places: ArraySlice<EntryPlace>
+        var locations: ArraySlice<EntryLocation>
         /// From the first record's start to the last one's end.
         var range: Range<Int>
     }
@@ -51,7 +51,7 @@ extension WriteAheadLog {
             end += 1
         }
         return Window(
-            segment: holder, first: index, places: segment.entries[start..<end], range: range)
+            segment: holder, first: index, locations: segment.entries[start..<end], range: range)
     }
 
     private mutating func read(
@@ -67,7 +67,7 @@ extension WriteAheadLog {
             throw .unreadable(segment.number, error)
         }
         var index = window.first
-        for location in window.places {
+        for location in window.locations {
             let record = LogRecord.decode(
                 bytes, at: location.range.lowerBound - window.range.lowerBound, in: segment.number,
                 seed: seed)

@@ -235,7 +235,7 @@ package struct WriteAheadLog<D: Disk> {
         let current = segments.count - 1
         segments[current].append(
             entry.index,
-            at: EntryPlace(
+            at: EntryLocation(
                 offset: segments[current].end - bytes, dataBytes: entry.data.count))
     }
 

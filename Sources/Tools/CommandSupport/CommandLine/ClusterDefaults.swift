@@ -33,11 +33,12 @@ package struct ClusterDefaults {
     mutating func arguments(
         for command: Subcommand, options: Set<String>, words: [String]
     ) -> [String] {
-        let hasURLWord = command.words.first?.variable == .url && words.count >= command.words.count
+        let hasURLWord =
+            command.positionals.first?.variable == .url && words.count >= command.positionals.count
         let ownURL = (values[.url] ?? Parameter.defaultURL).withoutTrailingSlashes
         // `draw check` and `ballot check` take a URL and an event. The URL may be somebody else's
         // shop, which must not get the key.
-        if hasURLWord, command.words.count > 1, words[0].withoutTrailingSlashes != ownURL {
+        if hasURLWord, command.positionals.count > 1, words[0].withoutTrailingSlashes != ownURL {
             return []
         }
         return command.parameters.compactMap { parameter in

@@ -57,7 +57,7 @@ package struct CommandTree {
             // `run` answers this one, because it needs the whole tree.
             Subcommand(
                 "help", "print the help of a command or a topic",
-                parameters: [.word("[COMMAND…]")], examples: ["\(name) help commands"]
+                parameters: [.positional("[COMMAND…]")], examples: ["\(name) help commands"]
             ) { _ in ExitCode.success },
         ]
         (self.name, self.title, self.groups) = (name, title, groups + [Group("other", builtIn)])

@@ -56,7 +56,8 @@ extension Subcommand {
         if !isOption, wordCount == 0, !verbs.isEmpty {
             return verbs.map(\.candidate).filter { $0.hasPrefix(word) }
         }
-        let next = words.dropFirst(wordCount).first ?? words.last { $0.label.contains("…") }
+        let next =
+            positionals.dropFirst(wordCount).first ?? positionals.last { $0.label.contains("…") }
         if !isOption, let next { return next.completions(of: word) }
         guard !areOptionsOver else { return [] }
         return (options + [.option("--help", "print the help")])
@@ -69,10 +70,12 @@ extension Subcommand {
         Subcommand(
             "completion", "print the script with which a shell completes commands",
             description: "The package installs these scripts for you.",
-            parameters: [.word("SHELL", "your shell").choices(Shell.allCases.map(\.rawValue))],
+            parameters: [
+                .positional("SHELL", "your shell").choices(Shell.allCases.map(\.rawValue))
+            ],
             examples: ["\(program) completion fish > ~/.config/fish/completions/\(program).fish"]
         ) { arguments in
-            guard let shell = Shell(rawValue: arguments.words[0]) else {
+            guard let shell = Shell(rawValue: arguments.positionals[0]) else {
                 throw UsageError("SHELL must be bash, zsh or fish")
             }
             writeToStandardOutput(shell.script(for: program) + "\n")

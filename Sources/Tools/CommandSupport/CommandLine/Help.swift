@@ -7,15 +7,16 @@ extension Subcommand {
         let required = parameters.filter(\.isRequired).map(\.label)
         let rest = visibleOptions.count > required.count ? ["[OPTIONS]"] : []
         let own =
-            forms.isEmpty ? [(words.map(\.label) + required + rest).joined(separator: " ")] : forms
+            forms.isEmpty
+            ? [(positionals.map(\.label) + required + rest).joined(separator: " ")] : forms
         let usages = (action == nil ? [] : own) + (verbs.isEmpty ? [] : ["COMMAND [OPTIONS]"])
         let list = verbs.map {
-            (([$0.name] + $0.words.map(\.label)).joined(separator: " "), $0.summary)
+            (([$0.name] + $0.positionals.map(\.label)).joined(separator: " "), $0.summary)
         }
         return HelpText.page(
             "\(title): \(summary)", usages.map { "\(title) \($0)" },
             HelpText.paragraphs(description), HelpText.list("COMMANDS", list),
-            HelpText.list("ARGUMENTS", words.filter { !$0.help.isEmpty }.map(\.helpEntry)),
+            HelpText.list("ARGUMENTS", positionals.filter { !$0.help.isEmpty }.map(\.helpEntry)),
             HelpText.list("OPTIONS", visibleOptions.map(\.helpEntry)),
             HelpText.examples(examples + verbs.prefix(3).compactMap(\.examples.first)),
             verbs.isEmpty ? "" : "For a command's options, use `\(title) COMMAND --help`.\n")

@@ -31,7 +31,7 @@ package struct Parameter: Sendable {
 
     /// A positional argument. `[SEAT]` is optional, and `SEAT…` may be repeated. The placeholders
     /// `FILE` and `DIR` imply their kinds, here and in an option.
-    package static func word(_ placeholder: String, _ help: String...) -> Parameter {
+    package static func positional(_ placeholder: String, _ help: String...) -> Parameter {
         Parameter(nil, placeholder, help)
     }
 
@@ -89,8 +89,8 @@ extension Parameter {
     }
 
     /// A command's first argument, if that is the cluster's address.
-    package static func urlWord(_ help: String) -> Parameter {
-        word("URL", "\(help); HOLDFAST_URL by default").with { $0.variable = .url }
+    package static func positionalURL(_ help: String) -> Parameter {
+        positional("URL", "\(help); HOLDFAST_URL by default").with { $0.variable = .url }
     }
 
     private static func urlOption(_ note: String) -> Parameter {

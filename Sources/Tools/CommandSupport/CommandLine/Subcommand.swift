@@ -54,7 +54,7 @@ package struct Subcommand {
         }
     }
 
-    var words: [Parameter] { parameters.filter { $0.name == nil } }
+    var positionals: [Parameter] { parameters.filter { $0.name == nil } }
     var visibleOptions: [Parameter] { parameters.filter { $0.name != nil && !$0.isHidden } }
 
     package var syntax: CommandSyntax {
@@ -62,7 +62,7 @@ package struct Subcommand {
             Set(parameters.filter(isWanted).compactMap(\.name))
         }
         return CommandSyntax(
-            words: words.map(\.label), options: names { $0.placeholder != nil },
+            positionals: positionals.map(\.label), options: names { $0.placeholder != nil },
             repeatable: names(\.isRepeatable), flags: names { $0.placeholder == nil })
     }
 
@@ -89,7 +89,7 @@ package struct Subcommand {
             if command.isService { writeToStandardError(defaults.takeNotes()) }
             return try action(parsed)
         } catch {
-            let isMisuse = error is UsageError || (error as? CommandFailure)?.isMisuse == true
+            let isMisuse = error is UsageError || (error as? CommandError)?.isMisuse == true
             let advice = isMisuse ? "; see `\(title) --help`" : ""
             let keyFileNote = defaults.keyFileNote(after: "\(error)")
             let notes = defaults.takeNotes(misuse: isMisuse ? "\(error)" : nil) + keyFileNote
@@ -136,7 +136,8 @@ package struct Subcommand {
         _ arguments: [String], _ defaults: inout ClusterDefaults
     ) throws(UsageError) -> ParsedArguments {
         let (syntax, options) = (syntax, Set(parameters.compactMap(\.name)))
-        var reader = CommandLineReader<UsageError>(arguments, words: ["[WORD…]"], options: options)
+        var reader = CommandLineReader<UsageError>(
+            arguments, positionals: ["[WORD…]"], options: options)
         var given: Set<String> = []
         while let option = try reader.next() {
             guard options.contains(option) else {
@@ -147,15 +148,15 @@ package struct Subcommand {
             if syntax.options.contains(option) { _ = try reader.value() }
             given.insert(option)
         }
-        if reader.words.count > words.count, let word = reader.words.first,
+        if reader.positionals.count > positionals.count, let word = reader.positionals.first,
             let meant = suggestion(for: word, among: verbs.map(\.name))
         {
             throw UsageError("\(word): unknown command\(meant)")
         }
-        let added = defaults.arguments(for: self, options: given, words: reader.words)
+        let added = defaults.arguments(for: self, options: given, words: reader.positionals)
         let parsed = try ParsedArguments(added + arguments, syntax)
         for name in parameters.filter(\.isRequired).compactMap(\.name) {
-            _ = try parsed.needed(name)
+            _ = try parsed.required(name)
         }
         return parsed
     }

@@ -39,7 +39,7 @@ package enum BackupCommand {
                 "URL --to FILE [--replace] [OPTIONS]",
             ], description: description,
             parameters: [
-                .urlWord("a node's address, or with --follow several"),
+                .positionalURL("a node's address, or with --follow several"),
                 .option("--follow DIR", "the backup folder, which is created if necessary"),
                 .option(
                     "--keep-days DAYS",
@@ -78,7 +78,7 @@ package enum BackupCommand {
         }
     }
 
-    private static func url(_ text: String) throws(CommandFailure) -> String {
+    private static func url(_ text: String) throws(CommandError) -> String {
         guard HTTPURL(text.withoutTrailingSlashes) != nil else {
             throw .misused("\(text) is not a node's URL such as http://host:port")
         }
@@ -86,7 +86,7 @@ package enum BackupCommand {
     }
 
     static func nodes(in arguments: ParsedArguments) throws -> [String] {
-        try arguments.words[0].split(separator: ",", omittingEmptySubsequences: false)
+        try arguments.positionals[0].split(separator: ",", omittingEmptySubsequences: false)
             .map { try url($0.filter { !$0.isWhitespace }) }
     }
 
@@ -102,7 +102,7 @@ package enum BackupCommand {
             $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0))
         }
         guard isPlain, 1...64 ~= name.count else {
-            throw CommandFailure.misused("--machine needs 1 to 64 letters, digits, - or _")
+            throw CommandError.misused("--machine needs 1 to 64 letters, digits, - or _")
         }
         return name
     }
@@ -111,7 +111,7 @@ package enum BackupCommand {
         into folder: String, _ arguments: ParsedArguments, _ rate: Int?
     ) throws {
         guard !arguments.hasAny(["--to"]), !arguments.has("--replace") else {
-            throw CommandFailure.misused("--follow can't be combined with --to or --replace")
+            throw CommandError.misused("--follow can't be combined with --to or --replace")
         }
         let (urls, days) = (try nodes(in: arguments), try keepDays(in: arguments))
         try Tunnel.requireLibrary(for: urls)
@@ -120,7 +120,7 @@ package enum BackupCommand {
         }
         let health = MachineReporter(
             .backup, folder, on: try machine(in: arguments), to: urls, keyFile: arguments.keyFile)
-        try health.accompany {
+        try health.reportWhileRunning {
             var daemon = try BackupDaemon(
                 urls, into: folder, keyFile: arguments.keyFile, keepDays: days, bytesPerSecond: rate
             )
@@ -129,12 +129,12 @@ package enum BackupCommand {
     }
 
     private static func save(_ arguments: ParsedArguments, _ rate: Int?) throws {
-        let url = try url(arguments.words[0])
+        let url = try url(arguments.positionals[0])
         guard let file = arguments.value("--to") else {
-            throw CommandFailure.misused("--to FILE is missing, or else --follow DIR")
+            throw CommandError.misused("--to FILE is missing, or else --follow DIR")
         }
         for option in ["--keep-days", "--machine"] where arguments.hasAny([option]) {
-            throw CommandFailure.misused("\(option) needs --follow")
+            throw CommandError.misused("\(option) needs --follow")
         }
         let download = try BackupDownload(
             from: url, to: file, mayReplace: arguments.has("--replace"), bytesPerSecond: rate)

@@ -12,7 +12,7 @@ import SystemIO
 /// The daemon also checks the folder in the background, takes a new snapshot if a file is damaged,
 /// and removes old files. An *incident* is a problem that it reports to the nodes' `GET /health`.
 struct BackupDaemon: ~Copyable {
-    private typealias Download = Result<SnapshotManifest, CommandFailure>
+    private typealias Download = Result<SnapshotManifest, CommandError>
 
     private var folder: FolderWriter
     private let nodes: LogNodes
@@ -29,7 +29,7 @@ struct BackupDaemon: ~Copyable {
     private var snapshotIncident: String?
     /// When this run last added a snapshot. The log's clock may differ from this machine's.
     private var snapshotAt = WallTime.zero
-    private var tidiesAt = MonotonicTime.zero
+    private var nextCleanupAt = MonotonicTime.zero
     /// How many answers since the last new entry have said that the next entry is compacted away.
     private var goneCount = 0
 
@@ -62,8 +62,8 @@ struct BackupDaemon: ~Copyable {
             try finishDownload()
             let bytes = try copyPage()
             if bytes != nil {
-                try tidy()
-                health.note(nodes.incident ?? snapshotIncident)
+                try removeOldFiles()
+                health.record(nodes.incident ?? snapshotIncident)
             }
             let pause = bytes ?? 0 >= Self.backlogBytes ? Self.backlogPause : Self.pause
             SystemClock.sleep(until: SystemClock.monotonicNow() + pause)
@@ -151,7 +151,7 @@ struct BackupDaemon: ~Copyable {
         // spares and wait, in case it is the copying that makes the node silent.
         let spares = failedDownloads == 0 ? nodes.answering : []
         let thread = try Thread.start(name: "holdfast-snap") {
-            do throws(CommandFailure) {
+            do throws(CommandError) {
                 let download = try BackupDownload(
                     from: url, to: file, mayReplace: true, bytesPerSecond: rate)
                 let client = try ClusterClient(keyFile: keyFile)
@@ -159,7 +159,7 @@ struct BackupDaemon: ~Copyable {
                 let manifest = try download.run(client)
                 // Without a leader, a node also sends entries that may never be committed.
                 guard download.committed == nil, manifest.cluster == cluster else {
-                    throw CommandFailure.ofNode(
+                    throw CommandError.nodeUnavailable(
                         "no leader of the folder's cluster has confirmed it")
                 }
                 _ = result.offer(.success(manifest))
@@ -181,13 +181,13 @@ struct BackupDaemon: ~Copyable {
             try folder.addSnapshot(done.file, manifest, from: source)
             report("saved a snapshot of \(manifest.summary)")
             (snapshotIncident, failedDownloads) = (nil, 0)
-            (snapshotAt, tidiesAt) = (SystemClock.wallNow(), .zero)
+            (snapshotAt, nextCleanupAt) = (SystemClock.wallNow(), .zero)
         case .failure(let failure):
             // Each attempt makes a node copy all its files, so long attempts are repeated rarely.
             let now = SystemClock.monotonicNow()
             // Four times the attempt's duration, in seconds.
             let effort = min(now.milliseconds(since: downloadBeganAt).rawValue / 250, 256)
-            let hasSpare = failure.isOfNode && failedDownloads == 0 && nodes.count > 1
+            let hasSpare = failure.isNodeUnavailable && failedDownloads == 0 && nodes.count > 1
             let seconds = hasSpare ? 0 : max(Int64(1) << min(failedDownloads, 5), effort)
             report("the snapshot failed: \(failure.reason); retrying in \(seconds) s", as: .error)
             mayDownloadAt = now + .seconds(seconds)
@@ -200,9 +200,9 @@ struct BackupDaemon: ~Copyable {
     }
 
     /// Removes old files, but only while the newest snapshot is known to be good.
-    private mutating func tidy() throws {
+    private mutating func removeOldFiles() throws {
         let start = SystemClock.monotonicNow()
-        guard start >= tidiesAt, survey.hasPassed, !survey.isRunning else { return }
+        guard start >= nextCleanupAt, survey.hasPassed, !survey.isRunning else { return }
         let own = SystemClock.wallNow()
         let now = Instant(monotonic: start, wall: min(own, nodes.clock ?? own))
         var retention = retention
@@ -210,7 +210,7 @@ struct BackupDaemon: ~Copyable {
         self.retention = retention
         // Run less often if this took long. A month has tens of thousands of files, and the log
         // isn't copied while they are listed.
-        tidiesAt =
+        nextCleanupAt =
             start + .seconds(10 + SystemClock.monotonicNow().milliseconds(since: start).rawValue)
     }
 }
@@ -233,7 +233,7 @@ struct Retention {
     /// A reading of the wall clock that is still on probation, and when it was taken.
     private var claim: (time: WallTime, madeAt: MonotonicTime)?
     /// Gaps before this time are trusted.
-    private var believed = WallTime.zero
+    private var trustedUntil = WallTime.zero
 
     init(days: Int) { kept = Milliseconds(Int64(days) * Self.day.rawValue) }
 
@@ -241,13 +241,13 @@ struct Retention {
     /// - Parameter snapshots: their times, oldest first.
     mutating func horizon(snapshots: [WallTime], at now: Instant) -> WallTime {
         if claim.map({ now.monotonic >= $0.madeAt + Self.probation }) ?? true {
-            believed = claim.map { $0.time + Self.probation } ?? .zero
+            trustedUntil = claim.map { $0.time + Self.probation } ?? .zero
             claim = (now.wall, now.monotonic)
         }
         // A cluster's first snapshot may have no time.
         let times = snapshots.filter { $0 > .zero && $0 < now.wall } + [now.wall]
         let doubted = zip(times, times.dropFirst()).reduce(Milliseconds.zero) { sum, step in
-            sum + max(.zero, step.1 - max(step.0, believed) - Self.stepMax)
+            sum + max(.zero, step.1 - max(step.0, trustedUntil) - Self.stepMax)
         }
         return now.wall + (.zero - kept - (kept == .zero ? .zero : doubted))
     }

@@ -16,7 +16,7 @@ final class BackupDownload {
     private let draft: String
     private var disk = PosixDisk()
     private var target: FileHandle?
-    private var pace: Pace?
+    private var pace: Pacer?
     private(set) var received = 0
     private var lastProgressAt = SystemClock.monotonicNow()
     private var failure: DiskError?
@@ -30,11 +30,11 @@ final class BackupDownload {
 
     init(
         from url: String, to file: String, mayReplace: Bool, bytesPerSecond: Int?
-    ) throws(CommandFailure) {
+    ) throws(CommandError) {
         self.url = url
         self.file = file
         self.mayReplace = mayReplace
-        pace = bytesPerSecond.map { Pace(bytesPerSecond: $0) }
+        pace = bytesPerSecond.map { Pacer(bytesPerSecond: $0) }
         let names = file.split(separator: "/", omittingEmptySubsequences: false)
         folder = names.count == 1 ? "." : names.dropLast().joined(separator: "/") + "/"
         var random = SecureRandom()
@@ -43,13 +43,13 @@ final class BackupDownload {
         try checkExistingFile()
     }
 
-    func run(_ client: ClusterClient) throws(CommandFailure) -> SnapshotManifest {
+    func run(_ client: ClusterClient) throws(CommandError) -> SnapshotManifest {
         do throws(DiskError) {
             target = try disk.open(draft, mode: .create)
         } catch {
-            throw CommandFailure("\(error)")
+            throw CommandError("\(error)")
         }
-        do throws(CommandFailure) {
+        do throws(CommandError) {
             say("the node is copying its data")
             try client.stream("\(url)/cluster/backup", silence: Self.silence) {
                 self.take($1, of: $0)
@@ -75,7 +75,7 @@ final class BackupDownload {
         }
         received += piece.count
         reportProgress(head)
-        pace?.moved(piece.count, at: SystemClock.monotonicNow())
+        pace?.record(piece.count, at: SystemClock.monotonicNow())
         if let pace { SystemClock.sleep(until: pace.dueAt) }
         return .more
     }
@@ -90,7 +90,7 @@ final class BackupDownload {
     }
 
     /// Checks the archive, and only then gives the file its final name.
-    private func finish() throws(CommandFailure) -> SnapshotManifest {
+    private func finish() throws(CommandError) -> SnapshotManifest {
         do {
             if let failure { throw failure }
             if let target = target.take() {
@@ -103,16 +103,16 @@ final class BackupDownload {
             try disk.rename(draft, to: file)
             try disk.sync(directory: folder)
             return backup.manifest
-        } catch let error as CommandFailure {
+        } catch let error as CommandError {
             throw error
         } catch {
-            throw CommandFailure("\(error)")
+            throw CommandError("\(error)")
         }
     }
 
-    private func checkExistingFile() throws(CommandFailure) {
+    private func checkExistingFile() throws(CommandError) {
         guard !mayReplace, FileSystem.exists(file) else { return }
-        throw CommandFailure(
+        throw CommandError(
             "\(file) already exists; choose another name or use --replace")
     }
 

@@ -42,7 +42,7 @@ struct FolderWriter: ~Copyable {
     /// Creates the folder if necessary. Call `findEnd` next.
     init(_ path: String) throws {
         guard !FileSystem.exists(DirectoryLayout(path).identityFile) else {
-            throw CommandFailure("\(path) is a node's directory; choose another folder")
+            throw CommandError("\(path) is a node's directory; choose another folder")
         }
         var disk = PosixDisk()
         try disk.makeDirectory(path)

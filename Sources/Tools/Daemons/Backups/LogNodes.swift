@@ -35,7 +35,7 @@ final class LogNodes {
     private static let silenceTimeoutMax = Milliseconds.seconds(10)
     private static let pageBytesMax = 1 << 20
 
-    init(_ urls: [String], keyFile: String?) throws(CommandFailure) {
+    init(_ urls: [String], keyFile: String?) throws(CommandError) {
         for url in urls {
             nodes.append(Node(url: url, client: try ClusterClient(keyFile: keyFile)))
         }
@@ -49,8 +49,8 @@ final class LogNodes {
     /// Set if one of the addresses leads to another log, which is then not backed up.
     var incident: String? { nodes.filter(\.isForeign).compactMap(\.failure).min() }
 
-    static func divergence(of url: String) -> CommandFailure {
-        var failure = CommandFailure(
+    static func divergence(of url: String) -> CommandError {
+        var failure = CommandError(
             "\(url) has another log than the folder, because it belongs to another cluster or "
                 + "group, was restored, or had its disk rolled back. Keep the folder, because it "
                 + "may have sales that the node lacks, and use an empty one for this node")
@@ -77,13 +77,13 @@ final class LogNodes {
     /// - Returns: nil if the node has failed.
     func page(
         _ query: String, of source: LogSource?
-    ) throws(CommandFailure) -> (page: LogFile, url: String)? {
+    ) throws(CommandError) -> (page: LogFile, url: String)? {
         let start = SystemClock.monotonicNow()
         var node = nodes.remove(at: nodes.firstIndex { $0.restsUntil <= start } ?? 0)
         defer { nodes.append(node) }
         node.client.nodes = answering
         var elapsed: Int64 { SystemClock.monotonicNow().milliseconds(since: start).rawValue }
-        do throws(CommandFailure) {
+        do throws(CommandError) {
             let page = try fetch(query, from: node)
             guard page.source == source ?? page.source else { throw Self.divergence(of: node.url) }
             node.isForeign = false
@@ -109,9 +109,9 @@ final class LogNodes {
         }
     }
 
-    private func fetch(_ query: String, from node: Node) throws(CommandFailure) -> LogFile {
+    private func fetch(_ query: String, from node: Node) throws(CommandError) -> LogFile {
         var bytes: [UInt8] = []
-        do throws(CommandFailure) {
+        do throws(CommandError) {
             try node.client.stream("\(node.url)/cluster/log?\(query)", silence: silenceTimeout) {
                 bytes += $1
                 self.clock = $0.fields.text("holdfast-clock-ms").flatMap { Int64($0) }
@@ -119,12 +119,12 @@ final class LogNodes {
                 return bytes.count <= Self.pageBytesMax ? .more : .enough
             }
         } catch  where error.problem == .notFound {
-            throw CommandFailure("\(node.url) runs a version that can't be followed; upgrade it")
+            throw CommandError("\(node.url) runs a version that can't be followed; upgrade it")
         } catch  where error.problem == .revisionMismatch {
             throw Self.divergence(of: node.url)
         }
         guard let page = LogFile(bytes), page.ending == .complete else {
-            throw CommandFailure("\(node.url) didn't answer with a page of its log")
+            throw CommandError("\(node.url) didn't answer with a page of its log")
         }
         return page
     }

@@ -23,7 +23,7 @@ final class ChangeReader {
     static let pageChangesMax = 100
 
     init(_ arguments: ParsedArguments) throws {
-        keyFile = try arguments.needed("--key-file")
+        keyFile = try arguments.required("--key-file")
         var nodes = arguments.values("--url").map(\.withoutTrailingSlashes)
         if nodes.isEmpty { nodes = [arguments.url] }
         if let node = nodes.first(where: { HTTPURL($0) == nil }) {
@@ -49,7 +49,7 @@ final class ChangeReader {
     /// - Returns: nil if the cluster can't continue from the cursor.
     func page(
         after cursor: ChangeCursor, waits: Bool = true, limit: Int? = nil
-    ) throws(CommandFailure) -> ChangePage? {
+    ) throws(CommandError) -> ChangePage? {
         let query: [String] =
             switch cursor {
             case .oldest, .first: []
@@ -64,18 +64,18 @@ final class ChangeReader {
 
     /// The cursor for the moment that was restored. Nil if the cluster wasn't restored since this
     /// cursor, or has forgotten the changes after that moment.
-    func restoredMoment(before cursor: ChangeCursor) throws(CommandFailure) -> String? {
+    func restoredMoment(before cursor: ChangeCursor) throws(CommandError) -> String? {
         try page(["after=\(percentEncoded(cursor.end ?? "latest"))", "rewind=restore"])?.next
     }
 
-    private func page(_ parameters: [String]) throws(CommandFailure) -> ChangePage? {
+    private func page(_ parameters: [String]) throws(CommandError) -> ChangePage? {
         let query = (parameters + (group.map { ["group=\($0)"] } ?? [])).joined(separator: "&")
         let path = query.isEmpty ? "/changes" : "/changes?\(query)"
         return try read(path, "a list of changes", unless: ["changes_gone"]) { ChangePage($0) }
     }
 
     /// The thing as it is now. Nil if the cluster no longer has it.
-    func document(_ path: String) throws(CommandFailure) -> JSONValue? {
+    func document(_ path: String) throws(CommandError) -> JSONValue? {
         try read(
             "\(path)\(path.contains("?") ? "&" : "?")consistency=linearizable", "a document",
             unless: ["not_found", "event_archived"]
@@ -87,14 +87,14 @@ final class ChangeReader {
     func read<Value>(
         _ path: String, _ wanted: String, unless problemCodes: [String],
         _ parse: (JSONValue?) -> Value?
-    ) throws(CommandFailure) -> Value? {
+    ) throws(CommandError) -> Value? {
         var failures = 0
         while true {
             let call = ClusterClient.Call(
                 method: .get, url: nodes[0] + path, bodyBytesMax: Self.answerBytesMax,
-                returned: problemCodes.contains("not_found") ? [404, 410] : [410])
+                handledStatuses: problemCodes.contains("not_found") ? [404, 410] : [410])
             var reason = "\(nodes[0]) didn't answer with \(wanted)"
-            do throws(CommandFailure) {
+            do throws(CommandError) {
                 let document = try client.answer(to: call).document
                 if problemCodes.contains(document?["code"]?.text ?? "") { return nil }
                 if let value = parse(document) {

@@ -62,8 +62,8 @@ final class CursorFile {
     private let advice: String
 
     /// The error if the cluster no longer has the changes after the cursor.
-    var gap: CommandFailure {
-        CommandFailure(
+    var gap: CommandError {
+        CommandError(
             "the cluster can't continue from the cursor. It has forgotten changes that were not "
                 + "delivered, was restored from an older backup, or is a different cluster. "
                 + advice)
@@ -95,7 +95,7 @@ final class CursorFile {
             cursor = ChangeCursor(line: String(decoding: try readFile(path), as: UTF8.self))
         }
         guard let cursor else {
-            throw CommandFailure(
+            throw CommandError(
                 "\(path) is damaged, or is not a cursor file. \(advice(path))")
         }
         self.path = path
@@ -104,13 +104,13 @@ final class CursorFile {
         self.advice = advice(path)
     }
 
-    private static func lock(_ path: String) throws(CommandFailure) -> DirectoryLock {
+    private static func lock(_ path: String) throws(CommandError) -> DirectoryLock {
         do throws(DirectoryLockError) {
             return try DirectoryLock(file: "\(path).lock")
         } catch {
-            guard case .held(_, let holder) = error else { throw CommandFailure("\(error)") }
+            guard case .held(_, let holder) = error else { throw CommandError("\(error)") }
             let user = holder.map { "process \($0)" } ?? "another process"
-            throw CommandFailure(
+            throw CommandError(
                 "\(user) already uses \(path); each copy needs its own cursor file")
         }
     }

@@ -7,10 +7,10 @@ import Primitives
 /// Reads from the cluster what the mail daemon needs to write a letter: the order, the orders that
 /// exchanges link it to, and their shows. The result is the `Facts` for one job (a letter that is
 /// due).
-final class Lookup {
+final class FactsReader {
     /// The document at a path. Nil if the cluster has forgotten it.
     private let read: (String) throws -> JSONValue?
-    private let sender: Correspondent
+    private let sender: MailSender
     private let languages: Languages
     /// A cache of venues by their ids, because a stadium's document has megabytes.
     private var venues: [String: Show.Venue] = [:]
@@ -21,7 +21,7 @@ final class Lookup {
     private static let linkedOrdersMax = 200
 
     init(
-        _ sender: Correspondent, _ languages: Languages,
+        _ sender: MailSender, _ languages: Languages,
         read: @escaping (String) throws -> JSONValue?
     ) {
         (self.read, self.sender, self.languages) = (read, sender, languages)
@@ -32,7 +32,7 @@ final class Lookup {
     func beginIteration() { (venues, shops) = ([:], [:]) }
 
     /// - Parameter unsent: the jobs about an order that are still to be sent.
-    func facts(for job: Notice, starts: [String: KnownStart], unsent: (String) -> [Notice])
+    func facts(for job: MailJob, starts: [String: KnownStart], unsent: (String) -> [MailJob])
         throws -> Facts
     {
         var facts = Facts()
@@ -82,8 +82,8 @@ final class Lookup {
 
     /// Turns a job about a whole show into one job for each order that it concerns, and passes
     /// these to `take` in batches.
-    func address(_ job: Notice, _ take: ([Notice]) throws -> Void) throws {
-        for status in job.audience {
+    func expandToOrders(_ job: MailJob, _ take: ([MailJob]) throws -> Void) throws {
+        for status in job.affectedStatuses {
             try readOrders(of: job.event, query: "status=\(status.rawValue)") {
                 try take($0.compactMap(job.addressed))
             }

@@ -32,7 +32,8 @@ struct KnownStartsFile {
             guard fields.count >= 3, let time = Int64(fields[1]), 0..<(1 << 48) ~= time
             else { continue }
             if fields.count == 3, fields[2].count == 32, fields[2].allSatisfy(\.isHexDigit) {
-                starts[fields[0]]?.details = .init(length: Milliseconds(time), place: fields[2])
+                starts[fields[0]]?.details = .init(
+                    length: Milliseconds(time), venueDigest: fields[2])
             }
             guard fields.count == 4, ["shown", "announced"].contains(fields[3]) else { continue }
             starts[fields[0]] = KnownStart(
@@ -43,7 +44,7 @@ struct KnownStartsFile {
     }
 
     /// Saves the starts that a letter has given. They are durable when this returns.
-    mutating func note(_ given: [String: KnownStart], at now: WallTime) throws(DiskError) {
+    mutating func record(_ given: [String: KnownStart], at now: WallTime) throws(DiskError) {
         let new = given.filter { key, start in
             // Showing an announced start again must not remove its mark `announced`.
             var announced = start
@@ -71,7 +72,7 @@ struct KnownStartsFile {
 
     private static func line(key: String, start: KnownStart) -> [UInt8] {
         let state = start.isAnnounced ? "announced" : "shown"
-        let details = start.details.map { "\(key) \($0.length.rawValue) \($0.place)\n" } ?? ""
+        let details = start.details.map { "\(key) \($0.length.rawValue) \($0.venueDigest)\n" } ?? ""
         return Array("\(key) \(start.time.rawValue) \(start.zone ?? "-") \(state)\n\(details)".utf8)
     }
 }

@@ -4,7 +4,7 @@ import Primitives
 /// one pause, because providers lock an account after many failed logins.
 struct MailAccount {
     private struct Outage {
-        var failure: MailFailure
+        var failure: MailError
         let since: MonotonicTime
         var pause: Milliseconds
         var retryAt: MonotonicTime
@@ -49,12 +49,12 @@ struct MailAccount {
         return outage.map { running == 0 && now >= $0.retryAt } ?? (running < Self.connectionsMax)
     }
 
-    mutating func noteAttempt(at now: MonotonicTime) {
+    mutating func recordAttempt(at now: MonotonicTime) {
         attempts.append(now)
         if attempts.count > perMinuteMax ?? 0 { _ = attempts.popFirst() }
     }
 
-    mutating func noteSent(after duration: Milliseconds, at now: MonotonicTime) {
+    mutating func recordSuccess(after duration: Milliseconds, at now: MonotonicTime) {
         (outage, sentAt, refusals, hasEverSent) = (nil, now, [], true)
         if duration < Self.timeoutMin { timeout = Self.timeoutMin }
     }
@@ -64,7 +64,7 @@ struct MailAccount {
     /// Decides whether the account is to blame for the failure, so that all mail must wait. If
     /// other messages have gone out since this one first failed, the message is usually to blame.
     mutating func takesBlame(
-        for failure: MailFailure, of subject: String, firstFailedAt: MonotonicTime
+        for failure: MailError, of subject: String, firstFailedAt: MonotonicTime
     ) -> Bool {
         if failure.cause == .timeout { timeout = min(timeout + timeout, Self.timeoutMax) }
         switch failure.cause {
@@ -83,7 +83,7 @@ struct MailAccount {
 
     /// Begins or extends an outage, and doubles its pause.
     /// - Returns: the time until the next attempt.
-    mutating func note(_ failure: MailFailure, at now: MonotonicTime) -> Milliseconds {
+    mutating func recordOutage(_ failure: MailError, at now: MonotonicTime) -> Milliseconds {
         let pause = outage.map { min($0.pause + $0.pause, Self.pauseMax) } ?? .seconds(2)
         outage = Outage(
             failure: failure, since: outage?.since ?? now, pause: pause, retryAt: now + pause)

@@ -56,7 +56,7 @@ package enum MailCommand {
     }
 
     private static func run(_ arguments: ParsedArguments, _ pages: EmbeddedPages) throws -> Int32 {
-        guard let sender = Correspondent(typed: try arguments.needed("--from")) else {
+        guard let sender = MailSender(typed: try arguments.required("--from")) else {
             throw UsageError("--from: must be an address, or a name and <address>")
         }
         if arguments.has("--check") {
@@ -66,7 +66,7 @@ package enum MailCommand {
         exitOnStopSignals()
         _ = LocalTime.machineZone
         daemon.reader.reportOtherGroups()
-        try daemon.health.accompany { try daemon.run() }
+        try daemon.health.reportWhileRunning { try daemon.run() }
         return ExitCode.success
     }
 }
@@ -76,8 +76,8 @@ package enum MailCommand {
 enum MailCheck {
     private static let timeout = Milliseconds.seconds(60)
 
-    static func run(from sender: Correspondent, through sendmail: Sendmail) -> Int32 {
-        do throws(MailFailure) {
+    static func run(from sender: MailSender, through sendmail: Sendmail) -> Int32 {
+        do throws(MailError) {
             let message = MailMessage(testOf: sender, at: SystemClock.wallNow())
             let run = try sendmail.begin(message.bytes, timeout: timeout)
             try (run.result(within: timeout + timeout) ?? .failure(.hung)).get()
@@ -87,8 +87,8 @@ enum MailCheck {
             return ExitCode.success
         } catch {
             guard error.mayLackMailbox else {
-                writeToStandardError("error: the test message was not sent: \(error.story)\n")
-                return error.cause == .password ? MailFailure.loginExitCode : ExitCode.failure
+                writeToStandardError("error: the test message was not sent: \(error.logText)\n")
+                return error.cause == .password ? MailError.loginExitCode : ExitCode.failure
             }
             writeToStandardError(
                 "warning: no test message was sent, because \(sender.address) takes no mail. "

@@ -27,18 +27,18 @@ struct MailDaemon {
     private var outbox: Outbox
     private var account: MailAccount
     private let sendmail: Sendmail
-    private let sender: Correspondent
-    private let lookup: Lookup
+    private let sender: MailSender
+    private let lookup: FactsReader
     private let shopURL: String
     /// The path of an empty file that exists once the mail server has accepted a message.
     private let sentMark: String
     private var known: KnownStartsFile
-    private var told = Told()
+    private var sentMail = SentMailCache()
     private var pictures = QRPictures()
     private var calendarClock = CalendarClock()
 
     /// The deliveries for which `sendmail` is still running.
-    private var slow: [Notice: Delivery] = [:]
+    private var inFlight: [MailJob: Delivery] = [:]
     /// When offers were sent in the last hour, by event and address.
     private var offers: [[String]: [String: MonotonicTime]] = [:]
 
@@ -51,17 +51,17 @@ struct MailDaemon {
     /// behind the mail to a whole hall.
     private static let iterationMax = Milliseconds.seconds(2)
 
-    init(_ arguments: ParsedArguments, _ sender: Correspondent, _ languages: Languages) throws {
+    init(_ arguments: ParsedArguments, _ sender: MailSender, _ languages: Languages) throws {
         self.sender = sender
-        shopURL = try arguments.needed("--shop-url").withoutTrailingSlashes
+        shopURL = try arguments.required("--shop-url").withoutTrailingSlashes
         guard HTTPURL(shopURL) != nil else {
             throw UsageError("--shop-url: must be an http or https URL without a fragment")
         }
-        let path = try arguments.needed("--cursor-file")
+        let path = try arguments.required("--cursor-file")
         sendmail = try Sendmail(arguments)
         let perMinuteMax: Int? = try arguments.integer("--per-minute", in: 1...100_000)
         reader = try ChangeReader(arguments)
-        lookup = Lookup(sender, languages, read: reader.document)
+        lookup = FactsReader(sender, languages, read: reader.document)
         try Tunnel.requireLibrary(for: reader.nodes)
         // The outbox has the ids of orders, and these are secrets.
         FileSystem.hideNewFiles()
@@ -89,30 +89,30 @@ struct MailDaemon {
                 continue
             }
             lookup.beginIteration()
-            let jobs = page.changes.flatMap(Notice.all)
+            let jobs = page.changes.flatMap(MailJob.all)
             for job in jobs where job.isAboutWholeShow {
-                try lookup.address(job) { try outbox.add($0) }
+                try lookup.expandToOrders(job) { try outbox.add($0) }
             }
             try outbox.add(jobs.filter { !$0.isAboutWholeShow })
             try file.save(.after(page.next))
-            for (job, delivery) in slow {
+            for (job, delivery) in inFlight {
                 try settle(job, delivery.run?.result(within: .zero))
             }
             let now = SystemClock.monotonicNow()
             offers = offers.filter { $0.value.values.contains { now < $0 + .seconds(3_600) } }
-            var due = maySend ? outbox.due(at: now).filter { slow[$0] == nil }[...] : []
+            var due = maySend ? outbox.due(at: now).filter { inFlight[$0] == nil }[...] : []
             while SystemClock.monotonicNow() < now + Self.iterationMax, maySend,
                 let job = due.popFirst()
             {
                 try send(job)
             }
-            health.note(outbox.isEmpty ? nil : account.incident(at: now))
+            health.record(outbox.isEmpty ? nil : account.incident(at: now))
             if due.isEmpty || !maySend { reader.rest(after: page) }
         }
     }
 
     private var maySend: Bool {
-        account.isOpen(at: SystemClock.monotonicNow(), running: slow.count)
+        account.isOpen(at: SystemClock.monotonicNow(), running: inFlight.count)
     }
 
     private func rewindToRestore() throws -> Bool {
@@ -121,26 +121,26 @@ struct MailDaemon {
         return true
     }
 
-    private mutating func send(_ job: Notice) throws {
+    private mutating func send(_ job: MailJob) throws {
         // Wait for another letter about the order that is in flight, because what the buyer knows
         // depends on whether it arrives.
-        if job.isAboutShowChange, slow.keys.contains(where: { $0.subject == job.subject }) {
+        if job.isAboutShowChange, inFlight.keys.contains(where: { $0.subject == job.subject }) {
             return
         }
-        let facts = try lookup.facts(for: job, starts: known.starts, unsent: outbox.notices)
+        let facts = try lookup.facts(for: job, starts: known.starts, unsent: outbox.jobs)
         do {
             let writer = LetterWriter(
-                notice: job, facts: facts, told: told, shopURL: shopURL,
+                job: job, facts: facts, sentMail: sentMail, shopURL: shopURL,
                 now: SystemClock.wallNow())
             guard let letter = try writer.letter() else {
-                try known.note(writer.knownStarts(after: nil), at: SystemClock.wallNow())
+                try known.record(writer.knownStarts(after: nil), at: SystemClock.wallNow())
                 let holder = facts[job.subject]?.holder ?? Holder(facts.wish?.document ?? .null)
                 if holder.hasUnfitAddress {
                     report("\(job.name) is dropped, because no server would take its address")
                 }
                 return try outbox.remove(job)
             }
-            told.note(letter, for: job)
+            sentMail.record(letter, for: job)
             let delivery = Delivery(
                 recipient: letter.recipient,
                 orderNumber: facts[job.subject]?.document.line("number"),
@@ -153,7 +153,7 @@ struct MailDaemon {
         }
     }
 
-    private mutating func send(_ letter: Letter, for job: Notice, as delivery: Delivery) throws {
+    private mutating func send(_ letter: Letter, for job: MailJob, as delivery: Delivery) throws {
         if job.kind == .offer {
             let key = [job.event, EmailAddress.key(of: letter.recipient.text)]
             guard offers[key]?[job.id] != nil || offers[key]?.count ?? 0 < Self.offersPerHourMax
@@ -170,12 +170,12 @@ struct MailDaemon {
         // A stop between sending and removing would repeat the message.
         StopSignal.block()
         defer { StopSignal.unblock() }
-        var result: Result<Void, MailFailure>?
-        account.noteAttempt(at: SystemClock.monotonicNow())
-        slow[job] = delivery
-        do throws(MailFailure) {
+        var result: Result<Void, MailError>?
+        account.recordAttempt(at: SystemClock.monotonicNow())
+        inFlight[job] = delivery
+        do throws(MailError) {
             let run = try sendmail.begin(message.bytes, timeout: account.timeout)
-            slow[job]?.run = run
+            inFlight[job]?.run = run
             result = run.result(within: Self.sendmailWait)
         } catch {
             result = .failure(error)
@@ -185,8 +185,8 @@ struct MailDaemon {
 
     /// Records the result of a delivery: removes the job, postpones it, or pauses all mail.
     /// - Parameter result: nil if `sendmail` is still running.
-    private mutating func settle(_ job: Notice, _ result: Result<Void, MailFailure>?) throws {
-        guard let result, let delivery = slow.removeValue(forKey: job) else { return }
+    private mutating func settle(_ job: MailJob, _ result: Result<Void, MailError>?) throws {
+        guard let result, let delivery = inFlight.removeValue(forKey: job) else { return }
         let now = SystemClock.monotonicNow()
         let beganAt = delivery.run?.beganAt ?? now
         guard case .failure(let refusal) = result else {
@@ -194,17 +194,17 @@ struct MailDaemon {
                 var disk = PosixDisk()
                 disk.close(try disk.open(sentMark, mode: .create))
             }
-            try known.note(delivery.starts, at: SystemClock.wallNow())
-            account.noteSent(after: now.milliseconds(since: beganAt), at: now)
+            try known.record(delivery.starts, at: SystemClock.wallNow())
+            account.recordSuccess(after: now.milliseconds(since: beganAt), at: now)
             try outbox.remove(job)
             return report("sent \(job.name)")
         }
-        let firstFailedAt = outbox.noteFailure(of: job, at: now)
+        let firstFailedAt = outbox.recordFailure(of: job, at: now)
         let failure = refusal.considering(delivery.recipient)
         let order = delivery.orderNumber.map { " for order \($0)" } ?? ""
-        let story = "\(job.name)\(order) was not sent: \(failure.story)"
+        let story = "\(job.name)\(order) was not sent: \(failure.logText)"
         if account.takesBlame(for: failure, of: job.subject, firstFailedAt: firstFailedAt) {
-            let pause = account.note(failure, at: now)
+            let pause = account.recordOutage(failure, at: now)
             return report("\(story); all mail waits for \(pause.rawValue / 1_000) s", as: .error)
         }
         let pause = try outbox.postpone(job, for: failure.cause, at: now, SystemClock.wallNow())

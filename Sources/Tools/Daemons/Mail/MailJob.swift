@@ -7,7 +7,7 @@ import Primitives
 /// from the cluster's feed of changes, and keeps them in the outbox. A job has only ids and
 /// numbers. The address and the tickets are read when the mail is sent, so an erased address gets
 /// nothing.
-struct Notice: Hashable {
+struct MailJob: Hashable {
     enum Kind: String {
         /// A buyer on the waiting list is offered seats, or an order was confirmed.
         case offer, tickets
@@ -84,15 +84,15 @@ struct Notice: Hashable {
     var name: String { "\(id) (\(kind))" }
 }
 
-extension Notice {
+extension MailJob {
     /// The jobs that a change causes. A job about a whole show has no subject yet, and
     /// `FactsReader` later copies it for each order.
-    static func all(for change: ChangePage.Change) -> [Notice] {
+    static func all(for change: ChangePage.Change) -> [MailJob] {
         let (document, order) = (change.document, change.document["order"])
         guard let at = document.time("at"),
             let event = (order ?? document["event"])?["event_id"]?.text
         else { return [] }
-        var job = Notice(
+        var job = MailJob(
             id: change.id, kind: .tickets, event: event,
             subject: (order?["order_id"] ?? document["wish"]?["wish_id"])?.text ?? "", at: at,
             otherOrder: document["moved_to"]?.text)
@@ -127,7 +127,7 @@ extension Notice {
         return order != nil && order?["holder"]?["email"] == nil ? [] : [job]
     }
 
-    private func forRefund(in change: ChangePage.Change) -> [Notice] {
+    private func forRefund(in change: ChangePage.Change) -> [MailJob] {
         let (document, type) = (change.document, ChangeType(rawValue: change.type))
         let isDue = type == .refundDue
         let addresses = ["order", "creditor"].compactMap { document[$0]?["holder"]?["email"] }
@@ -147,11 +147,11 @@ extension Notice {
 
     /// The statuses of the orders that a job about a whole show may concern. An order can only
     /// move from the first to the second, so reading them in turn misses none.
-    var audience: [APIOrderStatus] { [.pending, isAboutShowChange ? .confirmed : .failed] }
+    var affectedStatuses: [APIOrderStatus] { [.pending, isAboutShowChange ? .confirmed : .failed] }
 
     /// A copy of this job about a whole show, for one order. Nil if the order has no address, or
     /// isn't concerned.
-    func addressed(to order: JSONValue) -> Notice? {
+    func addressed(to order: JSONValue) -> MailJob? {
         guard let id = order["order_id"]?.text, order["holder"]?["email"] != nil else { return nil }
         if kind == .lostPayLater {
             return order.isPayLater || order.isLapsedPayLaterOrder ? copy(for: id) : nil
@@ -164,7 +164,7 @@ extension Notice {
     }
 
     /// A further message about the same change.
-    private func copy(for id: String) -> Notice {
+    private func copy(for id: String) -> MailJob {
         var job = self
         job.subject = id
         job.id = "msg_\(Hex.encode(SHA256.first128(Array("\(self.id) \(id)".utf8))))"

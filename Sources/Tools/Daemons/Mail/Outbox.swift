@@ -16,8 +16,8 @@ struct Outbox {
 
     private let folder: String
     private var disk = PosixDisk()
-    private var notices: [Notice: Attempts] = [:]
-    private var bySubject: [String: [Notice]] = [:]
+    private var jobs: [MailJob: Attempts] = [:]
+    private var bySubject: [String: [MailJob]] = [:]
 
     private static let pauseSecondsMax: Int64 = 900
     /// The pauses before a permanent refusal is retried. Servers sometimes refuse by mistake, while
@@ -29,23 +29,23 @@ struct Outbox {
     init(_ folder: String) throws(DiskError) {
         self.folder = folder
         try disk.makeDirectory(folder)
-        for job in try disk.list(directory: folder).compactMap(Notice.init(fileName:)) {
-            notices[job] = Attempts()
+        for job in try disk.list(directory: folder).compactMap(MailJob.init(fileName:)) {
+            jobs[job] = Attempts()
             bySubject[job.subject, default: []].append(job)
         }
     }
 
-    var isEmpty: Bool { notices.isEmpty }
+    var isEmpty: Bool { jobs.isEmpty }
 
-    func notices(about order: String) -> [Notice] { bySubject[order] ?? [] }
+    func jobs(about order: String) -> [MailJob] { bySubject[order] ?? [] }
 
     /// The jobs are durable when this returns.
-    mutating func add(_ new: [Notice]) throws(DiskError) {
+    mutating func add(_ new: [MailJob]) throws(DiskError) {
         guard !new.isEmpty else { return }
         // An earlier version may have saved the same change under another name.
-        let known = Set(notices.keys.map(\.id))
+        let known = Set(jobs.keys.map(\.id))
         for job in new where !known.contains(job.id) {
-            notices[job] = Attempts()
+            jobs[job] = Attempts()
             bySubject[job.subject, default: []].append(job)
             disk.close(try disk.open("\(folder)/\(job.fileName)", mode: .create))
         }
@@ -53,22 +53,22 @@ struct Outbox {
     }
 
     /// The jobs to try now. First attempts come before retries, and urgent jobs before the others.
-    func due(at now: MonotonicTime) -> [Notice] {
-        func sortKey(_ job: Notice, _ attempts: Attempts) -> (Int, Int, WallTime, Int, String) {
+    func due(at now: MonotonicTime) -> [MailJob] {
+        func sortKey(_ job: MailJob, _ attempts: Attempts) -> (Int, Int, WallTime, Int, String) {
             (
                 attempts.count, job.kind.rank, job.at, job.kind == .tickets ? 0 : 1,
                 job.id
             )
         }
-        return notices.filter { $0.value.nextAt <= now }
+        return jobs.filter { $0.value.nextAt <= now }
             .sorted { sortKey($0.key, $0.value) < sortKey($1.key, $1.value) }.map(\.key)
     }
 
     /// Removes the job without a sync. A crash may bring its file back, and the mail is then
     /// repeated.
-    mutating func remove(_ job: Notice) throws(DiskError) {
-        notices[job] = nil
-        let others = notices(about: job.subject).filter { $0 != job }
+    mutating func remove(_ job: MailJob) throws(DiskError) {
+        jobs[job] = nil
+        let others = jobs(about: job.subject).filter { $0 != job }
         bySubject[job.subject] = others.isEmpty ? nil : others
         try disk.remove("\(folder)/\(job.fileName)")
     }
@@ -76,28 +76,28 @@ struct Outbox {
     /// Postpones a job whose letter can't be written yet.
     /// - Parameter pause: nil for a pause that grows to about a minute.
     /// - Returns: true once, when the job has waited for long enough to be worth a log line.
-    mutating func wait(with job: Notice, for pause: Milliseconds?, at now: MonotonicTime) -> Bool {
-        let count = notices[job]?.earlyCount ?? 0
-        notices[job]?.earlyCount += 1
-        notices[job]?.nextAt = now + (pause ?? Milliseconds(250 << min(count, 8)))
+    mutating func wait(with job: MailJob, for pause: Milliseconds?, at now: MonotonicTime) -> Bool {
+        let count = jobs[job]?.earlyCount ?? 0
+        jobs[job]?.earlyCount += 1
+        jobs[job]?.nextAt = now + (pause ?? Milliseconds(250 << min(count, 8)))
         return count == 4
     }
 
     /// Puts the job behind the others.
     /// - Returns: when it first failed.
-    mutating func noteFailure(of job: Notice, at now: MonotonicTime) -> MonotonicTime {
-        let first = notices[job]?.firstFailedAt ?? now
-        notices[job]?.count += 1
-        notices[job]?.firstFailedAt = first
+    mutating func recordFailure(of job: MailJob, at now: MonotonicTime) -> MonotonicTime {
+        let first = jobs[job]?.firstFailedAt ?? now
+        jobs[job]?.count += 1
+        jobs[job]?.firstFailedAt = first
         return first
     }
 
     /// Schedules a retry after a failure that the message itself is to blame for.
     /// - Returns: the time until the next attempt. Nil if the job is given up.
     mutating func postpone(
-        _ job: Notice, for cause: MailFailure.Cause, at now: MonotonicTime, _ wall: WallTime
+        _ job: MailJob, for cause: MailError.Cause, at now: MonotonicTime, _ wall: WallTime
     ) throws(DiskError) -> Milliseconds? {
-        let count = notices[job]?.ownCount ?? 0
+        let count = jobs[job]?.ownCount ?? 0
         var seconds: Int64? = min(8 << min(Int64(count), 10), Self.pauseSecondsMax)
         // After a long outage of this program, even an old job gets several attempts.
         if seconds == Self.pauseSecondsMax, wall >= job.at + Self.retryPeriod { seconds = nil }
@@ -110,8 +110,8 @@ struct Outbox {
             try remove(job)
             return nil
         }
-        notices[job]?.ownCount += 1
-        notices[job]?.nextAt = now + .seconds(seconds)
+        jobs[job]?.ownCount += 1
+        jobs[job]?.nextAt = now + .seconds(seconds)
         return .seconds(seconds)
     }
 }

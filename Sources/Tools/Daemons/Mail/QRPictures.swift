@@ -17,9 +17,9 @@ struct QRPictures {
     /// PNG files by their codes. There are none if the program is missing or fails.
     mutating func draw(_ codes: [String]) -> [String: [UInt8]] {
         guard !codes.isEmpty, SystemClock.monotonicNow() >= retryAt else { return [:] }
-        do throws(MailFailure) {
+        do throws(MailError) {
             guard let program = ChildProcess.find("qrencode") else {
-                throw MailFailure(reason: "qrencode is not installed")
+                throw MailError(reason: "qrencode is not installed")
             }
             var pictures: [String: [UInt8]] = [:]
             for code in codes { pictures[code] = try draw(code, with: program) }
@@ -34,8 +34,7 @@ struct QRPictures {
         }
     }
 
-    private mutating func draw(_ code: String, with program: String) throws(MailFailure) -> [UInt8]
-    {
+    private mutating func draw(_ code: String, with program: String) throws(MailError) -> [UInt8] {
         // The code goes to standard input, because other users of the machine can read a program's
         // arguments.
         let run = try ChildProcess.forMail(
@@ -43,11 +42,11 @@ struct QRPictures {
         guard case .exited(let status, let bytes) = run.end(within: Self.timeout + Self.timeout)
         else {
             retryAt = SystemClock.monotonicNow() + Self.pauseAfterTimeout
-            throw MailFailure(reason: "qrencode hung or crashed")
+            throw MailError(reason: "qrencode hung or crashed")
         }
         guard status == 0, bytes.dropFirst().starts(with: "PNG".utf8),
             bytes.count < ChildProcess.keptBytesMax
-        else { throw MailFailure(reason: "qrencode exited with \(status), without a picture") }
+        else { throw MailError(reason: "qrencode exited with \(status), without a picture") }
         return bytes
     }
 }

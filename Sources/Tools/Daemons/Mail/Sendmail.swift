@@ -8,16 +8,16 @@ import SystemIO
 struct Sendmail {
     private let program: String
 
-    init(_ arguments: ParsedArguments) throws(CommandFailure) {
+    init(_ arguments: ParsedArguments) throws(CommandError) {
         let name = arguments.value("--sendmail") ?? "/usr/sbin/sendmail"
         guard let path = ChildProcess.find(name) else {
-            throw CommandFailure(
+            throw CommandError(
                 "\(name) is not a program. Install msmtp-mta, or name another with --sendmail")
         }
         program = path
     }
 
-    func begin(_ message: [UInt8], timeout: Milliseconds) throws(MailFailure) -> ChildProcess {
+    func begin(_ message: [UInt8], timeout: Milliseconds) throws(MailError) -> ChildProcess {
         try .forMail(program, ["-t", "-i"], input: message, keeping: .errors, timeout: timeout)
     }
 }
@@ -27,29 +27,29 @@ extension ChildProcess {
     static func forMail(
         _ program: String, _ arguments: [String], input: [UInt8], keeping stream: Stream,
         timeout: Milliseconds
-    ) throws(MailFailure) -> ChildProcess {
+    ) throws(MailError) -> ChildProcess {
         do {
             return try .init(program, arguments, input: input, keeping: stream, timeout: timeout)
         } catch {
-            throw MailFailure(cause: .account, reason: error.reason)
+            throw MailError(cause: .account, reason: error.reason)
         }
     }
 
     /// For a run of `sendmail`. Nil if it is still running after `span`.
-    func result(within span: Milliseconds) -> Result<Void, MailFailure>? {
+    func result(within span: Milliseconds) -> Result<Void, MailError>? {
         switch end(within: span) {
         case nil: nil
         case .killed: .failure(.hung)
         case .exited(0, _): .success(())
         case .exited(let code, let bytes):
-            .failure(MailFailure(exitCode: code, output: String(decoding: bytes, as: UTF8.self)))
+            .failure(MailError(exitCode: code, output: String(decoding: bytes, as: UTF8.self)))
         }
     }
 }
 
 /// Why `sendmail` didn't accept a message. The cause decides whether only this message waits, or
 /// all mail does.
-struct MailFailure: Error {
+struct MailError: Error {
     enum Cause {
         /// Every message would fail, whatever the password.
         case account
@@ -75,7 +75,7 @@ struct MailFailure: Error {
     /// What to do, if the refusal is a known one.
     var advice: String?
 
-    static let hung = MailFailure(cause: .timeout, reason: "sendmail hung or crashed")
+    static let hung = MailError(cause: .timeout, reason: "sendmail hung or crashed")
     /// EX_NOPERM of sysexits(3).
     static let loginExitCode: Int32 = 77
     /// EX_DATAERR, EX_NOUSER and EX_CONFIG.
@@ -83,7 +83,7 @@ struct MailFailure: Error {
     private static let noUserExitCode: Int32 = 67
     private static let configurationExitCode: Int32 = 78
 
-    var story: String { advice.map { "\($0) \(reason)" } ?? reason }
+    var logText: String { advice.map { "\($0) \(reason)" } ?? reason }
 
     /// Whether the recipient's mailbox may not exist. This is for the test message. It also accepts
     /// replies that are too vague to give up a buyer's message for.
@@ -97,11 +97,11 @@ struct MailFailure: Error {
     /// Blames the address if it was refused and isn't ASCII. A name such as `jürgen@` needs
     /// SMTPUTF8 (RFC 6531), and has no other spelling. msmtp doesn't ask for that extension:
     /// versions 1.8.28 to 1.8.33 look only at the domain, and earlier ones lack it.
-    func considering(_ recipient: EmailAddress) -> MailFailure {
+    func considering(_ recipient: EmailAddress) -> MailError {
         guard cause == .refused, !recipient.inHeader.allSatisfy(\.isASCII),
             says("recipient address", "5.6.7", "smtputf8")
         else { return self }
-        return MailFailure(
+        return MailError(
             cause: .address, reason: reason,
             advice: "The address has letters beyond ASCII before its @, which many servers "
                 + "refuse. Give the order another address.")
@@ -112,7 +112,7 @@ struct MailFailure: Error {
     }
 }
 
-extension MailFailure {
+extension MailError {
     /// Classifies a failure by the exit codes of sysexits(3), and by the server's reply that msmtp
     /// quotes (RFC 5321 §4.2, RFC 3463). Many servers refuse an account only when it names a
     /// recipient.
@@ -126,7 +126,7 @@ extension MailFailure {
         func says(_ parts: String...) -> Bool { parts.contains { text.lowercased().contains($0) } }
         // A reply whose code begins with 4 is temporary.
         let isFinal = !says("message: 4")
-        let known = KnownRefusal.all.first { $0.signs.contains { says($0) } }
+        let known = KnownRefusal.all.first { $0.phrases.contains { says($0) } }
         let cause: Cause =
             if let known { known.cause } else if exitCode == Self.loginExitCode {
                 .password
@@ -158,38 +158,38 @@ extension MailFailure {
 /// itself doesn't say what to do.
 struct KnownRefusal {
     /// The reply matches if it contains one of these lower-case phrases.
-    let signs: [String]
-    let cause: MailFailure.Cause
+    let phrases: [String]
+    let cause: MailError.Cause
     let advice: String
 
     static let all = [
         KnownRefusal(
-            signs: ["basic authentication is"], cause: .account,
+            phrases: ["basic authentication is"], cause: .account,
             advice: "Microsoft takes no password for SMTP from this account, even the right one. "
                 + "Ask its administrator to allow basic authentication, or use another provider."),
         // The code 5.7.139 isn't among the phrases, because it covers other failed logins too.
         KnownRefusal(
-            signs: ["smtpclientauthentication is disabled", "security defaults"], cause: .account,
+            phrases: ["smtpclientauthentication is disabled", "security defaults"], cause: .account,
             advice: "Microsoft 365 blocks this login, even with the right password. The mailbox "
                 + "needs \"Authenticated SMTP\", which security defaults rule out. Ask its "
                 + "administrator, or use another provider."),
         KnownRefusal(
-            signs: ["sendasdenied", "5.7.60 "], cause: .sender,
+            phrases: ["sendasdenied", "5.7.60 "], cause: .sender,
             advice: "Send from the account's own address, or give it the permission \"Send As\" "
                 + "in Microsoft 365."),
         KnownRefusal(
-            signs: ["application-specific password"], cause: .password,
+            phrases: ["application-specific password"], cause: .password,
             advice: "Google needs an app password, and not the account's own password."),
         // SendGrid and SMTP2GO.
         KnownRefusal(
-            signs: ["verified sender identity", "sender domain not verified"], cause: .sender,
+            phrases: ["verified sender identity", "sender domain not verified"], cause: .sender,
             advice: "Verify the sender's address or domain in the mail provider's dashboard."),
         // Exim, as web hosts run it. It says this in its reply to a recipient.
         KnownRefusal(
-            signs: ["sender verify failed"], cause: .sender,
+            phrases: ["sender verify failed"], cause: .sender,
             advice: "Create a mailbox for the sender's address, or send from one that exists."),
         KnownRefusal(
-            signs: ["email address is not verified"], cause: .sender,
+            phrases: ["email address is not verified"], cause: .sender,
             advice: "Verify the sender in this region of Amazon SES, and leave the sandbox, which "
                 + "only writes to verified addresses."),
     ]

@@ -21,7 +21,7 @@ package enum OffsiteCommand {
         Subcommand(
             "offsite", "keep a copy of a backup folder off site", description: description,
             parameters: [
-                .urlWord("the nodes' addresses, separated by commas"),
+                .positionalURL("the nodes' addresses, separated by commas"),
                 .option(
                     "--follow DIR", "the folder of `holdfast backup --follow`, which is only read"
                 ).required,
@@ -53,12 +53,14 @@ package enum OffsiteCommand {
             ]
         ) { arguments in
             let urls = try BackupCommand.nodes(in: arguments)
-            let (folder, remote) = (try arguments.needed("--follow"), try arguments.needed("--to"))
+            let (folder, remote) = (
+                try arguments.required("--follow"), try arguments.required("--to")
+            )
             guard remote.contains(":") || remote.hasPrefix("/") else {
-                throw CommandFailure.misused("--to needs a remote with its colon, as in offsite:")
+                throw CommandError.misused("--to needs a remote with its colon, as in offsite:")
             }
             let (state, days) = (
-                try arguments.needed("--state"), try BackupCommand.keepDays(in: arguments)
+                try arguments.required("--state"), try BackupCommand.keepDays(in: arguments)
             )
             let seconds: Int64 = try arguments.integer("--every", in: 1...300) ?? 60
             let machine = try BackupCommand.machine(in: arguments)
@@ -74,7 +76,9 @@ package enum OffsiteCommand {
                 exitOnStopSignals()
                 let health = MachineReporter(
                     .offsite, state, on: machine, to: urls, keyFile: arguments.keyFile)
-                try health.accompany { keepCopying(copier, every: seconds, telling: health) }
+                try health.reportWhileRunning {
+                    keepCopying(copier, every: seconds, telling: health)
+                }
             }
             return ExitCode.success
         }
@@ -89,7 +93,7 @@ package enum OffsiteCommand {
         let file = open("\(folder)/lock", O_RDWR | O_CREAT, 0o600)
         guard file < 0 || flock(file, LOCK_EX | LOCK_NB) != 0 else { return }
         let cause = errno == EWOULDBLOCK ? "another run has it" : String(cString: strerror(errno))
-        throw CommandFailure("can't lock \(folder): \(cause)")
+        throw CommandError("can't lock \(folder): \(cause)")
     }
 
     private static func keepCopying(
@@ -98,7 +102,7 @@ package enum OffsiteCommand {
         var verdict = OffsiteVerdict(startedAt: SystemClock.monotonicNow())
         func tell() {
             let now = Instant(monotonic: SystemClock.monotonicNow(), wall: SystemClock.wallNow())
-            verdict.tell(at: now, health.note)
+            verdict.reportState(at: now, health.record)
         }
         while true {
             var pause = seconds
@@ -150,7 +154,7 @@ struct OffsiteVerdict {
     }
 
     /// Calls `report` with the problem, or with nil if there is evidence that all is well.
-    func tell(at now: Instant, _ report: (String?) -> Void) {
+    func reportState(at now: Instant, _ report: (String?) -> Void) {
         if isFailing {
             report("The copy off site fails. \(Self.advice): \(reason)")
         } else if abs((now.wall - completeAt).rawValue) <= Self.lagMax.rawValue {

@@ -75,7 +75,9 @@ final class OffsiteCopier {
             memory.listedAt = SystemClock.wallNow()
         case .probe(let names):
             let sizes = try remote.sizes(of: names, in: .now)
-            for name in names where sizes[name] != memory.current[name]?.bytes { doubt(name) }
+            for name in names where sizes[name] != memory.current[name]?.bytes {
+                reportBadCopy(name)
+            }
         case .send(let files, let isOrdered):
             let checksums = try files.map { try folder.checksum(of: $0.name) }
             try remote.send(files.map(\.name), from: folder.path, isOrdered: isOrdered)
@@ -117,7 +119,7 @@ final class OffsiteCopier {
             do {
                 try site.eraseHiddenVersions(includingMachines: machine != nil)
             } catch {
-                throw CommandFailure("the remote may keep deleted files as old versions: \(error)")
+                throw CommandError("the remote may keep deleted files as old versions: \(error)")
             }
             memory.erasedAt = SystemClock.wallNow()
         }
@@ -152,7 +154,7 @@ final class OffsiteCopier {
 
     /// Reports a missing or wrong copy. The remote may have lost other files too, so it is listed
     /// again.
-    private func doubt(_ name: String) {
+    private func reportBadCopy(_ name: String) {
         report("the remote's \(name) is missing, or differs from the folder's", as: .warning)
         memory.listedAt = .zero
     }
@@ -174,13 +176,13 @@ final class OffsiteCopier {
             case .same: memory.current[file.name] = originals.copy(of: file, checksum: checksum)
             case .missing:
                 guard missed.insert(file.name).inserted else {
-                    throw CommandFailure("the remote lists \(file.name), but doesn't return it")
+                    throw CommandError("the remote lists \(file.name), but doesn't return it")
                 }
-                doubt(file.name)
+                reportBadCopy(file.name)
             case .different:
                 let mayBeBetter = copy.mayBeBetter(than: file, checksum, of: originals.history)
                 if !mayBeBetter || folder.isWhole(file.name) {
-                    if !trustsChecksums { doubt(file.name) }
+                    if !trustsChecksums { reportBadCopy(file.name) }
                     wrong.append(file.name)
                     continue
                 }

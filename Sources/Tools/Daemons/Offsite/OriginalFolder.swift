@@ -23,7 +23,7 @@ struct OriginalFolder {
             let history = "\(source.cluster.hex)-\(Hex.encode(source.history.rawValue))"
             return Originals(files: files, snapshot: file, history: history)
         }
-        throw CommandFailure("\(path) has no snapshot, so the copy stays as it is")
+        throw CommandError("\(path) has no snapshot, so the copy stays as it is")
     }
 
     /// Nil if it is gone.

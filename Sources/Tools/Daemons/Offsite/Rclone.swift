@@ -17,7 +17,7 @@ final class Rclone {
         private static let causeCharactersMax = 400
 
         /// Takes the first error, because the later ones often only count the failures.
-        var failure: CommandFailure {
+        var failure: CommandError {
             // At the level DEBUG, rclone logs secrets.
             let entries = log.filter { !$0.contains("DEBUG :") }
             var cause = entries.first { $0.contains("ERROR :") } ?? entries.last ?? "see its output"
@@ -27,7 +27,7 @@ final class Rclone {
                 let half = Self.causeCharactersMax / 2
                 cause = "\(cause.prefix(half)) ... \(cause.suffix(half))"
             }
-            return CommandFailure("`rclone \(command)` exited with \(code): \(cause)")
+            return CommandError("`rclone \(command)` exited with \(code): \(cause)")
         }
 
         func mentions(_ phrase: String) -> Bool { log.contains { $0.contains(phrase) } }
@@ -52,9 +52,9 @@ final class Rclone {
     /// still checks each upload's MD5.
     private static let s3Options = ["--s3-no-check-bucket", "--s3-no-head"]
 
-    init(stateFolder: String) throws(CommandFailure) {
+    init(stateFolder: String) throws(CommandError) {
         guard let program = ChildProcess.find("rclone") else {
-            throw CommandFailure("rclone is not installed. Run `apt install rclone`")
+            throw CommandError("rclone is not installed. Run `apt install rclone`")
         }
         (self.program, self.stateFolder) = (program, stateFolder)
         // rclone prints local times.
@@ -107,7 +107,7 @@ final class Rclone {
         while true {
             switch child.end(within: .seconds(1), keeping: Self.outputBytesMax) {
             case nil: whileWaiting()
-            case .killed: throw CommandFailure("rclone hung or was killed")
+            case .killed: throw CommandError("rclone hung or was killed")
             case .exited(let code, let output):
                 let log = Self.entries(Self.lines((try? readFile(logFile)) ?? []))
                 return Outcome(command: command, code: code, lines: Self.lines(output), log: log)

@@ -149,7 +149,7 @@ struct Remote {
         guard [0, Self.noFolder].contains(outcome.code) else { throw outcome.failure }
         guard let line = outcome.log.last(where: { $0.contains(marker) }),
             let start = line.firstRange(of: marker)?.upperBound
-        else { throw CommandFailure("rclone doesn't say which storage is behind \(root)") }
+        else { throw CommandError("rclone doesn't say which storage is behind \(root)") }
         return String(line[start...].dropLast()).replacing("\\\"", with: "\"")
     }
 

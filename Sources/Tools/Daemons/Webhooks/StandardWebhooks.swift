@@ -14,13 +14,13 @@ struct WebhookSigner {
     private let secrets: [[UInt8]]
 
     /// Reads one secret from each line. Errors never show the file's contents.
-    init(_ file: [UInt8], path: String) throws(CommandFailure) {
+    init(_ file: [UInt8], path: String) throws(CommandError) {
         let lines = (file.decodedText ?? []).split { " \t\r\n".utf8.contains($0) }
         secrets = lines.filter { $0.starts(with: Self.prefix) }
             .compactMap { Base64.decode($0.dropFirst(Self.prefix.count)) }
             .filter { Self.secretBytes.contains($0.count) }
         guard !secrets.isEmpty, secrets.count == lines.count else {
-            throw CommandFailure(
+            throw CommandError(
                 "\(path) must contain one secret on each line: whsec_ and 24 to 64 bytes in Base64."
                     + " To make one, run: echo \"whsec_$(head -c 32 /dev/urandom | base64)\"")
         }

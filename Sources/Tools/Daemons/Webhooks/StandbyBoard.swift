@@ -62,7 +62,7 @@ final class StandbyBoard {
     private func ask(_ node: String, posting own: StandbyReport) throws -> Answer {
         let post = ClusterClient.Call(
             method: .post, url: "\(node)/health/reports\(query)", body: own.body,
-            repetition: .always)
+            retryPolicy: .always)
         switch (try? client.send(post, with: .key))?.status {
         case 204?: break
         case 400?, 404?, 422?: return .unsupported

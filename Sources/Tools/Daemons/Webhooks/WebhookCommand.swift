@@ -64,7 +64,7 @@ package enum WebhookCommand {
         daemon.reader.reportOtherGroups()
         // An exit between a response and the saved cursor would repeat the change.
         let isStopRequested = recordStopSignals()
-        try daemon.health.accompany { try daemon.run(until: isStopRequested) }
+        try daemon.health.reportWhileRunning { try daemon.run(until: isStopRequested) }
         return ExitCode.success
     }
 }
@@ -85,8 +85,8 @@ struct WebhookOptions {
     var isCursorExact: Bool { atOnce == 1 && !isStandby }
 
     init(_ arguments: ParsedArguments) throws {
-        receiver = try arguments.needed("--to")
-        secretFile = try arguments.needed("--secret-file")
+        receiver = try arguments.required("--to")
+        secretFile = try arguments.required("--secret-file")
         cursorFile = arguments.value("--cursor-file")
         guard let url = HTTPURL(receiver) else {
             throw UsageError("--to: must be an http or https URL without a user name or fragment")

@@ -74,7 +74,7 @@ final class WebhookDaemon {
     private static func requireDescriptors(for connectionCount: Int) throws {
         let needed = 64 + 5 * connectionCount
         guard try ProcessUsage.raiseDescriptorLimit() < needed else { return }
-        throw CommandFailure(
+        throw CommandError(
             "--at-once \(connectionCount) needs \(needed) open files. Raise `ulimit -n`, or send "
                 + "fewer at once.")
     }
@@ -141,11 +141,11 @@ final class WebhookDaemon {
         case .leaving?, nil: if let failure { throw failure }
         case .gap?: throw file.gap
         case .refused(let id)?:
-            throw CommandFailure(
+            throw CommandError(
                 "the receiver answered 410, so it wants no more webhooks. If you start again, "
                     + "delivery continues with \(id).")
         case .stopped(let name)?:
-            throw CommandFailure(
+            throw CommandError(
                 "the standby \(name) has stopped all senders, because of a 410 or a restore. See "
                     + "its log.")
         }
@@ -184,7 +184,7 @@ final class WebhookDaemon {
     }
 
     private func recordHealth() {
-        health.note(dispatcher.incident, oldestChange: dispatcher.oldestChangeTime)
+        health.record(dispatcher.incident, oldestChange: dispatcher.oldestChangeTime)
     }
 
     private func save() throws {
@@ -209,7 +209,7 @@ final class WebhookDaemon {
                 signer.headers(id: change.id, body: body, at: SystemClock.wallNow()) + [
                     ("Accept", "*/*")
                 ])
-        } judge: { [unowned self] result, _ in
+        } retryDelay: { [unowned self] result, _ in
             didEnd(attempt, with: result)
             // The dispatcher repeats it, unless another standby has taken over by then.
             return nil

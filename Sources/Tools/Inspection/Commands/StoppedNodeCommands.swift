@@ -21,12 +21,13 @@ package enum HistoryCommand {
     package static var command: Subcommand {
         Subcommand(
             "history", "show who had a seat, and when", description: description,
-            parameters: [.stoppedNode, .word("EVENT_ID"), .word("SEAT_ID"), .json],
+            parameters: [.stoppedNode, .positional("EVENT_ID"), .positional("SEAT_ID"), .json],
             examples: ["holdfast history /var/lib/holdfast evt_… Stalls-A-1"]
         ) { arguments in
-            let (event, seat) = (arguments.words[1], arguments.words[2])
+            let (event, seat) = (arguments.positionals[1], arguments.positionals[2])
             let history = try SeatHistory(
-                ofSeat: seat, event: event, in: try StoppedNode(directory: arguments.words[0]))
+                ofSeat: seat, event: event, in: try StoppedNode(directory: arguments.positionals[0])
+            )
             switch arguments.form {
             case .text: writeToStandardOutput(history.text)
             case .json:
@@ -71,7 +72,7 @@ package enum LogCommand {
     }
 
     private static func dump(_ arguments: ParsedArguments) throws -> Int32 {
-        let directory = arguments.words[0]
+        let directory = arguments.positionals[0]
         let first = try arguments.integer("--from") ?? UInt64(1)
         let end = min(try arguments.integer("--to") ?? .max, UInt64.max - 1) + 1
         let indexes = LogIndex(first)..<LogIndex(max(first, end))
@@ -84,7 +85,7 @@ package enum LogCommand {
             }
         }
         let found =
-            BackupFolder.isAt(directory)
+            BackupFolder.exists(directory)
             ? try BackupFolder(directory).readLog(indexes, show)
             : try StoppedNode(directory: directory).readLog(indexes, show)
         if found.tornBytes > 0 {
@@ -134,7 +135,7 @@ package enum StateCommand {
                     description: description,
                     parameters: [
                         .stoppedNode,
-                        .word("DIR"),
+                        .positional("DIR"),
                         .option(
                             "--rows N", "most rows to print for each shard, \(rowsMax) by default"),
                         .json,
@@ -146,8 +147,8 @@ package enum StateCommand {
     private static func compare(_ arguments: ParsedArguments) throws -> Int32 {
         let rows = try arguments.integer("--rows") ?? rowsMax
         let difference = try StateDifference(
-            between: try StoppedNode(directory: arguments.words[0]),
-            and: try StoppedNode(directory: arguments.words[1]),
+            between: try StoppedNode(directory: arguments.positionals[0]),
+            and: try StoppedNode(directory: arguments.positionals[1]),
             rowsMax: rows)
         switch arguments.form {
         case .text: writeToStandardOutput(difference.text)

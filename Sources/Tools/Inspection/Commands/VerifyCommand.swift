@@ -29,12 +29,12 @@ package enum VerifyCommand {
             parameters: [.stoppedNode.file, .json],
             examples: ["holdfast verify /var/lib/holdfast"]
         ) { arguments in
-            let directory = arguments.words[0]
+            let directory = arguments.positionals[0]
             if FileSystem.isFile(directory) {
                 return try verify(backup: directory, arguments.form)
             }
             FirstSnapshot(folder: directory, isQuiet: arguments.has("--json")).wait()
-            if BackupFolder.isAt(directory) {
+            if BackupFolder.exists(directory) {
                 return try verify(try BackupFolder(directory), arguments.form)
             }
             let verification = try Verification(of: try StoppedNode(directory: directory))
@@ -135,7 +135,7 @@ func writeJSON(_ write: (inout JSONObjectWriter) -> Void) {
 }
 
 extension Parameter {
-    static let stoppedNode = word(
+    static let stoppedNode = positional(
         "DIR",
         "the `data_dir` of the node's configuration. Stop the node first. It can't start while",
         "this command runs. The command changes nothing in DIR")

@@ -23,7 +23,7 @@ package enum CertificateCommand {
                 + "and compares the file with the cluster's public answer. It exits "
                 + "with 1 if it finds something wrong.",
             parameters: [
-                .word("FILE"),
+                .positional("FILE"),
                 .option("--order ORDER", "find this order in the file. Its id is sent nowhere"),
                 .option("--offline", "don't ask the cluster"),
                 .url,
@@ -32,26 +32,26 @@ package enum CertificateCommand {
             examples: ["holdfast certificate check sale.txt --order ord_…"], action: check)
         return Subcommand(
             "certificate", "write or check the certificate of a finished sale",
-            description: description, parameters: [.word("EVENT"), .url, .organizerKey],
+            description: description, parameters: [.positional("EVENT"), .url, .organizerKey],
             examples: ["holdfast certificate evt_… > sale.txt"], verbs: [checking], action: write)
     }
 
     private static func write(_ arguments: ParsedArguments) throws -> Int32 {
-        let event = arguments.words[0]
+        let event = arguments.positionals[0]
         let answer = try OrganizerClient(arguments)
             .sendWrite(.post, path("/events", event, "/certificates"))
         let id = answer.document?["certificate_id"]?.text ?? ""
         let certificate = try fetch(id, of: event, arguments)
         writeToStandardOutput(certificate.file)
         if let wrong = certificate.findings.first(where: { !$0.isSound }) {
-            throw CommandFailure("\(wrong.name): \(wrong.text)")
+            throw CommandError("\(wrong.name): \(wrong.text)")
         }
         return ExitCode.success
     }
 
     private static func check(_ arguments: ParsedArguments) throws -> Int32 {
         // Mail programs and editors may have changed the line endings.
-        let bytes = try readFile(arguments.words[0]).filter { $0 != UInt8(ascii: "\r") }
+        let bytes = try readFile(arguments.positionals[0]).filter { $0 != UInt8(ascii: "\r") }
         let file = String(decoding: bytes, as: UTF8.self)
         let certificate = try SaleCertificate(file: file)
         var findings = certificate.findings
@@ -72,7 +72,7 @@ package enum CertificateCommand {
             defer { print([]) }
             findings.append(try compare(certificate, arguments))
         }
-        guard findings.allSatisfy(\.isSound) else { throw CommandFailure("the check has failed") }
+        guard findings.allSatisfy(\.isSound) else { throw CommandError("the check has failed") }
         return ExitCode.success
     }
 

@@ -34,20 +34,20 @@ struct SaleCertificate {
     private let head: Substring
     private let list: Substring
 
-    init(text: String) throws(CommandFailure) {
+    init(text: String) throws(CommandError) {
         let parts = text.paragraphs
         guard parts.count == 2, text.hasPrefix("holdfast_certificate 1\n") else {
-            throw CommandFailure("this isn't a certificate that this version can read")
+            throw CommandError("this isn't a certificate that this version can read")
         }
         (self.text, head, list) = (text, parts[0], parts[1])
-        orders = try list.pieces("\n").dropFirst().map { line throws(CommandFailure) in
-            guard let order = Order(line) else { throw CommandFailure("not an order: \(line)") }
+        orders = try list.pieces("\n").dropFirst().map { line throws(CommandError) in
+            guard let order = Order(line) else { throw CommandError("not an order: \(line)") }
             return order
         }
     }
 
     /// Ignores the file's totals. Compare `file` with it to check them.
-    init(file: String) throws(CommandFailure) {
+    init(file: String) throws(CommandError) {
         let parts = file.paragraphs
         try self.init(text: parts.count == 3 ? "\(parts[0])\n\n\(parts[2])" : "")
     }

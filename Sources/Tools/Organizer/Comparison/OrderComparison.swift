@@ -15,7 +15,7 @@ enum OrderComparison {
     private static let unfinishedExitCode: Int32 = 3
 
     private static let parameters: [Parameter] = [
-        .word(
+        .positional(
             "[CHARGES]",
             "the payments export from Stripe's or Razorpay's dashboard, or a CSV of your own",
             "provider's charges and refunds with the columns reference, amount, currency and",
@@ -103,16 +103,17 @@ enum OrderComparison {
         let allotment =
             arguments.value("--keep-for") ?? (applies ? SeatKeeper.defaultAllotment : nil)
         let misuses = [
-            (arguments.words.isEmpty && paths.isEmpty, "give CHARGES, --changes, or both"),
+            (arguments.positionals.isEmpty && paths.isEmpty, "give CHARGES, --changes, or both"),
             (honours && allotment == nil, "--honour needs --keep-for"),
             (arguments.has("--unlock") && !applies, "--unlock needs --apply"),
         ]
-        if let misuse = misuses.first(where: \.0) { throw CommandFailure.misused(misuse.1) }
-        let export = try arguments.words.first.map(ChargeFile.init)
+        if let misuse = misuses.first(where: \.0) { throw CommandError.misused(misuse.1) }
+        let export = try arguments.positionals.first.map(ChargeFile.init)
         let files = try paths.map(ChangeFile.init)
         // A download that has failed leaves an empty file.
         guard export?.isBlank == false || files.contains(where: { !$0.isBlank }) else {
-            throw CommandFailure("\((arguments.words + paths).joined(separator: ", ")): no content")
+            throw CommandError(
+                "\((arguments.positionals + paths).joined(separator: ", ")): no content")
         }
         let client = try OrganizerClient(arguments)
         // Groups may share an account and a shop, and what another group has isn't lost.

@@ -9,7 +9,7 @@ import SystemIO
 /// the draw names in advance a *round* of drand, a public source of randomness (a *beacon*). Nodes
 /// don't contact drand, so this command waits until that round is published, fetches its value from
 /// a *relay* (one of drand's servers), and sends it to the event's draw.
-struct BeaconCourier {
+struct BeaconFetcher {
     /// The draw of an event's waiting room, or of its ballot (a lottery for seats).
     private struct Draw: Hashable {
         var event: String
@@ -33,7 +33,7 @@ struct BeaconCourier {
     private var known: [String: WallTime] = [:]
     private var lastComplaint = ""
 
-    init(_ arguments: ParsedArguments) throws(CommandFailure) {
+    init(_ arguments: ParsedArguments) throws(CommandError) {
         let spares = arguments.values("--url").dropLast().map(\.withoutTrailingSlashes)
         cluster = try OrganizerClient(arguments, spares: spares)
         drand = try ClusterClient(keyFile: nil)
@@ -42,12 +42,12 @@ struct BeaconCourier {
     }
 
     /// Serves one event's draws, and returns when none of them waits any more.
-    mutating func run(for event: String) throws(CommandFailure) -> Int32 {
+    mutating func run(for event: String) throws(CommandError) -> Int32 {
         _ = try cluster.read(path("/events", event))
         var rounds: [Draw: Int64] = [:]
         for draw in Self.draws(of: event) { rounds[draw] = try state(of: draw)?.round }
         guard let last = rounds.values.max() else {
-            throw CommandFailure("this event has no draw that names a round of \(Drand.quicknet)")
+            throw CommandError("this event has no draw that names a round of \(Drand.quicknet)")
         }
         say("\(event): round \(last) appears at \(Drand.time(ofRound: last).text)")
         draws = Set(rounds.keys)
@@ -60,7 +60,7 @@ struct BeaconCourier {
     }
 
     /// Serves all events, until the process is stopped.
-    mutating func run() throws(CommandFailure) -> Never {
+    mutating func run() throws(CommandError) -> Never {
         try findDraws()
         say("waiting for draws that name a round of \(Drand.quicknet)")
         while true {
@@ -77,7 +77,7 @@ struct BeaconCourier {
         ["queue", "wishes"].map { Draw(event: event, list: $0) }
     }
 
-    private mutating func findDraws() throws(CommandFailure) {
+    private mutating func findDraws() throws(CommandError) {
         let (now, groups) = (SystemClock.wallNow(), cluster.groups)
         let query = [("listed", "any"), ("from", now.text)]
         var events = groups.count > 1 ? [] : try cluster.list("/events", query)
@@ -97,7 +97,7 @@ struct BeaconCourier {
     /// Nil if there is no such draw, or it names no round of this chain.
     private func state(
         of draw: Draw
-    ) throws(CommandFailure) -> (round: Int64, hasValue: Bool, isDrawn: Bool)? {
+    ) throws(CommandError) -> (round: Int64, hasValue: Bool, isDrawn: Bool)? {
         guard let found = try cluster.readIfKnown(path("/events", draw.event, "/\(draw.list)")),
             let shown = found["draw"], let beacon = shown["beacon"],
             beacon["chain"]?.text == Drand.quicknet, let round = beacon["round"]?.integer
@@ -111,7 +111,7 @@ struct BeaconCourier {
     private mutating func deliver() -> Bool {
         var areAllServed = true
         for draw in draws {
-            do throws(CommandFailure) {
+            do throws(CommandError) {
                 guard let state = try state(of: draw), !state.hasValue else {
                     draws.remove(draw)
                     continue
@@ -140,12 +140,12 @@ struct BeaconCourier {
     /// Fetches a round's random value, which must be the SHA-256 of the round's signature. The
     /// signature itself isn't verified, so the relay is trusted until somebody checks the draw with
     /// another relay.
-    private mutating func value(ofRound round: Int64) throws(CommandFailure) -> String {
+    private mutating func value(ofRound round: Int64) throws(CommandError) -> String {
         if let value = fetched[round] { return value }
         var reasons: [String] = []
         for relay in relays {
             let url = Drand.url(ofRound: round, at: relay)
-            do throws(CommandFailure) {
+            do throws(CommandError) {
                 let answer = try drand.send(.init(method: .get, url: url), with: .none)
                 let document = answer.document
                 let signature = (document?["signature"]?.text).flatMap { Hex.decode($0.utf8) }
@@ -161,12 +161,12 @@ struct BeaconCourier {
             }
             relays.append(relays.removeFirst())
         }
-        throw CommandFailure(reasons.joined(separator: "; "))
+        throw CommandError(reasons.joined(separator: "; "))
     }
 
     private func say(_ line: String) { writeToStandardOutput(line + "\n") }
 
-    private mutating func complain(_ failure: CommandFailure) {
+    private mutating func complain(_ failure: CommandError) {
         let text = "warning: \(failure); trying again\n"
         if text != lastComplaint { writeToStandardError(text) }
         lastComplaint = text

@@ -68,31 +68,31 @@ struct DrawCheck {
     /// The hash at the start of the current line, as far as it has arrived.
     private var line: [UInt8] = []
     /// The ticket's position in the list, from 0.
-    private(set) var place: UInt32?
+    private(set) var entryIndex: UInt32?
 
     /// - Parameters:
     ///   - draw: as `GET /events/{id}/queue` shows it.
     ///   - ticket: the id whose entry to look for.
     init(
         _ draw: JSONValue?, ticket: String?, evidence: DrawEvidence = DrawEvidence()
-    ) throws(CommandFailure) {
+    ) throws(CommandError) {
         func bytes(_ name: String, _ object: JSONValue?) -> [UInt8]? {
             (object?[name]?.text).flatMap { Hex.decode($0.utf8) }
         }
         guard let draw, let commitment = bytes("commitment", draw) else {
-            throw CommandFailure("this event has no draw")
+            throw CommandError("this event has no draw")
         }
         guard let entriesDigest = bytes("entries_digest", draw),
             let entries = draw["entries"]?.integer,
             let closedAt = draw.time("closed_at")
         else {
-            throw CommandFailure(
+            throw CommandError(
                 draw["secret"] == nil
                     ? "the lobby is still open; check the draw after the sale has begun"
                     : "this draw comes from an earlier version, which published no entries")
         }
         guard let secret = bytes("secret", draw) else {
-            throw CommandFailure("the draw is waiting for its public value; retry in a minute")
+            throw CommandError("the draw is waiting for its public value; retry in a minute")
         }
         self.draw = draw
         self.evidence = evidence
@@ -115,7 +115,7 @@ struct DrawCheck {
         var start = 0
         while let end = bytes[start...].firstIndex(of: UInt8(ascii: "\n")) {
             line += bytes[start..<end].prefix(Self.hashLength - line.count)
-            if line == entry { place = count }
+            if line == entry { entryIndex = count }
             count += 1
             line.removeAll(keepingCapacity: true)
             start = end + 1
@@ -129,7 +129,7 @@ struct DrawCheck {
     }
 
     /// The ticket's number in that order, from 1.
-    var number: UInt32? { place.map { order.rank(of: $0) + 1 } }
+    var number: UInt32? { entryIndex.map { order.rank(of: $0) + 1 } }
 
     var findings: [Finding] {
         [

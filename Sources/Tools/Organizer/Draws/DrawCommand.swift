@@ -43,7 +43,7 @@ package enum DrawCommand {
                     "beacon", "fetch a draw's value from drand, and pass it in",
                     description: beaconDescription,
                     parameters: [
-                        .word("[EVENT]"),
+                        .positional("[EVENT]"),
                         .option(
                             "--drand URL",
                             "a relay to ask instead of drand's five public ones.",
@@ -61,8 +61,8 @@ package enum DrawCommand {
     /// The parameters that `draw check` and `ballot check` share.
     static func evidence(from route: String) -> [Parameter] {
         [
-            .urlWord("the address of the shop, or of any node"),
-            .word("EVENT"),
+            .positionalURL("the address of the shop, or of any node"),
+            .positional("EVENT"),
             .url.ignored,
             .option(
                 "--value HEX",
@@ -77,8 +77,8 @@ package enum DrawCommand {
     }
 
     private static func passBeacon(_ arguments: ParsedArguments) throws -> Int32 {
-        var courier = try BeaconCourier(arguments)
-        guard let event = arguments.words.first else { try courier.run() }
+        var courier = try BeaconFetcher(arguments)
+        guard let event = arguments.positionals.first else { try courier.run() }
         return try courier.run(for: event)
     }
 
@@ -86,13 +86,13 @@ package enum DrawCommand {
         let evidence = try DrawEvidence(arguments)
         let ticket = try arguments.value("--ticket").map { text in
             guard let ticket = TicketID(text) else {
-                throw CommandFailure.misused("--ticket: \(text) is not a waiting room's ticket")
+                throw CommandError.misused("--ticket: \(text) is not a waiting room's ticket")
             }
             return ticket
         }
         let queue =
-            arguments.words[0].withoutTrailingSlashes
-            + path("/events", arguments.words[1], "/queue")
+            arguments.positionals[0].withoutTrailingSlashes
+            + path("/events", arguments.positionals[1], "/queue")
         let client = try ClusterClient(keyFile: arguments.keyFile, of: "a buyer")
         // The answer lists every price, and each row of a stadium may have its own.
         let answer = try client.answer(
@@ -105,7 +105,8 @@ package enum DrawCommand {
         }
         guard let ticket else { return check.findings.report() }
         let shownTicket = try client.answer(
-            to: ClusterClient.Call(method: .get, url: "\(queue)/\(ticket.text)", returned: [404]))
+            to: ClusterClient.Call(
+                method: .get, url: "\(queue)/\(ticket.text)", handledStatuses: [404]))
         let shown = shownTicket.document?["number"]?.integer
         return (check.findings + [finding(of: ticket, shown: shown, in: check)]).report()
     }
@@ -117,7 +118,7 @@ package enum DrawCommand {
         of ticket: TicketID, shown: Int64?, in check: DrawCheck
     ) -> DrawCheck.Finding {
         let arrival = Int64(UInt32(truncatingIfNeeded: ticket.bits)) + 1
-        let entry = check.place.map { Int64($0) + 1 }
+        let entry = check.entryIndex.map { Int64($0) + 1 }
         guard entry == (arrival <= check.count ? arrival : nil) else {
             let found = entry.map { "has it as entry \($0)" } ?? "lacks it"
             return .init("ticket", "it was issued as entry \(arrival); the list \(found)", .wrong)

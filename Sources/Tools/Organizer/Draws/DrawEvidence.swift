@@ -54,14 +54,14 @@ extension DrawEvidence {
     init(_ arguments: ParsedArguments) throws {
         if let text = arguments.value("--value") {
             guard let bytes = Hex.decode(text.lowercased().utf8), bytes.count == 32 else {
-                throw CommandFailure.misused("--value: must be 64 hexadecimal digits")
+                throw CommandError.misused("--value: must be 64 hexadecimal digits")
             }
             value = bytes
         }
         for path in arguments.values("--saved") {
             let bytes = try readFile(path)
             guard let answer = try? JSONValue(parsing: bytes), answer["draw"]?["commitment"] != nil
-            else { throw CommandFailure.misused("--saved: \(path) is not an answer with a draw") }
+            else { throw CommandError.misused("--saved: \(path) is not an answer with a draw") }
             saved.append((path, answer))
         }
     }

@@ -4,7 +4,7 @@ import Primitives
 import SystemIO
 
 /// Finds dates in a command that the API accepts, but that are probably mistakes.
-struct DateDoubts {
+struct DateWarnings {
     private let arguments: ParsedArguments
     private let client: OrganizerClient
 
@@ -40,7 +40,7 @@ struct DateDoubts {
     }
 
     /// Warnings for `holdfast event set`, such as an end that stays although the start moves.
-    func ofChange(to id: String) throws(CommandFailure) -> [String] {
+    func ofChange(to id: String) throws(CommandError) -> [String] {
         guard arguments.hasAny(["--starts", "--ends"]), let event = try read(id),
             let former = event.time("starts_at"), let venue = event["venue_id"]?.text
         else { return pastTimes }
@@ -61,7 +61,7 @@ struct DateDoubts {
 
     /// Warns if resuming a long-past show would get it archived. Recent shows cause no warning,
     /// because they are all resumed after a restore.
-    func ofResuming(_ id: String) throws(CommandFailure) -> [String] {
+    func ofResuming(_ id: String) throws(CommandError) -> [String] {
         guard let event = try read(id), event.eventStatus == .paused,
             let end = event.time("ends_at") ?? event.time("starts_at"),
             SystemClock.wallNow() - end >= Self.archiveAge
@@ -95,7 +95,7 @@ struct DateDoubts {
         }
     }
 
-    private func read(_ id: String) throws(CommandFailure) -> JSONValue? {
+    private func read(_ id: String) throws(CommandError) -> JSONValue? {
         try client.read(path("/events", id, "?consistency=linearizable")).document
     }
 

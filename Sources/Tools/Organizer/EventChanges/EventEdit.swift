@@ -14,7 +14,7 @@ struct EventEdit {
     /// How many times to try if somebody else changes the event first.
     private static let attemptsMax = 5
 
-    private init(_ arguments: ParsedArguments) throws(CommandFailure) {
+    private init(_ arguments: ParsedArguments) throws(CommandError) {
         self.arguments = arguments
         var texts: [(section: String, amount: String)] = []
         for text in arguments.values("--price") {
@@ -44,7 +44,7 @@ struct EventEdit {
         let end = fields.firstIndex { $0.key == "off_sale_at" }.map { fields.remove(at: $0) }
         let client = try OrganizerClient(arguments)
         let group = GroupID(ofID: (arguments.value("--venue") ?? "").utf8)
-        let doubts = DateDoubts(arguments, client)
+        let doubts = DateWarnings(arguments, client)
         if arguments.allowsQuestions { try confirm(despite: doubts.ofNewEvent(nil), arguments) }
         var answer = try client.create(
             path("/events", in: group), jsonBody(fields), key: arguments.value("--key"))
@@ -62,12 +62,12 @@ struct EventEdit {
         let edit = try EventEdit(arguments)
         let fields = try edit.fields()
         let client = try OrganizerClient(arguments)
-        let event = path("/events", arguments.words[0])
-        let doubts = try DateDoubts(arguments, client).ofChange(to: arguments.words[0])
+        let event = path("/events", arguments.positionals[0])
+        let doubts = try DateWarnings(arguments, client).ofChange(to: arguments.positionals[0])
         try confirm(despite: doubts, arguments)
         guard arguments.value("--price") != nil else {
             guard !fields.isEmpty else {
-                throw CommandFailure.misused(
+                throw CommandError.misused(
                     "set requires an option that says what to change")
             }
             return EventCommand.printEvent(
@@ -83,7 +83,7 @@ struct EventEdit {
                 return EventCommand.printEvent(new, arguments)
             }
         }
-        throw CommandFailure("somebody else keeps changing this event; try again")
+        throw CommandError("somebody else keeps changing this event; try again")
     }
 
     /// The request fields that the options set, except for prices.
@@ -110,7 +110,7 @@ struct EventEdit {
                 try Self.number(String($0), "--hold-seconds")
             }
             guard numbers.count == 3 else {
-                throw CommandFailure.misused(
+                throw CommandError.misused(
                     "--hold-seconds must be three numbers, such as 1,600,900")
             }
             let members = zip(["min", "default", "max"], numbers).map {
@@ -121,7 +121,7 @@ struct EventEdit {
         return fields
     }
 
-    private static func number(_ text: String, _ option: String) throws(CommandFailure) -> Int64 {
+    private static func number(_ text: String, _ option: String) throws(CommandError) -> Int64 {
         guard let number = UInt32(text) else {
             throw .misused("\(option) must be a whole number")
         }
@@ -131,12 +131,12 @@ struct EventEdit {
     /// The old prices with the `--price` options applied.
     private func prices(
         _ currency: Currency, changing old: [JSONValue.Member]
-    ) throws(CommandFailure) -> [JSONValue.Member] {
+    ) throws(CommandError) -> [JSONValue.Member] {
         var prices = old
         for (section, amount) in priceTexts {
             let index = prices.firstIndex { $0.key == section }
             if amount == "none" {
-                guard let index else { throw CommandFailure("\(section) has no price to remove") }
+                guard let index else { throw CommandError("\(section) has no price to remove") }
                 prices.remove(at: index)
                 continue
             }
@@ -162,7 +162,7 @@ enum EventCancellation {
         let (minutes, time) = (arguments.value("--in"), arguments.value("--at"))
         let isUndo = arguments.has("--undo")
         guard [minutes != nil, time != nil, isUndo].count(where: \.self) <= 1 else {
-            throw CommandFailure.misused("cancel takes only one of --in, --at and --undo")
+            throw CommandError.misused("cancel takes only one of --in, --at and --undo")
         }
         if isUndo { return try send(nil, arguments) }
         if let time { return try send(try moment(time, "--at"), arguments) }
@@ -172,7 +172,7 @@ enum EventCancellation {
             }
         }
         guard let count = Int64(minutes), 1...minutesMax ~= count else {
-            throw CommandFailure.misused("--in must be a number of minutes, 1 to \(minutesMax)")
+            throw CommandError.misused("--in must be a number of minutes, 1 to \(minutesMax)")
         }
         var text: [UInt8] = []
         (SystemClock.wallNow() + .seconds(60 * count)).appendRFC3339(to: &text)
@@ -181,15 +181,15 @@ enum EventCancellation {
 
     /// - Parameter time: nil takes the cancellation back.
     private static func send(_ time: String?, _ arguments: ParsedArguments) throws {
-        let id = arguments.words[0]
+        let id = arguments.positionals[0]
         let body = jsonBody([.init("cancel_at", time.map { .string($0) } ?? .null)])
         let answer = try OrganizerClient(arguments).sendWrite(.patch, path("/events", id), body)
         let isCancelled = answer.document?.eventStatus == .cancelled
         let isScheduled = answer.document?["cancel_at"]?.text != nil
         // A leader of an older version ignores the field, and answers 200.
-        if time == nil, isCancelled { throw CommandFailure("The event is permanently cancelled.") }
+        if time == nil, isCancelled { throw CommandError("The event is permanently cancelled.") }
         if time != nil, !isScheduled, !isCancelled {
-            throw CommandFailure(
+            throw CommandError(
                 "Some nodes run a version that can't schedule a cancellation. Nothing was done.")
         }
         EventCommand.printEvent(answer, arguments)

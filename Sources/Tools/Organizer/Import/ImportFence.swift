@@ -117,7 +117,7 @@ struct ImportFence {
             }
         }
         for hold in leftHolds {
-            do throws(CommandFailure) {
+            do throws(CommandError) {
                 _ = try client.sendWrite(
                     .delete, path("/reservations", hold.id))
             } catch {
@@ -204,13 +204,13 @@ struct ImportFence {
 
     /// Throws if the event can't take orders, or if resuming it would let buyers in while it is
     /// meant to be paused.
-    func checkEvent(at now: WallTime) throws(CommandFailure) {
+    func checkEvent(at now: WallTime) throws(CommandError) {
         let (id, status) = (event.id, event.status)
         guard takesOrders else {
-            throw CommandFailure("the event is \(status), so it takes no orders")
+            throw CommandError("the event is \(status), so it takes no orders")
         }
         guard !event.isCancellationScheduled else {
-            throw CommandFailure(
+            throw CommandError(
                 "the event is about to be cancelled; first run `holdfast event cancel \(id) --undo`"
             )
         }
@@ -218,7 +218,7 @@ struct ImportFence {
         let soon = now + .seconds(3_600)
         let reason = "the import has to resume the paused event, and buyers could then buy"
         guard soon < lastOpening else {
-            throw CommandFailure(
+            throw CommandError(
                 "\(reason), because its sale can't be postponed; first run "
                     + "`holdfast event set \(id) --on-sale none --off-sale \(now.text)`")
         }
@@ -226,7 +226,7 @@ struct ImportFence {
             let opensSoon = terms.opensAt.map { $0 < soon } ?? false
             let hasClosed = terms.closesAt.map { $0 <= now } ?? false
             guard opensSoon, !hasClosed else { continue }
-            throw CommandFailure(
+            throw CommandError(
                 "\(reason) from an open allotment; first run "
                     + "`holdfast event allot \(shellLine([id, terms.name])) --opens-at none`")
         }

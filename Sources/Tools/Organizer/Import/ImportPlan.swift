@@ -25,7 +25,7 @@ struct ImportPlan {
     private(set) var orders: [SoldOrder] = []
     /// The cluster's orders that an earlier run has booked from the table.
     private(set) var imported: [OrderState] = []
-    private(set) var faults: [PlanFault] = []
+    private(set) var errors: [PlanError] = []
     private(set) var notes: [String] = []
 
     private let sale: Sale
@@ -63,7 +63,7 @@ struct ImportPlan {
     }
 
     private mutating func report(_ line: Int, _ message: String) {
-        faults.append(PlanFault(line: line, message))
+        errors.append(PlanError(line: line, message))
     }
 
     /// Reports how the table differs from an order that is already imported. That order stays as it

@@ -17,7 +17,7 @@ final class ImportWorkers: Sendable {
     private struct Progress {
         var started = 0
         var booked = 0
-        var failure: CommandFailure?
+        var failure: CommandError?
         var reportedAt = SystemClock.monotonicNow()
     }
 
@@ -55,7 +55,7 @@ final class ImportWorkers: Sendable {
                 try book(next, client)
             }
         } catch {
-            let failure = CommandFailure((job.map { "line \($0.line): " } ?? "") + "\(error)")
+            let failure = CommandError((job.map { "line \($0.line): " } ?? "") + "\(error)")
             progress.withLock { $0.failure = $0.failure ?? failure }
         }
     }

@@ -40,7 +40,7 @@ struct OrderImport {
                 the remaining orders. See MovingIn.md in the manual.
                 """,
             parameters: [
-                .word("EVENT"), .word("FILE", "the table; `-` reads standard input"),
+                .positional("EVENT"), .positional("FILE", "the table; `-` reads standard input"),
                 .option("--dry-run", "check the table, and change nothing"),
                 .option("--mail", "have `holdfast mail` send the buyers their new tickets"),
             ],
@@ -50,7 +50,7 @@ struct OrderImport {
             ]
         ) { arguments in
             let options = Options(
-                event: arguments.words[0], file: arguments.words[1],
+                event: arguments.positionals[0], file: arguments.positionals[1],
                 isDryRun: arguments.has("--dry-run"), sendsMail: arguments.has("--mail"),
                 form: arguments.form)
             try OrderImport(options: options, client: OrganizerClient(arguments)).run()
@@ -67,18 +67,18 @@ struct OrderImport {
         let sale = try readSale(event, hall, fence, table.orders)
         let plan = ImportPlan(table.orders, void: table.voidLines, sale)
         report(table.notes + plan.notes)
-        guard table.faults.isEmpty, plan.faults.isEmpty else {
-            throw failure(table.faults + plan.faults)
+        guard table.errors.isEmpty, plan.errors.isEmpty else {
+            throw failure(table.errors + plan.errors)
         }
         guard !table.orders.isEmpty else {
-            throw failure([PlanFault(line: nil, "the table has no sold seats")])
+            throw failure([PlanError(line: nil, "the table has no sold seats")])
         }
         if !plan.orders.isEmpty { try fence.checkEvent(at: SystemClock.wallNow()) }
         if !options.isDryRun {
             do {
                 try book(plan, of: table.orders, sale, fence)
             } catch {
-                throw CommandFailure(
+                throw CommandError(
                     "\(error)\nThe import is incomplete. Run it again to continue.")
             }
         }
@@ -92,9 +92,9 @@ struct OrderImport {
     {
         do {
             return try OrderTable(Spreadsheet(file, meaning: OrderColumn.meaning), for: event, hall)
-        } catch let error as PlanFaults {
-            throw failure(error.faults)
-        } catch let fault as PlanFault {
+        } catch let error as PlanErrors {
+            throw failure(error.errors)
+        } catch let fault as PlanError {
             throw failure([fault])
         }
     }
@@ -150,7 +150,7 @@ struct OrderImport {
             try ImportWorkers(jobs, event: event.id).run(like: client)
         } catch {
             guard (try? fence.isTakenOver()) != true else {
-                throw CommandFailure("another import of this event has begun; wait for its end")
+                throw CommandError("another import of this event has begun; wait for its end")
             }
             try? fence.restorePause(hasResumed: true)
             throw error
@@ -255,8 +255,8 @@ struct OrderImport {
         for note in notes { writeToStandardError("note: \(note.lineForTerminal)\n") }
     }
 
-    private func failure(_ faults: [PlanFault]) -> CommandFailure {
-        let sorted = faults.sorted { $0.place.line ?? 0 < $1.place.line ?? 0 }
+    private func failure(_ faults: [PlanError]) -> CommandError {
+        let sorted = faults.sorted { $0.location.line ?? 0 < $1.location.line ?? 0 }
         if options.form == .json {
             writeToStandardOutput(
                 json: jsonBody { object in
@@ -267,7 +267,7 @@ struct OrderImport {
         let file = options.file == "-" ? "standard input" : options.file
         for fault in sorted { writeToStandardError("\(file): \(fault)\n") }
         let count = faults.count == 1 ? "one place" : "\(faults.count) places"
-        return CommandFailure("\(file) has errors in \(count), so nothing was booked")
+        return CommandError("\(file) has errors in \(count), so nothing was booked")
     }
 
     private func printSummary(_ plan: ImportPlan, _ currency: Currency) {

@@ -47,7 +47,7 @@ struct OrderTable {
     private(set) var orders: [SoldOrder] = []
     /// The lines whose status isn't `paid`, each as an order without tickets.
     private(set) var voidLines: [SoldOrder] = []
-    private(set) var faults: [PlanFault]
+    private(set) var errors: [PlanError]
     private(set) var notes: [String] = []
 
     private let sheet: Spreadsheet<OrderColumn>
@@ -70,22 +70,22 @@ struct OrderTable {
     private static let symbols = ["EUR": "€", "GBP": "£", "JPY": "¥", "INR": "₹"]
 
     init(_ sheet: Spreadsheet<OrderColumn>, for event: JSONValue, _ hall: HallSeats)
-        throws(PlanFault)
+        throws(PlanError)
     {
         let has = { (column: OrderColumn) in sheet.columns[column] != nil }
         guard has(.seatID) || has(.seat) || has(.section) else {
-            throw PlanFault(
+            throw PlanError(
                 line: nil,
                 "no column is named Seat; begin the table with a line such as "
                     + "Order,Seat,Amount,Name,Email")
         }
         guard let money = OrderColumn.money.first(where: has) else {
-            throw PlanFault(
+            throw PlanError(
                 line: nil,
                 "no column has what was paid; name it \"Seat price\", \"Amount\" (of the line) or "
                     + "\"Order total\"")
         }
-        (self.sheet, self.hall, faults, moneyColumn) = (sheet, hall, sheet.faults, money)
+        (self.sheet, self.hall, errors, moneyColumn) = (sheet, hall, sheet.errors, money)
         (currency, ticketTypes) = (event.currency, event.list("ticket_types"))
         isExport =
             sheet.name(of: .order) == "order_id"
@@ -95,8 +95,8 @@ struct OrderTable {
         // Skip a line of totals. If it names seats, it is an order, because "Sum" is also a
         // surname.
         for line in sheet.lines where !line.beginsLikeTotal || (try? tickets(in: line)) != nil {
-            do throws(PlanFault) { if try isSold(line) { try read(line) } } catch {
-                faults.append(error)
+            do throws(PlanError) { if try isSold(line) { try read(line) } } catch {
+                errors.append(error)
             }
         }
         if !voidLines.isEmpty { notes.append("lines that aren't paid: \(voidLines.count)") }
@@ -131,14 +131,14 @@ struct OrderTable {
             + (unread.isEmpty ? [] : ["ignored \(unread.joined(separator: ", "))"])
     }
 
-    private mutating func isSold(_ line: Line) throws(PlanFault) -> Bool {
+    private mutating func isSold(_ line: Line) throws(PlanError) -> Bool {
         guard let status = line.cells[.status]?.lowercased(), !Self.paidStatuses.contains(status)
         else { return true }
         if status == "pending" {
             notes.append(
                 "line \(line.number) is left out because it isn't paid, so its seats stay on sale")
         } else if !Self.voidStatuses.contains(status) {
-            throw sheet.fault(line, .status, "is unknown; write paid, pending or cancelled")
+            throw sheet.makeError(line, .status, "is unknown; write paid, pending or cancelled")
         }
         if let number = try? number(in: line, (try? tickets(in: line)) ?? []) {
             voidLines.append(SoldOrder(number: number, line: line.number))
@@ -148,12 +148,12 @@ struct OrderTable {
 
     /// Adds the line to its order, and reports every bad cell. The seats of a bad line still count,
     /// so that a seat that is listed twice is found.
-    private mutating func read(_ line: Line) throws(PlanFault) {
-        var found: [PlanFault] = []
-        defer { faults += found }
+    private mutating func read(_ line: Line) throws(PlanError) {
+        var found: [PlanError] = []
+        defer { errors += found }
         func check<Value>(_ read: (Line) throws -> Value?) -> Value? {
             do { return try read(line) } catch {
-                if let fault = error as? PlanFault { found.append(fault) }
+                if let fault = error as? PlanError { found.append(fault) }
                 return nil
             }
         }
@@ -177,12 +177,12 @@ struct OrderTable {
         if let buyer { try merge(buyer, into: index, from: line) }
         guard let money else { return }
         if moneyColumn == .price, tickets.count > 1, money > 0 {
-            throw sheet.fault(
+            throw sheet.makeError(
                 line, .price,
                 "may be for each seat or for all; name the column \"Seat price\" or \"Amount\"")
         }
         if moneyColumn == .total, first != line.number {
-            throw sheet.fault(
+            throw sheet.makeError(
                 line, .total,
                 "may be for the line or for the order; name the column \"Amount\" or "
                     + "\"Order total\""
@@ -191,7 +191,7 @@ struct OrderTable {
         if [.total, .orderTotal].contains(moneyColumn),
             totals.updateValue(money, forKey: number) ?? money != money
         {
-            throw sheet.fault(line, moneyColumn, "differs from line \(first) of the same order")
+            throw sheet.makeError(line, moneyColumn, "differs from line \(first) of the same order")
         }
     }
 
@@ -216,7 +216,8 @@ struct OrderTable {
             guard let count = counts[line.number], let text = try? sheet.id(line, .quantity),
                 Int(text) ?? 0 > count
             else { continue }
-            faults.append(sheet.fault(line, .quantity, "is more than the order's seats; name each"))
+            errors.append(
+                sheet.makeError(line, .quantity, "is more than the order's seats; name each"))
         }
     }
 
@@ -231,8 +232,8 @@ struct OrderTable {
                 $0.cells[moneyColumn]?.contains(where: ".,".contains) == true
             })
         else { return }
-        faults.append(
-            PlanFault(
+        errors.append(
+            PlanError(
                 line: nil,
                 "the prices are far above the event's. If they are in minor units, name their "
                     + "column price_minor. If they are right, write them with decimals"))
@@ -242,22 +243,22 @@ struct OrderTable {
 // MARK: cells
 
 extension OrderTable {
-    private func number(in line: Line, _ tickets: [SoldOrder.Ticket]) throws(PlanFault) -> String? {
+    private func number(in line: Line, _ tickets: [SoldOrder.Ticket]) throws(PlanError) -> String? {
         guard let numberColumn else {
             guard !tickets.contains(where: \.isAnyPlace) else {
-                throw PlanFault(line: line.number, "standing places need a column named Order")
+                throw PlanError(line: line.number, "standing places need a column named Order")
             }
             return tickets.map(\.seat).min()
         }
         guard let number = try text(line, numberColumn, bytesMax: 120, isID: true) else {
-            throw sheet.fault(
+            throw sheet.makeError(
                 line, numberColumn, "is empty; repeat the order's number on each of its lines")
         }
         // An order's id opens its tickets, so it must not get into the ledger.
         return OrderID(number).map { OrderNumber($0).text } ?? number
     }
 
-    private func tickets(in line: Line) throws(PlanFault) -> [SoldOrder.Ticket] {
+    private func tickets(in line: Line) throws(PlanError) -> [SoldOrder.Ticket] {
         let (section, row) = (try sheet.id(line, .section), try sheet.id(line, .row))
         // Prefer the column "seat", because another system's `seat_id` may be a key of its
         // database.
@@ -275,7 +276,7 @@ extension OrderTable {
             guard let count = Int(try sheet.id(line, .quantity) ?? "1"),
                 1...HoldSeats.seatsMax ~= count
             else {
-                throw sheet.fault(
+                throw sheet.makeError(
                     line, .quantity, "must be a number from 1 to \(HoldSeats.seatsMax)")
             }
             return Array(
@@ -290,13 +291,13 @@ extension OrderTable {
             }
         }
         let named = labels(in: cell ?? "", [",;|+\n\r\n", " "])
-        guard !named.isEmpty else { throw sheet.fault(line, column, "names no seat") }
-        return try named.map { label throws(PlanFault) in
+        guard !named.isEmpty else { throw sheet.makeError(line, column, "names no seat") }
+        return try named.map { label throws(PlanError) in
             let seats = matches(label)
             guard seats.count != 1 else { return SoldOrder.Ticket(seat: seats[0]) }
             let name = (column == .seatID ? [label] : [section, row, label].compactMap(\.self))
                 .joined(separator: " ")
-            throw sheet.fault(
+            throw sheet.makeError(
                 line, column,
                 seats.isEmpty
                     ? "the hall has no seat \(name)"
@@ -315,17 +316,17 @@ extension OrderTable {
         return (first...last).map(String.init)
     }
 
-    private func money(in line: Line) throws(PlanFault) -> Int64 {
+    private func money(in line: Line) throws(PlanError) -> Int64 {
         let signs = [
             currency.code,
             Self.symbols[currency.code] ?? (currency.code.hasSuffix("D") ? "$" : currency.code),
         ]
         if let named = line.cells[.currency], !signs.contains(named.uppercased()) {
-            throw sheet.fault(line, .currency, "isn't the event's currency, \(currency.code)")
+            throw sheet.makeError(line, .currency, "isn't the event's currency, \(currency.code)")
         }
-        func amount(_ column: OrderColumn) throws(PlanFault) -> Int64 {
+        func amount(_ column: OrderColumn) throws(PlanError) -> Int64 {
             guard var text = line.cells[column]?.uppercased() else {
-                throw sheet.fault(line, column, "is empty; write 0 for a free ticket")
+                throw sheet.makeError(line, column, "is empty; write 0 for a free ticket")
             }
             for sign in signs where text.hasPrefix(sign) || text.hasSuffix(sign) {
                 text.replace(sign, with: "", maxReplacements: 1)
@@ -338,7 +339,7 @@ extension OrderTable {
             let isMinor = isExport || column == .minorPrice
             let amount = isMinor ? Int64(text) : try? currency.minorUnits(inTable: text)
             guard let amount, 0...SectionPrice.amountMax ~= amount else {
-                throw sheet.fault(
+                throw sheet.makeError(
                     line, column,
                     "is not an amount in \(currency.code) such as "
                         + (isMinor ? "4500" : currency.text(4500))
@@ -351,7 +352,7 @@ extension OrderTable {
         return max(0, try amount(moneyColumn) - refunded)
     }
 
-    private func ticketType(in line: Line) throws(PlanFault) -> String? {
+    private func ticketType(in line: Line) throws(PlanError) -> String? {
         guard let text = line.cells[.ticketType] else { return nil }
         let ids = ticketTypes.compactMap { $0["id"]?.text }
         if ids.contains(text) { return text }
@@ -359,7 +360,7 @@ extension OrderTable {
             ["id", "name"].contains { type[$0]?.text?.lowercased() == text.lowercased() }
         }
         if let id = type?["id"]?.text { return id }
-        throw sheet.fault(
+        throw sheet.makeError(
             line, .ticketType,
             ids.isEmpty
                 ? "the event has no ticket types; add them, or remove the column"
@@ -367,11 +368,11 @@ extension OrderTable {
     }
 
     /// An order with only the fields that describe its buyer.
-    private func buyer(in line: Line) throws(PlanFault) -> SoldOrder {
+    private func buyer(in line: Line) throws(PlanError) -> SoldOrder {
         var buyer = SoldOrder(number: "", line: line.number)
         if let text = line.cells[.email] {
             buyer.email = EmailAddress(text)?.text
-            if buyer.email == nil { throw sheet.fault(line, .email, "is not an email address") }
+            if buyer.email == nil { throw sheet.makeError(line, .email, "is not an email address") }
         }
         buyer.user = try text(line, .user, bytesMax: 128, isID: true)
         let parts = [
@@ -390,7 +391,7 @@ extension OrderTable {
             members.count < 20,
             members.allSatisfy({ $0.value.text != nil }), text.utf8.count <= 2_000
         else {
-            throw sheet.fault(
+            throw sheet.makeError(
                 line, .metadata, "must be a JSON object of up to 19 texts and 2,000 bytes")
         }
         buyer.metadata = members.filter { $0.key != ImportMark.mailKey }
@@ -400,7 +401,7 @@ extension OrderTable {
     /// Adds a line's buyer to the order. An order's lines may name different guests, and then the
     /// first one is its holder.
     private mutating func merge(_ buyer: SoldOrder, into index: Int, from line: Line)
-        throws(PlanFault)
+        throws(PlanError)
     {
         let order = orders[index]
         for (column, old, new) in [
@@ -408,7 +409,7 @@ extension OrderTable {
             (.email, order.email?.lowercased(), buyer.email?.lowercased()),
         ]
         where old != nil && new != nil && old != new {
-            throw sheet.fault(line, column, "differs from line \(order.line) of the same order")
+            throw sheet.makeError(line, column, "differs from line \(order.line) of the same order")
         }
         orders[index].user = order.user ?? buyer.user
         orders[index].email = order.email ?? buyer.email
@@ -418,7 +419,7 @@ extension OrderTable {
     }
 
     private func text(_ line: Line, _ column: OrderColumn, bytesMax: Int, isID: Bool = false)
-        throws(PlanFault) -> String?
+        throws(PlanError) -> String?
     {
         guard let text = isID ? try sheet.serialNumber(line, column) : line.cells[column] else {
             return nil
@@ -426,7 +427,7 @@ extension OrderTable {
         guard text.utf8.count <= bytesMax,
             !text.unicodeScalars.contains(where: { $0.properties.generalCategory == .control })
         else {
-            throw sheet.fault(line, column, "must be one line of up to \(bytesMax) bytes")
+            throw sheet.makeError(line, column, "must be one line of up to \(bytesMax) bytes")
         }
         return text
     }

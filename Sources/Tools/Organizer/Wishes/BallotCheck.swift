@@ -79,7 +79,7 @@ struct BallotCheck {
             return wrong("the cluster doesn't know it")
         }
         let arrival = UInt32(truncatingIfNeeded: id.bits)
-        guard draw.place == (arrival < draw.count ? arrival : nil) else {
+        guard draw.entryIndex == (arrival < draw.count ? arrival : nil) else {
             return wrong("it was issued as entry \(Int(arrival) + 1), but the list disagrees")
         }
         guard let number = draw.number.map({ Int($0) }) else {

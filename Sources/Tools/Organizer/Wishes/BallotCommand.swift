@@ -36,11 +36,12 @@ package enum BallotCommand {
         var evidence = try DrawEvidence(arguments)
         let wish = arguments.value("--wish")
         let client = try ClusterClient(keyFile: arguments.keyFile, of: "a buyer")
-        let root = arguments.words[0].withoutTrailingSlashes
-        let event = root + path("/events", arguments.words[1])
+        let root = arguments.positionals[0].withoutTrailingSlashes
+        let event = root + path("/events", arguments.positionals[1])
         func get(_ url: String, or returned: Set<Int> = []) throws -> ClusterClient.Answer {
             try client.answer(
-                to: .init(method: .get, url: url, bodyBytesMax: 64 << 20, returned: returned))
+                to: .init(method: .get, url: url, bodyBytesMax: 64 << 20, handledStatuses: returned)
+            )
         }
         func list(_ name: String) throws -> [UInt8] {
             var text: [UInt8] = []
@@ -55,13 +56,13 @@ package enum BallotCommand {
         evidence.opensAt = show?.time("on_sale_at")
         var draw = try DrawCheck(status?["draw"], ticket: wish, evidence: evidence)
         guard status?["ballot"]?["ended_at"]?.text != nil else {
-            throw CommandFailure("the ballot isn't finished; it runs only while the sale is open")
+            throw CommandError("the ballot isn't finished; it runs only while the sale is open")
         }
         let (entries, results) = (try list("entries"), try list("results"))
         draw.take(entries)
         let venue = show?["venue_id"]?.text ?? ""
         guard let layout = Layout(venue: try get(root + path("/venues", venue)).bytes) else {
-            throw CommandFailure("the venue can't be read")
+            throw CommandError("the venue can't be read")
         }
         let hall = results.isEmpty ? nil : try get("\(event)/wishes/hall").document
         let check = BallotCheck(draw, entries: entries, results: results, hall: hall, layout)

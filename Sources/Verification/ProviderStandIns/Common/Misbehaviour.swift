@@ -27,7 +27,7 @@ package enum Fault: Hashable, Sendable {
         case afterEffect = "after_effect"
         /// The request takes effect, but the client times out. Its idempotency key stays in use for
         /// a few seconds.
-        case stillUnderWay = "still_under_way"
+        case stillInFlight = "still_under_way"
     }
 
     package static var all: [Fault] {

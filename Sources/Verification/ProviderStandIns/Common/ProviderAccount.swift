@@ -17,7 +17,7 @@ package protocol ProviderAccount: Sendable {
     /// Rejects a request that has a bad key or exceeds a rate limit. Doesn't change the account.
     /// - Parameter inFlight: the number of the shop's other requests in progress.
     mutating func refusal(
-        of request: WebRequest, underWay: Int, at now: WallTime
+        of request: WebRequest, inFlight: Int, at now: WallTime
     ) -> WebResponse?
     /// The response to a request that the provider rejects without reading it.
     func refusal(for reason: Fault.Refusal) -> WebResponse
@@ -33,7 +33,7 @@ package protocol ProviderAccount: Sendable {
     /// Returns the events since the last call that need a webhook.
     mutating func takeEvents() -> [ProviderEvent]
     /// Records that the receiver has acknowledged an event.
-    mutating func noteDelivery(of event: String)
+    mutating func recordDelivery(of event: String)
     /// The webhook that reports an event.
     static func webhook(
         _ event: ProviderEvent, secrets: WebhookSecrets, at now: WallTime

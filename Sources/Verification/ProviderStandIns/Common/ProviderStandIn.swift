@@ -12,7 +12,7 @@ package protocol StandIn: Sendable {
     mutating func takeWebhooks(at now: WallTime) -> [WebRequest]
     /// Records a webhook's response status, or nil for no response. Without a 2xx, the webhook is
     /// signed again and reissued later, so the caller needn't retry it.
-    mutating func noteWebhookResponse(_ status: Int?, to webhook: WebRequest, at now: WallTime)
+    mutating func recordWebhookResponse(_ status: Int?, to webhook: WebRequest, at now: WallTime)
 }
 
 extension WebResponse {
@@ -79,7 +79,7 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
         let kind = account.kind(of: request)
         var fault: Fault?
         if kind != .buyer {
-            let refusal = account.refusal(of: request, underWay: callsInFlight, at: time)
+            let refusal = account.refusal(of: request, inFlight: callsInFlight, at: time)
             callsInFlight += 1
             if let refusal { return refusal }
             fault = misbehaviour.nextFault()
@@ -100,7 +100,7 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
         let answer = account.respond(to: input.request, failure: input.failure, at: input.time)
         post(account.takeEvents())
         switch input.fault {
-        case .answerLost, .requestLost, .failed(.stillUnderWay): return .lost
+        case .answerLost, .requestLost, .failed(.stillInFlight): return .lost
         case .gatewayTimeout: return .gatewayTimeout
         case nil, .refused, .failed(.beforeEffect), .failed(.afterEffect): return answer
         }
@@ -119,15 +119,15 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
         return outbox.take(at: time).map { Account.webhook($0, secrets: secrets, at: time) }
     }
 
-    package mutating func noteWebhookResponse(
+    package mutating func recordWebhookResponse(
         _ status: Int?, to webhook: WebRequest, at now: WallTime
     ) {
         advance(to: now)
         guard let event = Account.event(of: webhook) else { return }
         if let status, (200...299).contains(status) {
             inputs.append(.delivered(event: event, at: time))
-            account.noteDelivery(of: event)
-            outbox.finish(event)
+            account.recordDelivery(of: event)
+            outbox.acknowledge(event)
         } else {
             outbox.postpone(event, at: time, period: Account.webhookPeriod)
         }
@@ -136,7 +136,7 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
     /// Signs webhooks with a new secret from now on. The current secret becomes the former one.
     package mutating func changeWebhookSecret(to secret: String) {
         secrets = WebhookSecrets(Array(secret.utf8), former: secrets.current)
-        outbox.noteChangedSecret()
+        outbox.secretDidChange()
     }
 
     /// Queues the events' webhooks.
@@ -166,7 +166,7 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
             outbox.add(event, delays: [.zero])
         }
         if case .delivered(let event, _) = input {
-            account.noteDelivery(of: event)
+            account.recordDelivery(of: event)
             outbox.remove(event)
         }
     }

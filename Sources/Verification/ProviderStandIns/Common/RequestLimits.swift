@@ -21,16 +21,16 @@ struct IdempotencyKeys: Sendable {
         /// The same request was answered before, with this response.
         case answered(WebResponse)
         /// The same request is still in progress.
-        case underWay
+        case inFlight
         /// The key belongs to a different request.
-        case taken
+        case usedByOtherRequest
     }
 
     private var entries: [String: Entry] = [:]
 
     private static let lifetime = Milliseconds.seconds(24 * 3_600)
     /// How long a request stays in progress after its client has timed out.
-    static let slowness = Milliseconds.seconds(2)
+    static let slowRequestDuration = Milliseconds.seconds(2)
 
     /// - Parameter request: a fingerprint that is equal only for identical requests.
     mutating func find(_ key: String, _ request: String, at now: WallTime) -> Finding {
@@ -39,17 +39,17 @@ struct IdempotencyKeys: Sendable {
             entries[key] = nil
             return .new
         }
-        if entry.request != request { return .taken }
-        return now < entry.endsAt ? .underWay : .answered(entry.answer)
+        if entry.request != request { return .usedByOtherRequest }
+        return now < entry.endsAt ? .inFlight : .answered(entry.answer)
     }
 
-    mutating func keep(
+    mutating func store(
         _ answer: WebResponse, of request: String, under key: String, at now: WallTime,
         isSlow: Bool
     ) {
         entries[key] = Entry(
             request: request, answer: answer, time: now,
-            endsAt: isSlow ? now + Self.slowness : now)
+            endsAt: isSlow ? now + Self.slowRequestDuration : now)
     }
 }
 

@@ -38,7 +38,7 @@ struct WebhookOutbox: Sendable {
     }
 
     /// Records that a copy was acknowledged. Any unsent copies are still sent.
-    mutating func finish(_ id: String) {
+    mutating func acknowledge(_ id: String) {
         guard var delivery = deliveries[id] else { return }
         delivery.unanswered = max(0, delivery.unanswered - 1)
         deliveries[id] = delivery.unanswered + delivery.waiting > 0 ? delivery : nil
@@ -63,7 +63,7 @@ struct WebhookOutbox: Sendable {
     mutating func remove(_ id: String) { deliveries[id] = nil }
 
     /// Marks all events so far as older than the new secret.
-    mutating func noteChangedSecret() {
+    mutating func secretDidChange() {
         deliveries = deliveries.mapValues { delivery in
             var delivery = delivery
             delivery.event.isOlderThanSecret = true

@@ -76,7 +76,7 @@ extension RazorpayAccount {
 
     /// Replaces an order's notes. Nothing else about an order can be changed
     /// (razorpay.com/docs/api/orders/update).
-    mutating func note(
+    mutating func updateNotes(
         _ id: String, _ fields: RazorpayFields
     ) throws(RazorpayProblem) -> JSONFragment {
         guard let slot = orders.slot(of: id) else { throw .missing(id) }

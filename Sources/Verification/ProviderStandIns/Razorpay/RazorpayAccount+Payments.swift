@@ -10,7 +10,7 @@ package import Primitives
 /// the buyer.
 extension RazorpayAccount {
     /// The delay of a late authorization or a refund. At Razorpay, it is days.
-    static let slowness = Milliseconds.seconds(5)
+    static let taskDelay = Milliseconds.seconds(5)
 
     func payment(_ id: String) throws(RazorpayProblem) -> RazorpayPayment {
         guard let payment = payments[id] else { throw .missing(id) }
@@ -48,7 +48,7 @@ extension RazorpayAccount {
             throw RazorpayProblem(field: "discount", "An offer lowers the amount, a fee raises it.")
         }
         let disputeEnd = try fields.text("dispute")
-        guard disputeEnd.map({ RazorpayDispute.courses.contains($0) }) ?? true else {
+        guard disputeEnd.map({ RazorpayDispute.statusSequences.contains($0) }) ?? true else {
             throw RazorpayProblem(field: "dispute", "This is not how a dispute ends.")
         }
         orders[slot].attempts += 1
@@ -63,9 +63,9 @@ extension RazorpayAccount {
             authorize(payment.id, at: now)
             return .json(200, proof(of: payment))
         }
-        tell("payment.failed", [("payment", payment.json)], at: now)
+        emit("payment.failed", [("payment", payment.json)], at: now)
         if outcome == "late" {
-            schedule.add(.authorize(payment: payment.id), at: now + Self.slowness)
+            schedule.add(.authorize(payment: payment.id), at: now + Self.taskDelay)
         }
         var problem = RazorpayProblem(reason: "payment_failed", "The payment failed.")
         problem.payment = payment.id
@@ -93,11 +93,11 @@ extension RazorpayAccount {
             return
         }
         payments[slot].state = .authorized
-        tell("payment.authorized", [("payment", payments[slot].json)], at: now)
+        emit("payment.authorized", [("payment", payments[slot].json)], at: now)
         if order.payment != nil {
-            giveBack(slot, at: now)
+            returnUncaptured(slot, at: now)
         } else if order.capturesManually {
-            schedule.add(.giveBack(payment: id), at: now + order.captureTimeout)
+            schedule.add(.returnUncaptured(payment: id), at: now + order.captureTimeout)
         } else {
             capture(slot, at: now)
         }
@@ -105,7 +105,7 @@ extension RazorpayAccount {
 
     /// Returns money that the shop has not captured. This is reported as a refund of a payment
     /// whose `captured` is false (razorpay.com/docs/webhooks/refunds).
-    private mutating func giveBack(_ slot: Int, at now: WallTime) {
+    private mutating func returnUncaptured(_ slot: Int, at now: WallTime) {
         payments[slot].state = .returned
         let payment = payments[slot]
         let refund = RazorpayRefund(
@@ -113,7 +113,7 @@ extension RazorpayAccount {
             currency: payment.currency, notes: [], speed: "normal", createdAt: now,
             state: .processed)
         refunds.append(refund)
-        tell(refund, at: now)
+        emit(refund, at: now)
     }
 
     // MARK: the shop
@@ -150,13 +150,13 @@ extension RazorpayAccount {
     private mutating func capture(_ slot: Int, at now: WallTime) {
         payments[slot].state = .captured
         let payment = payments[slot]
-        tell("payment.captured", [("payment", payment.json)], at: now)
+        emit("payment.captured", [("payment", payment.json)], at: now)
         if let end = payment.disputeEnd {
-            schedule.add(.dispute(payment: payment.id, end: end), at: now + Self.slowness)
+            schedule.add(.dispute(payment: payment.id, end: end), at: now + Self.taskDelay)
         }
         guard let orderSlot = orders.slot(of: payment.order) else { return }
         orders[orderSlot].payment = payment.id
-        tell("order.paid", [("payment", payment.json), ("order", orders[orderSlot].json)], at: now)
+        emit("order.paid", [("payment", payment.json), ("order", orders[orderSlot].json)], at: now)
     }
 
     func refund(_ id: String) throws(RazorpayProblem) -> RazorpayRefund {
@@ -202,18 +202,18 @@ extension RazorpayAccount {
         refunds.append(refund)
         payments[slot].refunded += amount
         if isSettled {
-            tell(refund, at: now)
+            emit(refund, at: now)
         } else {
             schedule.add(
                 .settleRefund(refund.id, payment.failsRefunds ? .failed : .processed),
-                at: now + Self.slowness)
+                at: now + Self.taskDelay)
         }
         return refund.json
     }
 
-    private mutating func tell(_ refund: RazorpayRefund, at now: WallTime) {
+    private mutating func emit(_ refund: RazorpayRefund, at now: WallTime) {
         guard let payment = payments[refund.payment] else { return }
-        tell(
+        emit(
             refund.state == .failed ? "refund.failed" : "refund.processed",
             [("refund", refund.json), ("payment", payment.json)], at: now)
     }
@@ -221,19 +221,19 @@ extension RazorpayAccount {
     // MARK: time
 
     package mutating func advance(to now: WallTime) {
-        while let (task, time) = schedule.next(by: now) { carryOut(task, at: time) }
+        while let (task, time) = schedule.next(by: now) { runTask(task, at: time) }
     }
 
-    private mutating func carryOut(_ task: Task, at now: WallTime) {
+    private mutating func runTask(_ task: Task, at now: WallTime) {
         switch task {
         case .authorize(let id): authorize(id, at: now)
         case .dispute(let id, let end): openDispute(of: id, end: end, at: now)
         case .closeDispute(let id, let end): closeDispute(id, end: end, at: now)
-        case .giveBack(let id):
+        case .returnUncaptured(let id):
             guard let slot = payments.slot(of: id), payments[slot].state == .authorized else {
                 return
             }
-            giveBack(slot, at: now)
+            returnUncaptured(slot, at: now)
         case .settleRefund(let id, let state):
             guard let slot = refunds.slot(of: id) else { return }
             refunds[slot].state = state
@@ -241,7 +241,7 @@ extension RazorpayAccount {
             if state == .failed, let paymentSlot = payments.slot(of: refund.payment) {
                 payments[paymentSlot].refunded -= refund.amount
             }
-            tell(refund, at: now)
+            emit(refund, at: now)
         }
     }
 }

@@ -24,7 +24,7 @@ package struct RazorpayAccount: ProviderAccount {
         /// The bank authorizes a payment late.
         case authorize(payment: String)
         /// Money that the shop didn't capture is returned.
-        case giveBack(payment: String)
+        case returnUncaptured(payment: String)
         case settleRefund(String, RazorpayRefund.State)
         /// The cardholder disputes the payment with their bank.
         case dispute(payment: String, end: String)
@@ -68,7 +68,7 @@ package struct RazorpayAccount: ProviderAccount {
     }
 
     package func refusal(
-        of request: WebRequest, underWay _: Int, at _: WallTime
+        of request: WebRequest, inFlight _: Int, at _: WallTime
     ) -> WebResponse? {
         request.headers["authorization"] == credentials ? nil : RazorpayProblem.wrongKey.response
     }
@@ -95,7 +95,7 @@ package struct RazorpayAccount: ProviderAccount {
             let endpoint = try RazorpayEndpoint(request)
             let fields = try RazorpayFields(of: request, known: endpoint.fields)
             guard case .createRefund = endpoint, let key = request.headers["x-refund-idempotency"]
-            else { return carryOut(endpoint, fields, failure, at: now) }
+            else { return execute(endpoint, fields, failure, at: now) }
             return try respond(to: request, endpoint, fields, key: key, failure, at: now)
         } catch {
             return error.response
@@ -114,20 +114,21 @@ package struct RazorpayAccount: ProviderAccount {
         }
         let content = "\(request.path) \(String(decoding: request.body, as: UTF8.self))"
         switch keys.find(key, content, at: now) {
-        case .taken: throw RazorpayProblem(400, "This key belongs to a request with another body.")
-        case .underWay: throw .conflict
+        case .usedByOtherRequest:
+            throw RazorpayProblem(400, "This key belongs to a request with another body.")
+        case .inFlight: throw .conflict
         case .answered(let answer): return answer
         case .new:
             if failure == .beforeEffect { return RazorpayProblem.failure.response }
-            let answer = carryOut(endpoint, fields, nil, at: now)
+            let answer = execute(endpoint, fields, nil, at: now)
             guard answer.status == 200 else { return answer }
-            keys.keep(
-                answer, of: content, under: key, at: now, isSlow: failure == .stillUnderWay)
+            keys.store(
+                answer, of: content, under: key, at: now, isSlow: failure == .stillInFlight)
             return failure == .afterEffect ? RazorpayProblem.failure.response : answer
         }
     }
 
-    private mutating func carryOut(
+    private mutating func execute(
         _ endpoint: RazorpayEndpoint, _ fields: RazorpayFields, _ failure: Fault.Failure?,
         at now: WallTime
     ) -> WebResponse {
@@ -148,7 +149,7 @@ package struct RazorpayAccount: ProviderAccount {
         case .createOrder: try createOrder(fields, at: now)
         case .listOrders: try listOrders(fields)
         case .fetchOrder(let id): try order(id).json
-        case .noteOrder(let id): try note(id, fields)
+        case .updateOrder(let id): try updateNotes(id, fields)
         case .listPayments(let id): payments(of: id)
         case .fetchPayment(let id): try payment(id).json
         case .capture(let id): try capture(id, fields, at: now)
@@ -180,7 +181,7 @@ package struct RazorpayAccount: ProviderAccount {
 
     /// Emits an event.
     /// - Parameter entities: the event's subjects, by kind.
-    mutating func tell(
+    mutating func emit(
         _ event: StaticString, _ entities: [(kind: StaticString, json: JSONFragment)],
         at now: WallTime
     ) {
@@ -206,7 +207,7 @@ package struct RazorpayAccount: ProviderAccount {
         return unsentEvents
     }
 
-    package func noteDelivery(of event: String) {}
+    package func recordDelivery(of event: String) {}
 
     /// Events from before a change of the secret are still signed with the former one.
     package static func webhook(

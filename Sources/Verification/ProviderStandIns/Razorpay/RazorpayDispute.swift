@@ -15,7 +15,7 @@ struct RazorpayDispute: Identifiable, Hashable, Sendable {
 
     /// The ways in which a dispute can go on after `open`. Each lists statuses in order, so `lost
     /// won` is lost first and won later.
-    static let courses = ["won", "lost", "closed", "lost won", "lost closed"]
+    static let statusSequences = ["won", "lost", "closed", "lost won", "lost closed"]
 
     /// The entity as it appears in responses and events.
     var json: JSONFragment {
@@ -48,10 +48,10 @@ extension RazorpayAccount {
             id: ids.next("disp", at: now), payment: id, amount: payment.amount,
             currency: payment.currency, createdAt: now)
         disputes.append(dispute)
-        tell(
+        emit(
             "payment.dispute.created", [("payment", payment.json), ("dispute", dispute.json)],
             at: now)
-        schedule.add(.closeDispute(dispute.id, end: end), at: now + Self.slowness)
+        schedule.add(.closeDispute(dispute.id, end: end), at: now + Self.taskDelay)
     }
 
     /// Moves the dispute to the first status in `end`, and schedules the remaining ones.
@@ -67,8 +67,8 @@ extension RazorpayAccount {
             case "lost": "payment.dispute.lost"
             default: "payment.dispute.closed"
             }
-        tell(event, [("payment", payment.json), ("dispute", disputes[slot].json)], at: now)
+        emit(event, [("payment", payment.json), ("dispute", disputes[slot].json)], at: now)
         let rest = String(end.dropFirst(status.count + 1))
-        if !rest.isEmpty { schedule.add(.closeDispute(id, end: rest), at: now + Self.slowness) }
+        if !rest.isEmpty { schedule.add(.closeDispute(id, end: rest), at: now + Self.taskDelay) }
     }
 }

@@ -6,7 +6,7 @@ enum RazorpayEndpoint: Hashable, Sendable {
     case createOrder
     case listOrders
     case fetchOrder(String)
-    case noteOrder(String)
+    case updateOrder(String)
     case listPayments(order: String)
     case fetchPayment(String)
     case capture(String)
@@ -24,7 +24,7 @@ enum RazorpayEndpoint: Hashable, Sendable {
         case ("POST", "v1", "orders", _, 2): self = .createOrder
         case ("GET", "v1", "orders", _, 2): self = .listOrders
         case ("GET", "v1", "orders", _, 3): self = .fetchOrder(id)
-        case ("PATCH", "v1", "orders", _, 3): self = .noteOrder(id)
+        case ("PATCH", "v1", "orders", _, 3): self = .updateOrder(id)
         case ("GET", "v1", "orders", "payments", 4): self = .listPayments(order: id)
         case ("GET", "v1", "payments", _, 3): self = .fetchPayment(id)
         case ("POST", "v1", "payments", "capture", 4): self = .capture(id)
@@ -43,7 +43,7 @@ enum RazorpayEndpoint: Hashable, Sendable {
         case .createOrder:
             ["amount", "currency", "receipt", "notes", "partial_payment", "payment"]
         case .listOrders: ["receipt", "count", "skip", "from", "to", "authorized", "expand"]
-        case .noteOrder: ["notes"]
+        case .updateOrder: ["notes"]
         case .capture: ["amount", "currency"]
         case .createRefund: ["amount", "speed", "notes", "receipt"]
         case .listRefunds: ["count", "skip", "from", "to"]

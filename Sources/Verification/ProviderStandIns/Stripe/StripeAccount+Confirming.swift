@@ -9,7 +9,7 @@ package import Primitives
 /// `requires_action`. When the buyer opens `GET /act/{intent}`, it succeeds.
 extension StripeAccount {
     /// How long a slow payment or refund takes. At Stripe it is days.
-    static let slowness = Milliseconds.seconds(5)
+    static let taskDelay = Milliseconds.seconds(5)
     private static let authenticationLifetime = Milliseconds.seconds(3_600)
 
     /// Confirms an intent (docs.stripe.com/api/payment_intents/confirm). On a decline, the intent
@@ -34,7 +34,8 @@ extension StripeAccount {
         }
         try token?.check(for: intent, at: call.time)
         guard intent.methodTypes.isEmpty || intent.methodTypes.contains(method.type) else {
-            throw .unfit("payment_method", "\(intent.id) can't be paid by \(method.type).")
+            throw .invalidParameter(
+                "payment_method", "\(intent.id) can't be paid by \(method.type).")
         }
         let returnURL = call.parameters.text("return_url") ?? token?.returnURL
         guard returnURL?.contains("://") ?? true else {
@@ -47,7 +48,7 @@ extension StripeAccount {
         }
         let mayRedirect = intent.methodTypes.isEmpty && intent.allowsRedirects
         if (mayRedirect || method.type != "card") && returnURL == nil && !isAuthenticated {
-            throw .unfit(
+            throw .invalidParameter(
                 "return_url", "This payment may redirect, so return_url is required.")
         }
         if let token { confirmationTokens[token.id]?.intent = id }
@@ -56,7 +57,7 @@ extension StripeAccount {
         case (.pays, _), (.isDisputed, _), (.authenticates(then: nil), true):
             return succeed(intent, with: method, because: call.cause, at: call.time)
         case (.isSlow, _):
-            schedule.add(.succeed(intent: id), at: call.time + Self.slowness)
+            schedule.add(.succeed(intent: id), at: call.time + Self.taskDelay)
             return change(id, to: .processing(method), because: call.cause, at: call.time)
         case (.authenticates, false) where call.parameters.flag("error_on_requires_action") != true:
             let action = StripeIntent.NextAction(
@@ -89,7 +90,7 @@ extension StripeAccount {
     ) -> JSONFragment {
         _ = newCharge(of: intent, at: now)
         if method.behaviour == .isDisputed {
-            schedule.add(.dispute(intent: intent.id), at: now + Self.slowness)
+            schedule.add(.dispute(intent: intent.id), at: now + Self.taskDelay)
         }
         return change(
             intent.id, to: intent.capturesManually ? .requiresCapture(method) : .succeeded(method),
@@ -163,10 +164,10 @@ extension StripeAccount {
     // MARK: time
 
     package mutating func advance(to now: WallTime) {
-        while let (task, time) = schedule.next(by: now) { carryOut(task, at: time) }
+        while let (task, time) = schedule.next(by: now) { runTask(task, at: time) }
     }
 
-    private mutating func carryOut(_ task: Task, at now: WallTime) {
+    private mutating func runTask(_ task: Task, at now: WallTime) {
         switch task {
         case .succeed(let id):
             guard let intent = intents[id], case .processing(let method) = intent.state else {

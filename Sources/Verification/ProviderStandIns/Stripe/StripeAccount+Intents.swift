@@ -14,11 +14,11 @@ extension StripeAccount {
         let isConfirmed = parameters.flag("confirm") == true
         for name in ["return_url", "error_on_requires_action", "off_session", "mandate"]
         where parameters[name] != nil && !isConfirmed {
-            throw .unfit(name, "\(name) can be used with confirm=true only.")
+            throw .invalidParameter(name, "\(name) can be used with confirm=true only.")
         }
         let intent = try newIntent(call)
         intents.append(intent)
-        tell(.intentCreated, intent.json, because: call.cause, at: call.time)
+        emit(.intentCreated, intent.json, because: call.cause, at: call.time)
         return isConfirmed ? try confirm(intent.id, call) : intent.json
     }
 
@@ -31,11 +31,12 @@ extension StripeAccount {
         let types = parameters["payment_method_types"]?.formElements?.compactMap(\.text) ?? []
         for name in ["confirmation_method", "payment_method_types"]
         where automatic != nil && parameters[name] != nil {
-            throw .unfit(name, "automatic_payment_methods and \(name) can't be combined.")
+            throw .invalidParameter(
+                name, "automatic_payment_methods and \(name) can't be combined.")
         }
         let suffix = parameters.text("statement_descriptor_suffix") ?? ""
         guard suffix.count <= 22, !suffix.contains(where: { "<>\\'\"*".contains($0) }) else {
-            throw .unfit(
+            throw .invalidParameter(
                 "statement_descriptor_suffix",
                 "A descriptor has up to 22 characters, and none of < > \\ ' \" *.")
         }
@@ -57,7 +58,7 @@ extension StripeAccount {
         let parameters = call.parameters
         if let id = parameters.text("confirmation_token") {
             guard parameters["payment_method"] == nil else {
-                throw .unfit(
+                throw .invalidParameter(
                     "payment_method", "confirmation_token and payment_method can't be combined.")
             }
             return try confirmationToken(id, parameter: "confirmation_token").method
@@ -124,7 +125,7 @@ extension StripeAccount {
         }
         intents[slot].state = state
         let json = intents[slot].json
-        if let event = state.event { tell(event, json, because: cause, at: now) }
+        if let event = state.event { emit(event, json, because: cause, at: now) }
         return json
     }
 }

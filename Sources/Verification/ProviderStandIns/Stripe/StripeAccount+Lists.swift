@@ -56,7 +56,8 @@ extension StripeAccount {
         let text = (call.parameters.text("query") ?? "").replacing("\"", with: "'")
         let parts = text.split(separator: "'", omittingEmptySubsequences: false)
         guard parts.count == 5, parts[0] == "metadata[", parts[2] == "]:", parts[4].isEmpty else {
-            throw .unfit("query", "Searches are of the form metadata['key']:'value' here.")
+            throw .invalidParameter(
+                "query", "Searches are of the form metadata['key']:'value' here.")
         }
         let oldest = call.time.rawValue - Self.searchLag.rawValue
         return try StripePage(call.parameters).json(intents, "/v1/payment_intents/search") {
@@ -84,7 +85,10 @@ private struct StripePeriod {
         for member in members {
             guard let time = member.value.text.flatMap({ Int64($0) }),
                 let kind = Limit(rawValue: member.key)
-            else { throw .unfit("created", "created has times in seconds: gt, gte, lt, lte.") }
+            else {
+                throw .invalidParameter(
+                    "created", "created has times in seconds: gt, gte, lt, lte.")
+            }
             limits.append((kind, time))
         }
     }
@@ -112,7 +116,7 @@ private struct StripePage {
     init(_ parameters: StripeParameters) throws(StripeProblem) {
         let limit = parameters.integer("limit") ?? 10
         guard (1...100).contains(limit) else {
-            throw .unfit("limit", "limit must be between 1 and 100.")
+            throw .invalidParameter("limit", "limit must be between 1 and 100.")
         }
         self.limit = Int(limit)
         isSearch = parameters["query"] != nil

@@ -16,7 +16,7 @@ extension StripeAccount {
         let metadata = try parameters.metadata()
         let intent = try refundedIntent(parameters)
         guard case .succeeded(let method) = intent.state else {
-            throw .unfit("payment_intent", "\(intent.id) has taken no money.")
+            throw .invalidParameter("payment_intent", "\(intent.id) has taken no money.")
         }
         guard !disputes.rows.contains(where: { $0.intent == intent.id && $0.isRefundBarred }) else {
             throw StripeProblem(
@@ -29,7 +29,7 @@ extension StripeAccount {
         }
         let amount = parameters.integer("amount") ?? rest
         guard (1...rest).contains(amount) else {
-            throw .unfit("amount", "A refund of \(intent.id) must be from 1 to \(rest).")
+            throw .invalidParameter("amount", "A refund of \(intent.id) must be from 1 to \(rest).")
         }
         let lacksFunds = balance.map { $0 < amount } ?? false
         guard !lacksFunds || method.type == "card" else {
@@ -48,13 +48,13 @@ extension StripeAccount {
             case .succeed: break
             case .arePending:
                 refund.state = .pending
-                schedule.add(.succeedRefund(refund.id), at: call.time + Self.slowness)
-            case .failLater: schedule.add(.failRefund(refund.id), at: call.time + Self.slowness)
+                schedule.add(.succeedRefund(refund.id), at: call.time + Self.taskDelay)
+            case .failLater: schedule.add(.failRefund(refund.id), at: call.time + Self.taskDelay)
             }
         }
         refunds.append(refund)
         addRefunded(amount, of: intent.id)
-        tell(.refundCreated, refund.json, because: call.cause, at: call.time)
+        emit(.refundCreated, refund.json, because: call.cause, at: call.time)
         return refund.json
     }
 
@@ -93,10 +93,10 @@ extension StripeAccount {
         guard let slot = refunds.slot(of: id) else { return }
         refunds[slot].state = state
         let refund = refunds[slot]
-        tell(.refundUpdated, refund.json, because: nil, at: now)
+        emit(.refundUpdated, refund.json, because: nil, at: now)
         if state == .failed {
             addRefunded(-refund.amount, of: refund.intent)
-            tell(.refundFailed, refund.json, because: nil, at: now)
+            emit(.refundFailed, refund.json, because: nil, at: now)
         }
     }
 

@@ -75,18 +75,18 @@ package struct StripeAccount: ProviderAccount {
 
     /// Whether the request has this API key. Stripe accepts it as a bearer token, or as a user name
     /// without a password.
-    private func carries(_ request: WebRequest, _ key: String) -> Bool {
+    private func hasKey(_ request: WebRequest, _ key: String) -> Bool {
         let authorization = request.headers["authorization"]
         return authorization == "Bearer \(key)"
             || authorization == BasicCredentials.header("\(key):")
     }
 
     package mutating func refusal(
-        of request: WebRequest, underWay: Int, at now: WallTime
+        of request: WebRequest, inFlight: Int, at now: WallTime
     ) -> WebResponse? {
-        if !carries(request, key) {
+        if !hasKey(request, key) {
             // The account's restricted key is the same, but begins with `rk_` instead of `sk_`.
-            guard carries(request, "r\(key.dropFirst())") else {
+            guard hasKey(request, "r\(key.dropFirst())") else {
                 return StripeProblem.wrongKey.response
             }
             guard permissions.allow(request) else { return StripeProblem.notPermitted.response }
@@ -96,7 +96,7 @@ package struct StripeAccount: ProviderAccount {
         // Searches have a limit of their own (docs.stripe.com/search).
         let operation = endpoint == .searchIntents ? min(20, limits.operation) : limits.operation
         var reason: String?
-        if underWay >= limits.underWay {
+        if inFlight >= limits.inFlight {
             reason = "global-concurrency"
         } else if !rates.admit(endpoint.name, max: operation, each: second, at: now) {
             reason = "endpoint-rate"
@@ -149,26 +149,27 @@ package struct StripeAccount: ProviderAccount {
     private mutating func respond(
         to call: StripeCall, failure: Fault.Failure?
     ) throws(StripeProblem) -> WebResponse {
-        guard call.isWrite, let key = call.key else { return carryOut(call, failure: failure) }
+        guard call.isWrite, let key = call.key else { return execute(call, failure: failure) }
         guard key.count <= 255 else {
-            throw .unfit("Idempotency-Key", "An idempotency key has up to 255 characters.")
+            throw .invalidParameter(
+                "Idempotency-Key", "An idempotency key has up to 255 characters.")
         }
         switch keys.find(key, call.fingerprint, at: call.time) {
-        case .taken: throw .reusedKey
-        case .underWay: throw .conflict
+        case .usedByOtherRequest: throw .reusedKey
+        case .inFlight: throw .conflict
         case .answered(var answer):
             answer.headers["idempotent-replayed"] = "true"
             return answer
         case .new:
-            let answer = carryOut(call, failure: failure)
-            keys.keep(
+            let answer = execute(call, failure: failure)
+            keys.store(
                 answer, of: call.fingerprint, under: key, at: call.time,
-                isSlow: failure == .stillUnderWay)
+                isSlow: failure == .stillInFlight)
             return answer
         }
     }
 
-    private mutating func carryOut(_ call: StripeCall, failure: Fault.Failure?) -> WebResponse {
+    private mutating func execute(_ call: StripeCall, failure: Fault.Failure?) -> WebResponse {
         if failure == .beforeEffect { return StripeProblem.failure.response }
         do throws(StripeProblem) {
             let body = try answer(call).bytes
@@ -189,7 +190,7 @@ package struct StripeAccount: ProviderAccount {
         case .createTestToken: try createTestToken(call)
         case .fetchConfirmationToken(let id): try confirmationToken(id).json(at: call.time)
         case .fetchDispute(let id): try json(of: dispute(id), call)
-        case .updateDispute(let id): try defend(id, call)
+        case .updateDispute(let id): try submitEvidence(id, call)
         case .fetchIntent(let id):
             try intent(id).json(expandingCharge: call.expands("latest_charge"))
         case .fetchRefund(let id): try refund(id).json
@@ -204,15 +205,15 @@ package struct StripeAccount: ProviderAccount {
     // MARK: events
 
     /// Records an event, and queues its webhook if the shop subscribes to it.
-    mutating func tell(
+    mutating func emit(
         _ kind: StripeEvent.Kind, _ object: JSONFragment, because cause: StripeEvent.Cause?,
         at now: WallTime
     ) {
         let event = StripeEvent(
             id: ids.next("evt", at: now), kind: kind, createdAt: now, isLive: isLive,
-            object: object, cause: cause, isPending: kind.isWanted)
+            object: object, cause: cause, isPending: kind.isSubscribed)
         events.append(event)
-        if kind.isWanted {
+        if kind.isSubscribed {
             unsentEvents.append(ProviderEvent(id: event.id, body: event.json.bytes, time: now))
         }
     }
@@ -222,7 +223,7 @@ package struct StripeAccount: ProviderAccount {
         return unsentEvents
     }
 
-    package mutating func noteDelivery(of event: String) {
+    package mutating func recordDelivery(of event: String) {
         if let slot = events.slot(of: event) { events[slot].isPending = false }
     }
 
@@ -248,7 +249,7 @@ package struct StripeAccount: ProviderAccount {
         let text = String(decoding: request.body, as: UTF8.self)
         guard request.method == "POST", text.hasPrefix("available="),
             let amount = Int64(text.dropFirst("available=".count))
-        else { throw .unfit("available", "available must be an amount.") }
+        else { throw .invalidParameter("available", "available must be an amount.") }
         balance = amount
         fundRefunds(at: now)
         return .json(200, Array(#"{"object":"balance"}"#.utf8))

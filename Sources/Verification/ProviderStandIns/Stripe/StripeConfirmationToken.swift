@@ -37,7 +37,7 @@ struct StripeConfirmationToken: Identifiable, Hashable, Sendable {
     /// Throws if the intent can't be confirmed with this token.
     func check(for intent: StripeIntent, at now: WallTime) throws(StripeProblem) {
         guard !intent.confirmsManually else {
-            throw .unfit(
+            throw .invalidParameter(
                 "confirmation_method", "A ConfirmationToken needs automatic confirmation.")
         }
         guard Set(methodTypes ?? intent.methodTypes) == Set(intent.methodTypes) else {
@@ -50,7 +50,8 @@ struct StripeConfirmationToken: Identifiable, Hashable, Sendable {
                 400, "The form's amount differs from the PaymentIntent's.")
         }
         guard self.intent == nil, now - createdAt < Self.lifetime else {
-            throw .unfit("confirmation_token", "This ConfirmationToken is used or too old.")
+            throw .invalidParameter(
+                "confirmation_token", "This ConfirmationToken is used or too old.")
         }
     }
 

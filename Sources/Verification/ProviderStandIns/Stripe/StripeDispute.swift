@@ -75,12 +75,14 @@ extension StripeAccount {
             refunds[slot].failureReason = "charge_for_pending_refund_disputed"
             settleRefund(refund.id, .failed, at: now)
         }
-        tell(.disputeCreated, dispute.json(), because: nil, at: now)
+        emit(.disputeCreated, dispute.json(), because: nil, at: now)
     }
 
     /// Submits the shop's evidence. Stripe's test strings determine the bank's decision
     /// (docs.stripe.com/testing, "Evidence"). Stripe has none for a prevention or a late win.
-    mutating func defend(_ id: String, _ call: StripeCall) throws(StripeProblem) -> JSONFragment {
+    mutating func submitEvidence(_ id: String, _ call: StripeCall) throws(StripeProblem)
+        -> JSONFragment
+    {
         let dispute = try dispute(id)
         let ends: [String: StripeDispute.State] = [
             "winning_evidence": .won, "losing_evidence": .lost, "block": .prevented,
@@ -94,7 +96,7 @@ extension StripeAccount {
         if end == .prevented { disputes[slot].caseType = evidence }
         // Stripe doesn't promise to close a dispute a second time.
         let kind: StripeEvent.Kind = dispute.state == .lost ? .disputeReinstated : .disputeClosed
-        tell(kind, disputes[slot].json(), because: call.cause, at: call.time)
+        emit(kind, disputes[slot].json(), because: call.cause, at: call.time)
         return json(of: disputes[slot], call)
     }
 }

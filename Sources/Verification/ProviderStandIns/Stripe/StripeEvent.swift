@@ -19,7 +19,7 @@ struct StripeEvent: Identifiable, Hashable, Sendable {
         case disputeReinstated = "charge.dispute.funds_reinstated"
 
         /// Whether the shop's endpoint subscribes to this kind of event.
-        var isWanted: Bool {
+        var isSubscribed: Bool {
             switch self {
             case .intentCreated: false
             case .intentSucceeded, .intentFailed, .intentCanceled, .intentProcessing,

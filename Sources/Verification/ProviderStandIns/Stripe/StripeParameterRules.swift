@@ -171,7 +171,7 @@ enum StripeAmounts {
 
     static func check(_ amount: Int64, _ currency: String) throws(StripeProblem) {
         guard currencies.contains(currency) else {
-            throw .unfit("currency", "\(currency) is not supported by this account.")
+            throw .invalidParameter("currency", "\(currency) is not supported by this account.")
         }
         guard amount >= max(1, smallest[currency, default: 1]) else {
             throw StripeProblem(
@@ -184,7 +184,8 @@ enum StripeAmounts {
         }
         let step = steps[currency, default: 1]
         guard amount.isMultiple(of: step) else {
-            throw .unfit("amount", "An amount in \(currency) must be a multiple of \(step).")
+            throw .invalidParameter(
+                "amount", "An amount in \(currency) must be a multiple of \(step).")
         }
     }
 }

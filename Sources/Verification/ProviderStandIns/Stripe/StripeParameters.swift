@@ -11,7 +11,8 @@ struct StripeParameters: Hashable, Sendable {
         do throws(FormError) {
             tree = try FormTree(request.method == "POST" ? request.body[...] : request.query).value
         } catch {
-            throw .unfit(error.parameter, "The parameter \(error.parameter) \(error.reason).")
+            throw .invalidParameter(
+                error.parameter, "The parameter \(error.parameter) \(error.reason).")
         }
         guard case .object(let members) = tree else { return }
         let rules = endpoint.parameters
@@ -42,14 +43,15 @@ struct StripeParameters: Hashable, Sendable {
                 code: "parameter_invalid_integer", parameter: name, "\(name) must be an integer.")
         case .boolean:
             if text == "true" || text == "false" { return }
-            throw .unfit(name, "\(name) must be true or false.")
+            throw .invalidParameter(name, "\(name) must be true or false.")
         case .choice(let choices):
             if let text, choices.contains(text) { return }
-            throw .unfit(name, "\(name) must be one of \(choices.joined(separator: ", ")).")
+            throw .invalidParameter(
+                name, "\(name) must be one of \(choices.joined(separator: ", ")).")
         case .text:
-            guard let text else { throw .unfit(name, "\(name) must be a text.") }
+            guard let text else { throw .invalidParameter(name, "\(name) must be a text.") }
             guard name != "description" || text.count <= 1_000 else {
-                throw .unfit(name, "description has up to 1,000 characters.")
+                throw .invalidParameter(name, "description has up to 1,000 characters.")
             }
             guard text.isEmpty else { return }
             throw StripeProblem(
@@ -70,11 +72,11 @@ struct StripeParameters: Hashable, Sendable {
     func metadata() throws(StripeProblem) -> [Metadatum] {
         guard let value = tree["metadata"], value != .string("") else { return [] }
         guard case .object(let members) = value, members.count <= 50 else {
-            throw .unfit("metadata", "metadata must be an object with up to 50 members.")
+            throw .invalidParameter("metadata", "metadata must be an object with up to 50 members.")
         }
         return try members.map { member throws(StripeProblem) in
             guard let text = member.value.text, text.count <= 500, member.key.count <= 40 else {
-                throw .unfit(
+                throw .invalidParameter(
                     "metadata[\(member.key)]",
                     "metadata has keys of up to 40 characters and texts of up to 500.")
             }

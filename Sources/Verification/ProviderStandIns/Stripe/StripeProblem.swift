@@ -63,7 +63,7 @@ extension StripeProblem {
     }
 
     /// A parameter that is well-formed, but invalid in this context.
-    static func unfit(_ parameter: String, _ message: String) -> StripeProblem {
+    static func invalidParameter(_ parameter: String, _ message: String) -> StripeProblem {
         StripeProblem(parameter: parameter, message)
     }
 

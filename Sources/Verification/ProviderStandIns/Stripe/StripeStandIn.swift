@@ -28,14 +28,14 @@ package struct StripeLimits: Hashable, Sendable {
     /// Requests per second for one operation, regardless of its object.
     package var operation = 25
     /// The most concurrent requests.
-    package var underWay = 50
+    package var inFlight = 50
     package init(total: Int) { self.total = total }
 
     /// An account whose limits Stripe has raised.
     package init(operation: Int) {
         total = 4 * operation
         self.operation = operation
-        underWay = max(underWay, 2 * operation)
+        inFlight = max(inFlight, 2 * operation)
     }
 
     /// The limits of Stripe's two modes.
@@ -46,7 +46,7 @@ package struct StripeLimits: Hashable, Sendable {
     package static let unlimited: StripeLimits = {
         var limits = StripeLimits(total: .max)
         limits.operation = .max
-        limits.underWay = .max
+        limits.inFlight = .max
         return limits
     }()
 }

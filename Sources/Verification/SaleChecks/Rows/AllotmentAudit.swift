@@ -19,7 +19,7 @@ struct AllotmentAudit {
     /// Seats that the current entry moved into or out of an allotment.
     private var moved: Set<Seat> = []
 
-    mutating func note(_ changes: RowChanges) {
+    mutating func record(_ changes: RowChanges) {
         moved = []
         changed = changes.features.allotments.rows
         for row in changed {
@@ -39,7 +39,7 @@ struct AllotmentAudit {
         changes.features.allotments.seats.filter { row in
             let number = seats[Seat(eventNumber: row.eventNumber, seat: row.seat)]
             return !((rows[row.eventNumber] ?? []) + changes.features.allotments.rows).contains {
-                ($0.eventNumber, $0.number, $0.then) == (row.eventNumber, number, .public)
+                ($0.eventNumber, $0.number, $0.afterClosing) == (row.eventNumber, number, .public)
                     && $0.closesAt.map { $0 <= clock } == true
             }
         }

@@ -59,7 +59,7 @@ struct EntryFacts {
 
     var hasPaymentReports: Bool { !observed.isEmpty || !settled.isEmpty }
 
-    func speak(of payment: PaymentID) -> Bool {
+    func hasReport(on payment: PaymentID) -> Bool {
         observed.contains { $0.payment == payment }
             || settled.contains { $0.payment == payment }
     }
@@ -68,17 +68,17 @@ struct EntryFacts {
 extension EntryFacts {
     init(_ commands: [Command], _ inventory: Inventory, by level: FeatureLevel) {
         wishing = WishFacts(commands, inventory)
-        hasFeed = level >= .fifth
-        retainsFeedReferences = level >= .ninth
-        keepsHolders = level >= .ninth
-        keepsTurns = level >= .ninth
-        boundsWishes = level >= .tenth
-        inheritsTypes = level >= .tenth
-        storesDateHistory = level >= .eleventh
-        hasTillRules = level >= .twelfth
-        keepsRefundOrder = level >= .twelfth
+        hasFeed = level >= .v5
+        retainsFeedReferences = level >= .v9
+        keepsHolders = level >= .v9
+        keepsTurns = level >= .v9
+        boundsWishes = level >= .v10
+        inheritsTypes = level >= .v10
+        storesDateHistory = level >= .v11
+        hasTillRules = level >= .v12
+        keepsRefundOrder = level >= .v12
         for logged in commands {
-            switch logged.unsigned {
+            switch logged.unattributed {
             case .shard(_, .observePayment(let report)): observed.append(report)
             case .shard(_, .settlePayment(let report)): settled.append(report)
             case .shard(_, .expireDue(let step)): window = step.replayWindow
@@ -111,7 +111,7 @@ extension EntryFacts {
                 if let amount = command.amount {
                     refundsAsked[command.order, default: []].append(amount)
                 }
-            case .shard, .system, .signed: break
+            case .shard, .system, .attributed: break
             }
         }
     }

@@ -3,12 +3,12 @@ package import Inventory
 /// A known bug: a promise that the sale breaks, at least below some feature level. The audit
 /// doesn't report it, so it can't hide other violations. The lifecycle tests check that the bug
 /// still exists. When you fix it, remove its entry or record the level of the fix.
-package struct KnownFault: Sendable {
+package struct KnownBug: Sendable {
     package var rule: Violation.Rule
     /// A description of the fault.
     package var what: String
     /// Prefixes of the violations' texts. If empty, any violation of the rule matches.
-    package var places: [String]
+    package var prefixes: [String]
     /// A suffix of the violations' texts, for faults that share a rule and prefixes.
     package var ending: String
     /// The promise is kept from this level on. Nil if the fault isn't fixed.
@@ -20,42 +20,42 @@ package struct KnownFault: Sendable {
     ) {
         self.rule = rule
         self.what = what
-        self.places = prefixes
+        self.prefixes = prefixes
         self.ending = ending
         fixedAt = level
     }
 
-    package static let all: [KnownFault] = [
-        KnownFault(
-            .feedStays, "Changes go with their orders.", at: ["purgeEvent"], fixedAt: .ninth),
-        KnownFault(
+    package static let all: [KnownBug] = [
+        KnownBug(
+            .feedStays, "Changes go with their orders.", at: ["purgeEvent"], fixedAt: .v9),
+        KnownBug(
             .pricedSeats,
             "The log takes chosen seats without prices. Leaders propose none."),
-        KnownFault(
+        KnownBug(
             .keysRemembered, "A seller's hold is another one once it has other seats.",
-            at: ["amendHold"], fixedAt: .ninth),
-        KnownFault(
+            at: ["amendHold"], fixedAt: .v9),
+        KnownBug(
             .onceIsEnough, "A seat that was added can't be given back twice.", at: ["amendHold"],
-            fixedAt: .ninth),
-        KnownFault(
+            fixedAt: .v9),
+        KnownBug(
             .closedToAll, "A waiting room admits people to a sale that is closed.",
-            fixedAt: .ninth),
-        KnownFault(
+            fixedAt: .v9),
+        KnownBug(
             .trueRefusal, "Presales and exchanges need a turn.", at: ["hold"],
-            ending: "needs no turn", fixedAt: .ninth),
-        KnownFault(
+            ending: "needs no turn", fixedAt: .v9),
+        KnownBug(
             .trueRefusal, "Seats that go back count against the limit of a new hold.", at: ["hold"],
-            ending: "seats", fixedAt: .ninth),
-        KnownFault(
+            ending: "seats", fixedAt: .v9),
+        KnownBug(
             .trueRefusal, "Seats that go back count against the limit of late money.",
-            at: ["observePayment"], fixedAt: .ninth),
-        KnownFault(
+            at: ["observePayment"], fixedAt: .v9),
+        KnownBug(
             .trueRefusal, "Seats that go back count against the limit of a hold that grows.",
-            at: ["amendHold"], fixedAt: .ninth),
-        KnownFault(
-            .asAsked, "What differs in its bytes alone is not stored.", fixedAt: .ninth),
-        KnownFault(
-            .lastWordEnds, "An exchange paid by invoice stays pending.", fixedAt: .ninth),
+            at: ["amendHold"], fixedAt: .v9),
+        KnownBug(
+            .asAsked, "What differs in its bytes alone is not stored.", fixedAt: .v9),
+        KnownBug(
+            .lastWordEnds, "An exchange paid by invoice stays pending.", fixedAt: .v9),
     ]
 
     /// Whether entries of this level break the promise.
@@ -66,6 +66,6 @@ package struct KnownFault: Sendable {
     /// Whether this fault causes the violation.
     package func explains(_ violation: Violation, at level: FeatureLevel) -> Bool {
         rule == violation.rule && isPresent(at: level) && violation.what.hasSuffix(ending)
-            && (places.isEmpty || places.contains { violation.what.hasPrefix($0) })
+            && (prefixes.isEmpty || prefixes.contains { violation.what.hasPrefix($0) })
     }
 }

@@ -10,7 +10,7 @@ struct PriceAudit {
     /// The prices that sellers have set themselves, by hold number.
     private var sellersPrices: [UInt64: HoldPricesRow] = [:]
 
-    mutating func note(_ changes: RowChanges) {
+    mutating func record(_ changes: RowChanges) {
         for row in changes.holdPrices { sellersPrices[row.holdNumber] = row }
     }
 

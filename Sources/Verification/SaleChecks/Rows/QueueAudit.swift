@@ -65,7 +65,7 @@ struct QueueAudit {
         /// Returns the time by which turns end. This clock stands still while nothing is sold, and
         /// runs at most 10 s beyond the last entry that advanced it.
         private func turnTime(at clock: WallTime) -> WallTime {
-            guard let turns = row.terms?.turns else { return clock }
+            guard let turns = row.terms?.turnClock else { return clock }
             return turns.time + min(.seconds(10), openSpan(from: turns.at, to: clock))
         }
 

@@ -60,7 +60,7 @@ package struct SaleAudit {
         return reportsKnownFaults
             ? violations
             : violations.filter { violation in
-                !KnownFault.all.contains { $0.explains(violation, at: level) }
+                !KnownBug.all.contains { $0.explains(violation, at: level) }
             }
     }
 

@@ -73,12 +73,12 @@ package struct ShardAudit {
         where report.status == .succeeded && amountsTaken[report.payment] == nil {
             amountsTaken[report.payment] = report.amount
         }
-        prices.note(changes)
+        prices.record(changes)
         if !facts.blocksSeats {
             let seats = terms.allotments.unreleased(changes, at: delta.clock)
             expect(seats.isEmpty, .termsOfSale, "nobody has released \(seats)")
         }
-        terms.note(changes)
+        terms.record(changes)
         violations += payLaterOrders.take(delta, orders, facts)
         for change in changes.seats { applySeatChange(change, at: delta.clock, facts) }
         for number in changes.forgottenHolds {
@@ -127,7 +127,7 @@ package struct ShardAudit {
         guard let order = holds[number]?.orderNumber else { return false }
         return paymentsOfOrder[order, default: []].contains { number in
             payments[number].map { row in
-                facts.speak(of: row.id) || row.deadlineRule == .free && row.deadline <= clock
+                facts.hasReport(on: row.id) || row.deadlineRule == .free && row.deadline <= clock
             } ?? false
         }
     }

@@ -20,9 +20,9 @@ struct TermsAudit {
     /// The previous holders of the orders that the current entry changed.
     private var formerHolders: [UInt64: String] = [:]
 
-    mutating func note(_ changes: RowChanges) {
+    mutating func record(_ changes: RowChanges) {
         formerHolders = [:]
-        allotments.note(changes)
+        allotments.record(changes)
         for row in changes.terms.holds { holds[row.holdNumber] = row }
         for row in changes.orders {
             buyers[row.number] = row.user

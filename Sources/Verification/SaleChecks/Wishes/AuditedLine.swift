@@ -336,7 +336,7 @@ struct AuditedLine {
             let last = entry.clock < show.startsAt ? show.startsAt : show.endsAt ?? show.startsAt
             var end = entry.clock + .seconds(Int64(row.offerSeconds))
             if entry.facts.boundsWishes { end = min(end, last) }
-            let hall = wish.won.isEmpty ? hall : ballot?.hall ?? hall
+            let hall = wish.wonSeats.isEmpty ? hall : ballot?.hall ?? hall
             expect(
                 hall.suits(offer.firstSeats, wish.pick)
                     && (offer.expiresAt == end || offer.extensions > 0), .offerAsWished,
@@ -344,19 +344,19 @@ struct AuditedLine {
             expect(isServing(at: entry.clock), .wishesKeepTimes, "\(offer) while nothing is sold")
         }
         let earlier = line.prefix { $0 != index }
-        if wish.won.isEmpty {
+        if wish.wonSeats.isEmpty {
             expect(
                 row.lot.map { $0.endedAt != nil } ?? true, .firstWishServed,
                 "\(offer) before the ballot is through")
             // A wish may fit only at the entry's final prices.
             guard entry.isSteady else { return }
             expectNoneFits(earlier, free, in: hall, at: entry.clock, "\(offer) came first")
-        } else if let ballot, earlier.count < drawn.count, wish.won == offer.firstSeats,
-            ballot.left.isSuperset(of: wish.won)
+        } else if let ballot, earlier.count < drawn.count, wish.wonSeats == offer.firstSeats,
+            ballot.left.isSuperset(of: wish.wonSeats)
         {
             expectNoneFits(
                 earlier, ballot.left, in: ballot.hall, at: entry.clock, "\(offer) came first")
-            self.ballot?.left.subtract(wish.won)
+            self.ballot?.left.subtract(wish.wonSeats)
         } else {
             expect(false, .firstWishServed, "no ballot can have given \(offer) to \(wish)")
         }

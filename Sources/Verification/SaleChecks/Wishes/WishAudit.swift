@@ -14,7 +14,7 @@ struct WishFacts {
     init() {}
 
     init(_ commands: [Command], _ inventory: Inventory) {
-        for case .shard(_, let command) in commands.lazy.map(\.unsigned) {
+        for case .shard(_, let command) in commands.lazy.map(\.unattributed) {
             switch command {
             case .feature(.wishes(.make(let wish))): made.append(wish)
             case .feature(.wishes(.withdraw(let withdrawal))): withdrawn.insert(withdrawal.wish)

@@ -63,6 +63,6 @@ extension Command {
             cancellation.refund = RefundID(beside: cancellation.order, bits: 0)
             return .shard(shard, .cancelSeats(cancellation))
         }
-        return planned(at: .first)
+        return planned(at: .v1)
     }
 }

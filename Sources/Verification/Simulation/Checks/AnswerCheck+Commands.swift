@@ -19,12 +19,12 @@ extension Operation {
 
 extension Command {
     var ownBits: UInt128? {
-        switch unsigned {
+        switch unattributed {
         case .shard(_, .hold(let hold)): hold.hold.bits
         case .shard(_, .beginPayment(let command)): command.payment.bits
         case .shard(_, .bookPaid(let command)): command.payment.bits
         case .shard(_, .feature(let command)): command.ownBits
-        case .system, .shard, .signed: nil
+        case .system, .shard, .attributed: nil
         }
     }
 }
@@ -102,7 +102,7 @@ extension Command {
     /// `WriteOperation.command`. Annotations are removed too, because the log has them only if all
     /// members could read them at that moment.
     var asAsked: Command {
-        switch unsigned {
+        switch unattributed {
         case .shard(let shard, .beginPayment(var payment)):
             payment.annotations = nil
             if payment.deadlineRule == .report { payment.deadline = .zero }
@@ -117,14 +117,14 @@ extension Command {
             change.seatsMax = 0
             return .shard(shard, .amendHold(change))
         case .shard(let shard, .hold(let hold)): return .shard(shard, .hold(hold.asAsked))
-        case .shard, .system, .signed: return unsigned
+        case .shard, .system, .attributed: return unattributed
         }
     }
 
     /// Returns the command as a leader at this feature level would log it. Below level 12, an
     /// amendment is marked as a seller's only if it adds seats.
     func planned(at level: FeatureLevel) -> Command {
-        guard level < .twelfth, case .shard(let shard, .amendHold(var change)) = self,
+        guard level < .v12, case .shard(let shard, .amendHold(var change)) = self,
             change.addSeats.isEmpty
         else { return self }
         change.isBySeller = false
@@ -137,9 +137,9 @@ extension Command {
     func variants(for operation: Operation) -> [Command] {
         switch (self, operation) {
         case (.shard(let shard, .settlePayment(let report)), .write(.by(let key, _))):
-            return [.signed(by: key.owner, shard, .settlePayment(report))]
+            return [.attributed(by: key.owner, shard, .settlePayment(report))]
         case (.shard(let shard, .observeRefund(let report)), .write(.by(let key, _))):
-            return [.signed(by: key.owner, shard, .observeRefund(report))]
+            return [.attributed(by: key.owner, shard, .observeRefund(report))]
         case (.shard(let shard, .hold(var hold)), .write(.hold(let asked))),
             (.shard(let shard, .hold(var hold)), .write(.by(_, .hold(let asked)))):
             hold.annotations = asked.annotations
@@ -183,7 +183,7 @@ extension Inventory {
         switch command {
         case .shard(let shard, .hold(var hold)):
             guard let exchange = hold.options?.exchange else { break }
-            hold.options?.exchangedTypes = level >= .tenth ? ticketTypes(of: exchange) : []
+            hold.options?.exchangedTypes = level >= .v10 ? ticketTypes(of: exchange) : []
             if event(hold.event) != nil,
                 order(exchange.order)?.event.content.event.event != hold.event
             {
@@ -197,26 +197,26 @@ extension Inventory {
                     }
                 }
             }
-            return judge(.shard(shard, .hold(hold)), at: now, by: level)
+            return dryRun(.shard(shard, .hold(hold)), at: now, by: level)
         case .shard(_, .beginPayment(let payment)):
-            return judge(command, at: now, by: level) ?? refusal(toPledgeFor: payment.hold, level)
+            return dryRun(command, at: now, by: level) ?? refusal(toPledgeFor: payment.hold, level)
         case .shard(_, .bookPaid(let payment)):
-            return judge(command, at: now, by: level) ?? refusal(toPledgeFor: payment.hold, level)
-        case .shard, .system, .signed: break
+            return dryRun(command, at: now, by: level) ?? refusal(toPledgeFor: payment.hold, level)
+        case .shard, .system, .attributed: break
         }
-        return judge(command, at: now, by: level)
+        return dryRun(command, at: now, by: level)
     }
 
     /// For an exchange between events, returns the outcome if the old seats need no new lock
     /// (pledge) or can't be locked.
     private mutating func refusal(toPledgeFor hold: HoldID, _ level: FeatureLevel) -> Outcome? {
-        pledge(for: hold).flatMap { judge($0.command, at: .zero, by: level) }
+        pledge(for: hold).flatMap { dryRun($0.command, at: .zero, by: level) }
     }
 }
 
 extension ObserveRefund {
     fileprivate init(payoutOf refund: RefundID, _ reference: String, expecting amount: Int64?) {
-        self.init(refund: refund, reference: reference, word: .paidOut)
+        self.init(refund: refund, reference: reference, status: .paidOut)
         expectedAmount = amount
     }
 }

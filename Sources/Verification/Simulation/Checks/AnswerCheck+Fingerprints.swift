@@ -18,7 +18,7 @@ extension Answer {
         // This refusal depends on the leader's settings, so `CheckoutCheck` checks it instead.
         if case .outcome(.refused(.noProvider)) = self { return nil }
         if case .outcome(let outcome) = self { return outcome.fingerprint }
-        if case .paymentUnderWay = self { return AnswerKind.payment.fingerprint }
+        if case .paymentPending = self { return AnswerKind.payment.fingerprint }
         if case .paymentAwaits = self { return AnswerKind.payment.fingerprint }
         return nil
     }

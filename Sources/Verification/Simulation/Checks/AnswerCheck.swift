@@ -55,7 +55,7 @@ package struct AnswerCheck {
     /// The result of applying the log so far.
     package private(set) var inventory: Inventory
     /// The feature level of the last entry that had commands.
-    private var level = FeatureLevel.first
+    private var level = FeatureLevel.v1
     /// Answers that were compared with the log's states.
     package private(set) var checkedCount = 0
     private var holdsByKey: [String: HoldID] = [:]
@@ -271,14 +271,14 @@ package struct AnswerCheck {
         level = batch.featureLevel
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: level)
         for signed in batch.commands {
-            let command = signed.unsigned
+            let command = signed.unattributed
             if let bits = command.ownBits, neverAppended.contains(bits) {
                 violate("\(command) is in the log; its client was told it never was")
             }
             recordPurge(by: command)
             let asked = command.inheriting(nil).asAsked
             if let late = finality.violation(by: asked, at: entry.index), !mayBeLeaders(signed),
-                inventory.judge(signed, at: batch.stamp, by: level) == nil
+                inventory.dryRun(signed, at: batch.stamp, by: level) == nil
             {
                 violations.append(late)
             }
@@ -330,7 +330,7 @@ package struct AnswerCheck {
             holdsByUser[key, default: []].append(wish.id.offeredHold)
         case (.system(.keepWebhook(let notice)), _): keptNotices.insert(notice.bodyHash)
         case (.shard(_, .observeDispute(let report)), .done)
-        where report.dispute.status == .won && level >= .twelfth:
+        where report.dispute.status == .won && level >= .v12:
             wonDisputes[report.payment] = wonDisputes[report.payment] ?? index
         case (_, _): break
         }
@@ -393,7 +393,7 @@ package struct AnswerCheck {
                 let variants = command.variants(for: open[slot].call.operation)
                 // During an upgrade, a leader answers by the new level before an entry has that
                 // level. It refuses a second payout even earlier.
-                let levels = level == .eleventh ? [level, .twelfth, .current] : [level]
+                let levels = level == .v11 ? [level, .v12, .current] : [level]
                 open[slot].isExplained =
                     variants.contains { variant in
                         levels.contains {

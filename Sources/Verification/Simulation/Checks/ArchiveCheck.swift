@@ -15,7 +15,7 @@ import SaleChecks
 /// that ends, it must stay for another 30 days.
 struct ArchiveCheck {
     /// The longest ages that any node is configured with. Nil turns the check off.
-    var ages: Retirement?
+    var ages: RetentionPolicy?
     private var rows: [EventID: EventRow] = [:]
     /// The shows that a pause or a scheduled cancellation keeps, and that have buyers.
     private var waiting: Set<EventID> = []
@@ -33,7 +33,7 @@ struct ArchiveCheck {
         rows[event]?.endedPause != nil || rows[event]?.dateHistory?.isPausedEarly == true
     }
 
-    mutating func noteMembers(of inventory: Inventory) {
+    mutating func recordMembers(of inventory: Inventory) {
         isAlone = inventory.membership?.members.count == 1
         if isAlone { mayBeLoneStep = true }
     }
@@ -48,7 +48,7 @@ struct ArchiveCheck {
         if !flaws.isEmpty, mayBeLoneStep { (flaws, mayBeLoneStep) = ([], isAlone) }
         for row in deltas.flatMap(\.changes.events) {
             let (id, now) = (row.content.event, inventory.clock)
-            if let before = rows.updateValue(row, forKey: id), level >= .twelfth,
+            if let before = rows.updateValue(row, forKey: id), level >= .v12,
                 waiting.contains(id), !row.isWaiting, before.isOverdue(ages, at: now),
                 row.dateHistory?.changedAt == before.dateHistory?.changedAt
             {
@@ -69,7 +69,7 @@ struct ArchiveCheck {
     }
 
     /// Describes each command that archives or purges an event at less than the required age.
-    private func earlySteps(of commands: [Command], _ ages: Retirement) -> [String] {
+    private func earlySteps(of commands: [Command], _ ages: RetentionPolicy) -> [String] {
         commands.compactMap { command in
             var found: (step: RetireEvent, age: Milliseconds)?
             if case .shard(_, .archiveEvent(let step)) = command { found = (step, ages.archiveAge) }
@@ -87,7 +87,7 @@ extension EventRow {
         scheduledCancellation != nil || dateHistory?.isPausedEarly == true
     }
 
-    fileprivate func isOverdue(_ ages: Retirement, at now: WallTime) -> Bool {
+    fileprivate func isOverdue(_ ages: RetentionPolicy, at now: WallTime) -> Bool {
         let times = [content.startsAt, content.endsAt, createdAt, dateHistory?.changedAt]
         return times.allSatisfy { now - ($0 ?? createdAt) >= ages.archiveAge }
     }

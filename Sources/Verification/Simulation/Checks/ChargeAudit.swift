@@ -38,7 +38,7 @@ package struct ChargeAudit {
             // have covered only a part of its refund, and only `Books` knows the amounts. Or the
             // cluster is at level 11, which keeps a won dispute as an unmatched webhook.
             if charge.hasWonDispute,
-                log.amountPaidOut(of: id) > 0 || log.inventory.appliedLevel < .twelfth
+                log.amountPaidOut(of: id) > 0 || log.inventory.appliedLevel < .v12
             {
                 unchecked.insert(payment.order)
             }

@@ -49,7 +49,7 @@ package struct CommittedSale {
             return []
         case .configuration:
             inventory.applyMembers(entry.data, at: entry.index)
-            archive.noteMembers(of: inventory)
+            archive.recordMembers(of: inventory)
             return []
         case .commands: break
         }
@@ -62,8 +62,8 @@ package struct CommittedSale {
             ]
         }
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
-        books?.hasTillRules = batch.featureLevel >= .twelfth
-        if batch.featureLevel >= .thirteenth, books?.upgradedAt == nil {
+        books?.hasTillRules = batch.featureLevel >= .v12
+        if batch.featureLevel >= .v13, books?.upgradedAt == nil {
             books?.upgradedAt = entry.index
         }
         for command in batch.commands {

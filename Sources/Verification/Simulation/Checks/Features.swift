@@ -64,7 +64,7 @@ extension WishOutcome {
 
 extension WishCommand {
     var ownBits: UInt128? {
-        if case .make(let command) = self { command.bits } else { nil }
+        if case .make(let command) = self { command.randomBits } else { nil }
     }
 }
 

@@ -19,7 +19,7 @@ package struct NodeSafety {
     /// For each log index, every entry that any node has written there, with the preceding term.
     private var written: [[Written]] = []
     private var lastStamp = WallTime.zero
-    private var storedLevel = FeatureLevel.first
+    private var storedLevel = FeatureLevel.v1
     private var members: ClusterMembership?
     /// The furthest that each node's wall clock has been ahead of true time. The log's clock never
     /// goes back, so it may keep a lead that it gained then.
@@ -149,7 +149,7 @@ package struct NodeSafety {
             // An incarnation that the membership doesn't name has forgotten its vote, and counts
             // for nothing.
             let voter = machines[Int(member.rawValue) - 1]
-            return machine.membership.names(NodeInstance(member, voter.incarnation))
+            return machine.membership.hasMember(NodeInstance(member, voter.incarnation))
                 ? voter.log.durable.holds(last.position)
                 : voter.lostLog?.holds(last.position) ?? false
         }
@@ -203,7 +203,7 @@ package struct NodeSafety {
     }
 
     /// Records how far each wall clock is off. Call it before clocks are changed or compared.
-    mutating func noteClocks(of machines: [NodeMachine], at time: UInt64) {
+    mutating func recordClocks(of machines: [NodeMachine], at time: UInt64) {
         for machine in machines {
             let lead = machine.clock.instant(at: time).wall - Self.trueTime(at: time)
             clockLeads[machine.id] = max(clockLeads[machine.id] ?? lead, lead)
@@ -225,7 +225,7 @@ package struct NodeSafety {
     private mutating func checkClock(_ machine: NodeMachine, _ machines: [NodeMachine]) {
         let lead = lastStamp - Self.trueTime(at: now)
         guard lead > clockLeadKept + Self.clockLeadMax else { return }
-        noteClocks(of: machines, at: now)
+        recordClocks(of: machines, at: now)
         let isBackedByMajority = machine.membership.voterSets.hasQuorum { member in
             clockLeads[member].map { lead <= $0 + Self.clockLeadMax } ?? false
         }

@@ -10,14 +10,14 @@ import Storage
 // `slot` is a node's index in `machines`, and `boot` counts the starts of its process. An event
 // with an old `boot` was meant for a process that has ended, and is dropped.
 extension NodeCluster {
-    mutating func happen(_ event: ScheduledEvent) {
+    mutating func dispatch(_ event: ScheduledEvent) {
         switch event {
         case .timer(let number):
             notifyDriver(.timer(number))
         case .tick(let slot, let boot):
             guard isUp(slot, boot, event) else { return }
             schedule(event, after: timings.iterationNanoseconds)
-            machines[slot].noteCommitted(safety.commitIndex, at: instant(slot).monotonic)
+            machines[slot].recordCommitIndex(safety.commitIndex, at: instant(slot).monotonic)
             handle(.iteration, slot)
         case .iteration(let slot, let boot):
             guard isUp(slot, boot, event) else { return }
@@ -50,13 +50,13 @@ extension NodeCluster {
             _ = provider.perform(call, at: time)
         case .answered(let slot, let boot, let call, let result):
             guard isUp(slot, boot, event) else { return }
-            machines[slot].callsUnderWay -= 1
+            machines[slot].callsInFlight -= 1
             feed(.provider(call, result), slot)
         case .synced(let slot, let boot), .logIdle(let slot, let boot),
             .stored(let slot, let boot, _), .checkpoint(let slot, let boot),
-            .fetched(let slot, let boot, _), .cut(let slot, let boot, _),
-            .snapshot(let slot, let boot, _), .asked(let slot, let boot, _),
-            .told(let slot, let boot, _):
+            .fetched(let slot, let boot, _), .compaction(let slot, let boot, _),
+            .snapshot(let slot, let boot, _), .coldOrderQueries(let slot, let boot, _),
+            .coldOrderAnswers(let slot, let boot, _):
             guard isUp(slot, boot, event) else { return }
             finish(event, slot)
         }
@@ -69,7 +69,9 @@ extension NodeCluster {
         case .logIdle: useIdleTime(slot)
         case .stored(_, _, let flushes):
             if machines[slot].isStoreStalled { return schedule(event, after: 10_000_000) }
-            for shard in machines[slot].store.writePending() { feed(.shelved(shard), slot) }
+            for shard in machines[slot].store.writePending() {
+                feed(.coldOrdersWritten(shard), slot)
+            }
             for flush in flushes { feed(.flushed(flush), slot) }
             feed(.writeBehindBacklog(rows: machines[slot].store.queuedRows), slot)
         case .checkpoint:
@@ -84,14 +86,19 @@ extension NodeCluster {
             } catch {
                 failLog(slot, error)
             }
-        case .asked(_, let boot, let queries):
+        case .coldOrderQueries(_, let boot, let queries):
             if machines[slot].isStoreStalled { return schedule(event, after: 10_000_000) }
-            if machines[slot].hasUnreadableShelf { return feed(.past([], failed: queries), slot) }
+            if machines[slot].hasUnreadableColdOrders {
+                return feed(.coldOrdersLoaded([], failed: queries), slot)
+            }
             let answered = queries.prefix(random.next(in: 1...queries.count * 2))
             let answers = answered.map { machines[slot].store.answer($0) }
-            schedule(.told(slot: slot, boot: boot, answers), after: draw(timings.storeMicroseconds))
-        case .told(_, _, let answers): feed(.past(answers, failed: []), slot)
-        case .cut(_, _, let cut): cutLog(slot, cut)
+            schedule(
+                .coldOrderAnswers(slot: slot, boot: boot, answers),
+                after: draw(timings.storeMicroseconds))
+        case .coldOrderAnswers(_, _, let answers):
+            feed(.coldOrdersLoaded(answers, failed: []), slot)
+        case .compaction(_, _, let cut): compactLog(slot, cut)
         case .snapshot(_, _, let source): takeSnapshot(slot, from: source)
         case .tick, .iteration, .delivery, .requested, .called, .calledLate, .answered, .timer,
             .call:
@@ -137,7 +144,7 @@ extension NodeCluster {
         let machine = machines[slot]
         guard let process = machine.process else { return }
         process.handle(input, at: machine.clock.instant(at: time), &effects)
-        trace.note(input, effects, machine.id, process, at: time)
+        trace.recordStep(input, effects, machine.id, process, at: time)
         carryOut(machine, process)
         safety.check(machine, process, among: machines, at: time)
         if !effects.replies.isEmpty { recordReplies(of: machine) }
@@ -154,7 +161,7 @@ extension NodeCluster {
                 reply, commit: safety.commitIndex,
                 freshThrough: reply.freshAsOf.map { machine.committed(by: $0) } ?? .zero,
                 staleness: reply.freshAsOf.map { now.milliseconds(since: $0) }, at: time)
-            if !changes.isEmpty { pursue(reply) }
+            if !changes.isEmpty { retryMembershipChange(reply) }
             if playsCalls { returnToHandler(reply) }
             notifyDriver(.replied(reply.id))
         }
@@ -184,14 +191,14 @@ extension NodeCluster {
         // This comes last, because the messages were addressed to the previous members.
         if let membership = effects.membership { machine.membership = membership }
         if !effects.deltas.isEmpty || !effects.flushMarks.isEmpty { handOver(machine) }
-        if !effects.pastQueries.isEmpty {
+        if !effects.coldOrderQueries.isEmpty {
             schedule(
-                .asked(slot: slot, boot: machine.boot, effects.pastQueries),
+                .coldOrderQueries(slot: slot, boot: machine.boot, effects.coldOrderQueries),
                 after: draw(timings.storeMicroseconds))
         }
         if effects.concernsSnapshots { carryOutSnapshots(machine) }
         for call in effects.providerCalls {
-            machine.callsUnderWay += 1
+            machine.callsInFlight += 1
             schedule(
                 .called(slot: slot, boot: machine.boot, call),
                 after: draw(timings.providerMicroseconds))
@@ -248,7 +255,7 @@ extension NodeCluster {
         network.carries(from: from, to: to) && !happens(permille: timings.lostPermille)
     }
 
-    private mutating func send(_ frame: NodeFrames.Place, _ from: NodeID, to: NodeID) {
+    private mutating func send(_ frame: NodeFrames.Handle, _ from: NodeID, to: NodeID) {
         let envelope = NodeEnvelope(
             from: from, to: to,
             fromIncarnation: UInt8(truncatingIfNeeded: machines[slot(from)].incarnation.rawValue),
@@ -289,6 +296,6 @@ extension NodeCluster {
 
 extension Effects {
     fileprivate var concernsSnapshots: Bool {
-        snapshot != nil || snapshotSource != nil || logCut != nil
+        snapshot != nil || snapshotSource != nil || logCompaction != nil
     }
 }

@@ -20,7 +20,7 @@ extension NodeCluster {
             machine.configuration.changeProvider(losingProgram: losesPaymentProgram)
         }
         machine.boot += 1
-        if let snapshot = machine.arrived {
+        if let snapshot = machine.arrivedSnapshot {
             do { try install(snapshot, machine) } catch { return failStart(machine, error) }
         }
         var inventory = Inventory(shardCount: shardCount)
@@ -44,10 +44,10 @@ extension NodeCluster {
                 machine.configuration, inventory: inventory, log: log,
                 random: PRNG(seed: crashRandom.next()), at: instant(slot)))
         machine.process = process
-        machine.logFailure = nil
+        machine.logError = nil
         machine.membership = process.core.raft.membership
         safety.started(machine, process, log)
-        trace.noteStart(machine.id, process, at: time)
+        trace.recordStart(machine.id, process, at: time)
         schedule(
             .tick(slot: slot, boot: machine.boot),
             after: crashRandom.next(below: timings.iterationNanoseconds))
@@ -65,7 +65,7 @@ extension NodeCluster {
     /// Ends a start whose log can't be opened. After a disk error the driver is told to try again,
     /// because the error may not recur.
     private mutating func failStart(_ machine: NodeMachine, _ error: WALError) {
-        machine.logFailure = error
+        machine.logError = error
         loseProcess(machine, machine.log.isPowerLost ? .powerLost : .killed)
         switch error {
         case .disk, .refused: notifyDriver(.ended(machine.id))
@@ -116,7 +116,7 @@ extension NodeCluster {
     ) {
         let machine = machines[slot(id)]
         guard let process = machine.process else { return }
-        trace.noteEnd(machine.id, process, because: reason() ?? "\(ending)", at: time)
+        trace.recordEnd(machine.id, process, because: reason() ?? "\(ending)", at: time)
         loseProcess(machine, ending)
         if ending == .killed { for other in ids { reportDisconnection(from: id, to: other) } }
     }

@@ -66,7 +66,7 @@ extension NodeCluster {
 
     /// Ends the node's process after an error of its log.
     mutating func failLog(_ slot: Int, _ error: WALError) {
-        machines[slot].logFailure = error
+        machines[slot].logError = error
         crash(
             machines[slot].id, machines[slot].log.isPowerLost ? .powerLost : .killed,
             because: "\(error)")

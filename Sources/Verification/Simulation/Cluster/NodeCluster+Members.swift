@@ -15,7 +15,7 @@ extension NodeCluster {
 
     /// Retries a membership change at the new leader, as a request handler does. That is needed
     /// because a leader hands over before it is removed.
-    mutating func pursue(_ reply: Reply) {
+    mutating func retryMembershipChange(_ reply: Reply) {
         guard let change = changes.removeValue(forKey: reply.id),
             case .notLeader(let hint) = reply.answer
         else { return }
@@ -37,8 +37,8 @@ extension NodeCluster {
             crash(id, .killed)
             start(id)
         }
-        let prospect = other.map { Member.Prospect.successor(of: $0) } ?? .voter
-        change(.add(Member(id: id, incarnation: self[id].incarnation, prospect: prospect)))
+        let prospect = other.map { Member.PendingPromotion.successor(of: $0) } ?? .voter
+        change(.add(Member(id: id, incarnation: self[id].incarnation, pendingPromotion: prospect)))
     }
 
     /// Asks to make the first non-voter a voter again. A node that another has replaced stays a
@@ -70,9 +70,9 @@ extension NodeCluster {
         machine.configuration.raft.incarnation.rawValue += 1
         machine.log = NodeLog(id, logOptions, machine.incarnation)
         machine.store = NodeStore(shardCount: shardCount, shardFiles)
-        machine.arrived = nil
+        machine.arrivedSnapshot = nil
         machine.installation = nil
-        machine.logFailure = nil
+        machine.logError = nil
         hasWipedNodes = true
         safety.wiped(id)
     }
@@ -85,8 +85,8 @@ extension NodeCluster {
         }
         let membership = self[leader].membership
         let votersWithAllEntries = membership.voterSets.voters.filter { voter in
-            voter != id && self[voter].logFailure == nil
-                && membership.names(NodeInstance(voter, self[voter].incarnation))
+            voter != id && self[voter].logError == nil
+                && membership.hasMember(NodeInstance(voter, self[voter].incarnation))
                 && self[voter].log.durable.holds(last)
         }
         return votersWithAllEntries.count * 2 > membership.voterSets.voters.count

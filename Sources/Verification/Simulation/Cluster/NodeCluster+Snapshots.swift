@@ -31,9 +31,10 @@ extension NodeCluster {
             store.checkpointAll()
             machine.snapshot = NodeSnapshot(position: position, store: store)
         }
-        if let cut = effects.logCut {
+        if let cut = effects.logCompaction {
             schedule(
-                .cut(slot: slot, boot: machine.boot, cut), after: draw(timings.logSyncMicroseconds))
+                .compaction(slot: slot, boot: machine.boot, cut),
+                after: draw(timings.logSyncMicroseconds))
         }
         if let source = effects.snapshotSource, !machine.awaitsSnapshot {
             machine.awaitsSnapshot = true
@@ -43,10 +44,10 @@ extension NodeCluster {
         }
     }
 
-    mutating func cutLog(_ slot: Int, _ cut: LogCut) {
+    mutating func compactLog(_ slot: Int, _ cut: LogCompaction) {
         do throws(WALError) {
-            let base = try machines[slot].log.cut(cut, bytesMax: timings.logBytesMax ?? .max)
-            if let base { feed(.logCut(base), slot) }
+            let base = try machines[slot].log.compact(cut, bytesMax: timings.logBytesMax ?? .max)
+            if let base { feed(.logCompacted(base), slot) }
         } catch {
             failLog(slot, error)
         }
@@ -65,7 +66,7 @@ extension NodeCluster {
             submit(.administer(.snapshot), to: source)
             return
         }
-        machine.arrived = snapshot
+        machine.arrivedSnapshot = snapshot
         feed(.snapshotArrived(snapshot.position), slot)
     }
 
@@ -82,7 +83,7 @@ extension NodeCluster {
             try machine.log.replace(by: beginning, Array(history))
             machine.store = snapshot.store
         }
-        machine.arrived = nil
+        machine.arrivedSnapshot = nil
         machine.installation = nil
     }
 }

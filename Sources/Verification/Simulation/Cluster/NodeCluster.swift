@@ -198,6 +198,6 @@ extension NodeCluster {
     private mutating func advance() {
         guard let (at, event) = queue.removeFirst() else { return }
         time = max(time, at)
-        happen(event)
+        dispatch(event)
     }
 }

@@ -104,9 +104,9 @@ package struct NodeLog {
 
     /// Compacts the log, which removes unneeded entries from its front.
     /// - Returns: the log's new base, if it changed.
-    mutating func cut(_ cut: LogCut, bytesMax: Int) throws(WALError) -> LogPosition? {
+    mutating func compact(_ cut: LogCompaction, bytesMax: Int) throws(WALError) -> LogPosition? {
         guard let (base, bytes) = log.map({ ($0.base, $0.bytes) }) else { return nil }
-        try log?.cut(shouldGo: cut.shouldGo, mayGo: cut.mayGo, bytesMax: bytesMax)
+        try log?.compact(targetIndex: cut.targetIndex, safeIndex: cut.safeIndex, bytesMax: bytesMax)
         guard let log, log.base != base else { return nil }
         knownSyncedBytes = max(0, knownSyncedBytes - (bytes - log.bytes))
         return log.base

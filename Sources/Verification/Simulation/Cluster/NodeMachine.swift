@@ -15,7 +15,7 @@ package final class NodeMachine {
     /// The snapshot that it offers to members that are too far behind for its log.
     var snapshot: NodeSnapshot?
     /// A snapshot on its disk that its next start installs.
-    var arrived: NodeSnapshot?
+    var arrivedSnapshot: NodeSnapshot?
     /// The record of a begun installation, written before anything is removed.
     var installation: LogBeginning?
     /// Whether a snapshot is on its way to this node.
@@ -37,7 +37,7 @@ package final class NodeMachine {
     /// While true, the shards' files are neither written nor read.
     package var isStoreStalled = false
     /// While true, every query for cold orders (those of archived events, on disk only) fails.
-    package var hasUnreadableShelf = false
+    package var hasUnreadableColdOrders = false
     /// Extra time for each sync, on top of the timings.
     var syncDelayNanoseconds: UInt64 = 0
     /// Events that arrived while it was paused, in order.
@@ -51,16 +51,16 @@ package final class NodeMachine {
     var awaitsIdleTime = false
     var storeBusyUntil: UInt64 = 0
     /// This process's unanswered calls to the provider.
-    package internal(set) var callsUnderWay = 0
+    package internal(set) var callsInFlight = 0
     /// Everything that the node has reported to its operator, across restarts.
     package internal(set) var events: [NodeEvent] = []
     /// Why its last process halted.
     package internal(set) var halted: HaltReason?
     /// Why its log ended its last process, or keeps it from starting.
-    package internal(set) var logFailure: WALError?
+    package internal(set) var logError: WALError?
     /// Whether its log is damaged, so that it can't start until it is initialised again.
     var isLogDamaged: Bool {
-        if case .damaged? = logFailure { true } else { false }
+        if case .damaged? = logError { true } else { false }
     }
     /// Requests to this process that it has not answered yet.
     package internal(set) var unanswered: Set<RequestID> = []
@@ -138,7 +138,7 @@ package final class NodeMachine {
     }
 
     /// Records the cluster's progress, to check what this node later says about its staleness.
-    func noteCommitted(_ index: LogIndex, at now: MonotonicTime) {
+    func recordCommitIndex(_ index: LogIndex, at now: MonotonicTime) {
         if commits.last?.index != index { commits.append((now, index)) }
     }
 
@@ -157,7 +157,7 @@ package final class NodeMachine {
         awaitsIdleTime = false
         snapshot = nil
         awaitsSnapshot = false
-        callsUnderWay = 0
+        callsInFlight = 0
         unanswered = []
         storeBusyUntil = 0
     }

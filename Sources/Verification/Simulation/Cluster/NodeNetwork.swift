@@ -29,7 +29,7 @@ struct NodeNetwork {
 /// Encodes messages between simulated nodes as real frames, in reusable buffers.
 struct NodeFrames {
     /// A handle to a frame in flight. It is valid until the frame is discarded.
-    struct Place {
+    struct Handle {
         fileprivate var slot: Int
     }
 
@@ -48,32 +48,32 @@ struct NodeFrames {
         return buffers.count - 1
     }
 
-    mutating func encode(_ message: Message, sentAt clock: WallTime) -> Place {
+    mutating func encode(_ message: Message, sentAt clock: WallTime) -> Handle {
         let slot = freeSlot()
         encoder.encode(message, sentAt: clock, into: &buffers[slot])
-        return Place(slot: slot)
+        return Handle(slot: slot)
     }
 
-    mutating func encode(_ gossip: Gossip, sentAt clock: WallTime) -> Place {
+    mutating func encode(_ gossip: Gossip, sentAt clock: WallTime) -> Handle {
         let slot = freeSlot()
         encoder.encode(gossip, sentAt: clock, into: &buffers[slot])
-        return Place(slot: slot)
+        return Handle(slot: slot)
     }
 
-    mutating func copy(_ frame: Place) -> Place {
+    mutating func copy(_ frame: Handle) -> Handle {
         let slot = freeSlot()
         buffers[slot] += buffers[frame.slot]
-        return Place(slot: slot)
+        return Handle(slot: slot)
     }
 
     /// Frees a frame that has arrived or was lost.
-    mutating func discard(_ frame: Place) {
+    mutating func discard(_ frame: Handle) {
         buffers[frame.slot].removeAll(keepingCapacity: true)
         vacant.append(frame.slot)
     }
 
     /// The input that a node gets when the frame arrives.
-    mutating func decode(_ frame: Place, from peer: NodeInstance) -> Input {
+    mutating func decode(_ frame: Handle, from peer: NodeInstance) -> Input {
         reader.feed(buffers[frame.slot])
         do {
             guard let frame = try reader.next(), case .complete(let content) = frame.content else {

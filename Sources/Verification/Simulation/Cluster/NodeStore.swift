@@ -34,7 +34,7 @@ struct NodeStore: Sendable {
     /// - Returns: the shards in which this has written cold orders (those of archived events).
     @discardableResult
     mutating func writePending() -> [ShardID] {
-        let withColdOrders = queue.filter(\.changes.past.shelves).map(\.shard)
+        let withColdOrders = queue.filter(\.changes.coldOrders.addsColdOrders).map(\.shard)
         for delta in queue {
             guard let slot = shards.firstIndex(where: { $0.durable.shard == delta.shard }) else {
                 invariantFailure("a delta of unknown \(delta.shard)")
@@ -48,7 +48,7 @@ struct NodeStore: Sendable {
 
     /// Answers a query for cold orders. It checkpoints the shard first, because this model puts
     /// transactions into the file only then.
-    mutating func answer(_ query: PastQuery) -> PastAnswer {
+    mutating func answer(_ query: ColdOrderQuery) -> ColdOrderAnswer {
         let slot = Int(query.shard.rawValue)
         checkpoint(slot)
         do {
@@ -125,7 +125,7 @@ package protocol ShardRows: Sendable {
     mutating func storeDeltas(_ deltas: [ShardDelta])
     /// Reads the file as a start does. Throws any error that would keep the node from starting.
     func imageAtStart() throws -> ShardImage
-    func answer(_ query: PastQuery) throws -> PastAnswer
+    func answer(_ query: ColdOrderQuery) throws -> ColdOrderAnswer
 }
 
 extension RowTables: ShardRows {

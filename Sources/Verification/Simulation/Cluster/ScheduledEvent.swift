@@ -23,11 +23,11 @@ enum ScheduledEvent: Sendable {
     case checkpoint(slot: Int, boot: Int)
     indirect case fetched(slot: Int, boot: Int, LogFetch)
     /// The thread that reads cold orders (those of archived events) runs these queries.
-    indirect case asked(slot: Int, boot: Int, [PastQuery])
+    indirect case coldOrderQueries(slot: Int, boot: Int, [ColdOrderQuery])
     /// That thread's answers arrive. The files may have changed in the meantime.
-    indirect case told(slot: Int, boot: Int, [PastAnswer])
+    indirect case coldOrderAnswers(slot: Int, boot: Int, [ColdOrderAnswer])
     /// The log's thread compacts the log.
-    indirect case cut(slot: Int, boot: Int, LogCut)
+    indirect case compaction(slot: Int, boot: Int, LogCompaction)
     /// A snapshot arrives, if its source can still send it.
     case snapshot(slot: Int, boot: Int, from: NodeID)
     /// The call reaches the provider.
@@ -43,8 +43,9 @@ enum ScheduledEvent: Sendable {
     var isTick: Bool {
         switch self {
         case .tick, .iteration: true
-        case .delivery, .requested, .synced, .logIdle, .stored, .checkpoint, .fetched, .cut,
-            .snapshot, .called, .calledLate, .answered, .timer, .asked, .told, .call:
+        case .delivery, .requested, .synced, .logIdle, .stored, .checkpoint, .fetched, .compaction,
+            .snapshot, .called, .calledLate, .answered, .timer, .coldOrderQueries,
+            .coldOrderAnswers, .call:
             false
         }
     }
@@ -57,7 +58,7 @@ struct NodeEnvelope: Sendable {
     /// The incarnations of both ends. A connection ends when either changes.
     var fromIncarnation: UInt8
     var toIncarnation: UInt8
-    var frame: NodeFrames.Place
+    var frame: NodeFrames.Handle
 }
 
 /// Future events in chronological order. Simultaneous events keep their scheduling order.

@@ -20,7 +20,7 @@ struct Bank {
     }
 
     /// Whether the nodes have acknowledged every notice.
-    var isHeard: Bool { notices.isEmpty }
+    var areNoticesAcknowledged: Bool { notices.isEmpty }
 
     mutating func act(_ cluster: inout NodeCluster) {
         let recent = cluster.provider.charges.suffix(20)

@@ -133,11 +133,11 @@ struct Books {
 
     /// Applies the command to the inventory, and books what it has done.
     mutating func apply(_ signed: Command, to inventory: inout Inventory, in entry: LogIndex) {
-        guard case .shard(let shard, let command) = signed.unsigned else {
+        guard case .shard(let shard, let command) = signed.unattributed else {
             _ = inventory.apply(signed)
             return
         }
-        let key: String? = if case .signed(let owner, _, _) = signed { owner } else { nil }
+        let key: String? = if case .attributed(let owner, _, _) = signed { owner } else { nil }
         var order: OrderView?
         var owed: Int64?
         if case .giveOrder(let change) = command { order = inventory.order(change.order) }
@@ -368,7 +368,7 @@ struct Books {
         _ report: ObserveRefund, by till: String?, _ owed: Int64?, in entry: LogIndex
     ) {
         guard var refund = refunds[report.refund] else { return }
-        switch (report.word, refund.payout) {
+        switch (report.status, refund.payout) {
         case (.succeeded, _): refund.isMade = true
         case (.failed, _):
             expect(!refund.isPassedOn, .paidOnce, "two events owe \(refund.debt)")

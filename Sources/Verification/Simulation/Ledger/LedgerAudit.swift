@@ -26,7 +26,7 @@ struct LedgerAudit {
             guard let charge = provider.payments[id] else { continue }
             // A dead member keeps the cluster at feature level 11, which keeps a won dispute as an
             // unmatched webhook.
-            if charge.hasWonDispute, inventory.appliedLevel < .twelfth { continue }
+            if charge.hasWonDispute, inventory.appliedLevel < .v12 { continue }
             let kept =
                 charge.status == .succeeded
                 ? charge.amount - charge.refunded - charge.chargedBack : 0

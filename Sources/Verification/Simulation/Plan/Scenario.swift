@@ -54,13 +54,13 @@ package struct Scenario: Sendable {
             limits.logRetention = Milliseconds([0, 1_000, 600_000].pick(&random))
         }
         if random.next(below: 3) == 0 { limits.freeBytesMin = [2000, 8000, 40_000].pick(&random) }
-        if random.next(below: 2) == 0 { limits.retirement = Retirement(drawnFrom: &random) }
+        if random.next(below: 2) == 0 { limits.retirement = RetentionPolicy(drawnFrom: &random) }
         if random.next(below: 3) == 0 { log.preallocatedBytes = [500, 20_000].pick(&random) }
         if nodes > 2, !plan.losesDisks, random.next(below: 3) == 0 {
             plan.addAbsences(nodes: nodes, within: span, &random)
         }
         if random.next(below: 3) == 0 {
-            limits.featureLevelAtFirst = .third
+            limits.featureLevelAtFirst = .v3
             // At this level, nodes keep retrying a failed refund until all are upgraded.
             clientLoad.hasFailingRefunds = false
         }
@@ -140,7 +140,7 @@ package struct NodeLimits: Hashable, Sendable {
     package var stalenessMax = Milliseconds.seconds(5)
     /// The ages at which events are archived and purged, or nil for never. Node 2 has half these
     /// ages, as if its operator had made a mistake.
-    package var retirement: Retirement?
+    package var retirement: RetentionPolicy?
     /// The nodes' feature level until they restart, after which they have the current version.
     package var featureLevelAtFirst = FeatureLevel.current
     /// Whether the nodes begin with the provider `own`, where the shop takes the money itself. Each
@@ -212,9 +212,9 @@ package struct NodeLimits: Hashable, Sendable {
         // Each node gets its own cache settings for cold orders (those of archived events). They
         // come from a separate generator, so that the other draws are unaffected.
         var random = PRNG(seed: seed &* 8 &+ UInt64(node.raft.id.rawValue))
-        node.past.stepMax = [1, 3, 512].pick(&random)
-        node.past.cachedBytesMax = [0, 0, 5, 1_000].pick(&random) * PastOrder.bytesMin
-        node.past.idleTime = Milliseconds([0, 300, 5_000].pick(&random))
+        node.coldOrders.stepMax = [1, 3, 512].pick(&random)
+        node.coldOrders.cachedBytesMax = [0, 0, 5, 1_000].pick(&random) * ColdOrder.bytesMin
+        node.coldOrders.idleTime = Milliseconds([0, 300, 5_000].pick(&random))
         node.featureLevel = featureLevelAtFirst
         if isOwnAtFirst, !losesPaymentProgram || node.raft.id.rawValue % 2 == 0 {
             node.changeProvider(losingProgram: losesPaymentProgram)
@@ -263,9 +263,9 @@ package struct ClientLoad: Hashable, Sendable {
     /// Whether those tills also sell presales, leave out optional fields, and keep older lists.
     var hasVariedTills = false
     /// Whether somebody exchanges each of their seats for another show, and then cancels it.
-    package var hasWaverer = false
+    package var hasExchangeChainClient = false
     /// Whether a hold changes while somebody pays for it.
-    package var hasCouple = false
+    package var hasTwoDeviceClient = false
     /// Whether a shop takes the money itself, and reports it late.
     package var hasOwnCheckout = false
     /// Whether participants other than the buyers call through a client or an edge.
@@ -292,7 +292,7 @@ package struct ClientLoad: Hashable, Sendable {
     }
 }
 
-extension Retirement {
+extension RetentionPolicy {
     /// Draws ages of a few seconds. An event is purged up to 10 s after it is archived, or never.
     init(drawnFrom random: inout PRNG) {
         let archiveAge = Milliseconds([1_000, 3_000, 8_000].pick(&random))

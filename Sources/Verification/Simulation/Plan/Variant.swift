@@ -104,17 +104,17 @@ extension Scenario {
             openSalesOftenAtCurrentLevel()
         case .agencyWithEventChanges: clientLoad.changesEvents = true
         case .twoDevices:
-            clientLoad.hasCouple = true
+            clientLoad.hasTwoDeviceClient = true
             openSalesOftenAtCurrentLevel()
         case .providerChanges: limits.isOwnAtFirst = true
         case .postponements:
             clientLoad.postponesShows = true
-            limits.retirement = limits.retirement ?? Retirement(drawnFrom: &random)
+            limits.retirement = limits.retirement ?? RetentionPolicy(drawnFrom: &random)
             openSalesOftenAtCurrentLevel()
         case .tills: addTills()
         case .variedTills: clientLoad.hasVariedTills = true
         case .exchangeChains: addExchangeChains()
-        case .upgradeFromLevel11: limits.featureLevelAtFirst = .eleventh
+        case .upgradeFromLevel11: limits.featureLevelAtFirst = .v11
         case .lostPaymentProgram: limits.losesPaymentProgram = true
         case .providerWindow: (limits.paysInWindow, limits.featureLevelAtFirst) = (true, .current)
         case .restoredCluster: limits.beganWithBackup = true
@@ -170,9 +170,12 @@ extension Scenario {
     /// being purged.
     private mutating func addExchangeChains() {
         addTills()
-        (clientLoad.hasWaverer, clientLoad.hasAgency, clientLoad.blocksSeats) = (true, false, false)
+        (clientLoad.hasExchangeChainClient, clientLoad.hasAgency, clientLoad.blocksSeats) = (
+            true, false, false
+        )
         clientLoad.saleInterval = .seconds(1)
-        limits.retirement = Retirement(archiveAge: .seconds(3), purgeAge: .seconds(3), stepMax: 3)
+        limits.retirement = RetentionPolicy(
+            archiveAge: .seconds(3), purgeAge: .seconds(3), stepMax: 3)
     }
 
     /// Restricts the run to what the linearizability checker understands. That checker knows

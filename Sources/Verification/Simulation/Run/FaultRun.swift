@@ -40,7 +40,7 @@ struct FaultRun {
         let node = Self.target(of: planned.fault, cluster)
         if let node, !cluster.ids.contains(node) { return nil }
         let name = node.map { " (node \($0))" } ?? ""
-        cluster.trace.noteFault("\(planned.fault)\(name)", at: cluster.time)
+        cluster.trace.recordFault("\(planned.fault)\(name)", at: cluster.time)
         let fault = Active(fault: planned.fault, node: node)
         apply(fault, &cluster)
         guard planned.span > .zero else { return nil }
@@ -68,7 +68,7 @@ struct FaultRun {
 
     mutating func end(_ index: Int, _ cluster: inout NodeCluster) {
         guard let fault = active[index].take() else { return }
-        cluster.trace.noteFault("end of \(fault.fault)", at: cluster.time)
+        cluster.trace.recordFault("end of \(fault.fault)", at: cluster.time)
         undo(fault, &cluster)
         reconcile(&cluster)
     }
@@ -115,7 +115,7 @@ struct FaultRun {
             cluster.submit(.administer(.transferLeadership(to: nil)), to: leader)
         }
         guard let node = fault.node else { return }
-        cluster.noteClocks()
+        cluster.recordClocks()
         let machine = cluster[node]
         switch fault.fault {
         case .kill: cluster.crash(node, .killed)
@@ -149,7 +149,7 @@ struct FaultRun {
     /// Undoes the effects that don't end by themselves.
     private func undo(_ fault: Active, _ cluster: inout NodeCluster) {
         guard let node = fault.node else { return }
-        cluster.noteClocks()
+        cluster.recordClocks()
         let machine = cluster[node]
         switch fault.fault {
         case .powerLossDuring: machine.log.disk.medium.disk.faults.losesPowerAt = nil
@@ -238,7 +238,7 @@ struct FaultRun {
     /// Restarts a node, and checks that its log is readable unless the plan has damaged it.
     private func start(_ id: NodeID, _ cluster: inout NodeCluster) {
         cluster.start(id)
-        guard !cluster[id].isUp, let failure = cluster[id].logFailure,
+        guard !cluster[id].isUp, let failure = cluster[id].logError,
             !plan.damagedNodes.contains(id)
         else { return }
         // The start will be retried.

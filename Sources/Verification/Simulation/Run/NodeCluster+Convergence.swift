@@ -10,10 +10,10 @@ extension NodeCluster {
     /// - Parameter isOver: whether all begun work must have ended.
     mutating func sweep(isOver: Bool = false) { safety.sweep(machines, isOver: isOver) }
 
-    mutating func noteClocks() { safety.noteClocks(of: machines, at: time) }
+    mutating func recordClocks() { safety.recordClocks(of: machines, at: time) }
 
     /// Whether there is a leader that can commit.
-    var isLed: Bool {
+    var hasWorkingLeader: Bool {
         leader.flatMap { self[$0].process?.core.raft.hasCommittedInTerm } ?? false
     }
 
@@ -32,7 +32,7 @@ extension NodeCluster {
         return (memberships + [committed].compactMap(\.self)).allSatisfy { membership in
             [membership.voterSets.voters, membership.voterSets.outgoingVoters].allSatisfy {
                 voters in
-                let count = instances.count { voters.contains($0.node) && membership.names($0) }
+                let count = instances.count { voters.contains($0.node) && membership.hasMember($0) }
                 return voters.isEmpty || count * 2 > voters.count
             }
         }
@@ -46,7 +46,7 @@ extension NodeCluster {
         return machines.allSatisfy { machine in
             guard let node = machine.process?.core else { return machine.isLogDamaged }
             return node.appliedIndex == core.raft.lastPosition.index
-                && node.requestsUnderWay == 0 && machine.unanswered.isEmpty
+                && node.requestsInFlight == 0 && machine.unanswered.isEmpty
                 && node.inventory.digest == core.inventory.digest
                 && node.raft.membership == core.raft.membership
         }
@@ -56,7 +56,7 @@ extension NodeCluster {
     static func hasCancellations(_ inventory: Inventory) -> Bool {
         var inventory = inventory
         return inventory.shards.dropLast().contains { shard in
-            inventory.nextDue(shard, for: ExpireDue(limit: 1), by: .first) == .zero
+            inventory.nextDue(shard, for: ExpireDue(limit: 1), by: .v1) == .zero
         }
     }
 
@@ -64,11 +64,11 @@ extension NodeCluster {
     var disagreement: String {
         let nodes = machines.map { machine in
             guard let node = machine.process?.core else {
-                return "node \(machine.id) is down: \(machine.logFailure as Any)"
+                return "node \(machine.id) is down: \(machine.logError as Any)"
             }
             return "node \(machine.id) \(node.roleName) of \(node.raft.term.rawValue) applied "
                 + "\(node.appliedIndex.rawValue) of \(node.raft.lastPosition.index.rawValue), "
-                + "\(node.requestsUnderWay) waiting, \(machine.unanswered.count) unanswered, "
+                + "\(node.requestsInFlight) waiting, \(machine.unanswered.count) unanswered, "
                 + "\(node.inventory.openPayments().count) payments open, "
                 + "\(node.inventory.dueRefunds().count) refunds due"
         }

@@ -92,7 +92,7 @@ extension SimulationRun {
                     .service, "nobody leads without nodes \(gone): \(cluster.disagreement)")
             }
             runWithoutClients(for: Milliseconds(50))
-            if cluster.isLed { return }
+            if cluster.hasWorkingLeader { return }
         }
     }
 
@@ -115,7 +115,7 @@ extension SimulationRun {
             else { continue }
             if let nodeToRemove, !membership.contains(nodeToRemove) { return }
             // A node may be removed only after all are voters again.
-            let areAllVoters = cluster.isLed && membership.voters.count == scenario.nodes
+            let areAllVoters = cluster.hasWorkingLeader && membership.voters.count == scenario.nodes
             if areAllVoters { nodeToRemove = nodeToRemove ?? leader }
             guard cluster.time < end else {
                 return cluster.safety.violate(
@@ -188,7 +188,9 @@ extension SimulationRun {
             cluster.closeTills()
             // A dead member can prevent the upgrade that a notice waits for.
             if cluster.time + 5_000_000_000 < end { bank?.repeatNotices(&cluster) }
-            if reversals.isEmpty, bank?.isHeard != false, cluster.hasConverged { break }
+            if reversals.isEmpty, bank?.areNoticesAcknowledged != false, cluster.hasConverged {
+                break
+            }
         }
         guard cluster.safety.violations.isEmpty else { return }
         guard cluster.hasConverged else {

@@ -206,7 +206,7 @@ package struct SimulationRun {
         }
         guard let slot = clients.firstIndex(where: { $0.awaits(request) }) else { return }
         served += 1
-        let rest = clients[slot].learn(answer, &cluster)
+        let rest = clients[slot].receive(answer, &cluster)
         rearm(slot, rest)
     }
 

@@ -98,7 +98,7 @@ struct NodeClient {
 
     /// Handles the answer that it was waiting for.
     /// - Returns: the nanoseconds until it acts again.
-    mutating func learn(_ answer: Answer, _ cluster: inout NodeCluster) -> UInt64 {
+    mutating func receive(_ answer: Answer, _ cluster: inout NodeCluster) -> UInt64 {
         guard let answered = pending.take() else { return think() }
         switch answer {
         case .outcomeUnknown, .notLeader, .unavailable:
@@ -112,7 +112,7 @@ struct NodeClient {
             guard !answered.intent.isRead, random.next(below: 4) == 0 else { break }
             readBack = hold.id
             return UInt64(random.next(in: 0...2_000)) * 1_000
-        case .outcome(.order(let order, _)), .paymentUnderWay(let order):
+        case .outcome(.order(let order, _)), .paymentPending(let order):
             if !orders.contains(order.id) { orders.append(order.id) }
             if orders.count > 8 { orders.removeFirst() }
         case .paymentAwaits(let order, let step):

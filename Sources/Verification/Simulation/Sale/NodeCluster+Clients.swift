@@ -12,7 +12,7 @@ extension NodeCluster {
         _ operation: Operation, as attempt: Attempt? = nil, to id: NodeID
     ) -> RequestID {
         let (request, event) = request(operation, as: attempt, to: id)
-        happen(event)
+        dispatch(event)
         return request
     }
 

@@ -98,7 +98,7 @@ package struct NodeProvider: Sendable {
             guard payments[payment.id] == nil, payment.id.bits % 7 == 0 else { return nil }
             created.append(payment.id)
             let isForeign = payment.id.bits % 2 == 0 && payment.amount > 0
-            plant(
+            storeForeignPayment(
                 payment.id, amount: payment.amount + (isForeign ? 0 : 100),
                 currency: isForeign ? "USD" : payment.currency, status: .succeeded)
             return nil
@@ -108,7 +108,7 @@ package struct NodeProvider: Sendable {
     }
 
     /// Stores a foreign payment under this id, replacing any existing one.
-    package mutating func plant(
+    package mutating func storeForeignPayment(
         _ payment: PaymentID, amount: Int64, currency: String, status: ProviderPayment.Status
     ) {
         payments[payment] = Payment(

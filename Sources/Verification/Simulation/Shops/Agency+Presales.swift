@@ -19,11 +19,11 @@ extension Agency {
         var terms = SetAllotment(event: sale.event, name: Self.presale)
         (terms.opensAt, terms.closesAt) = (.some(nil), .some(nil))
         switch random.next(below: 16) {
-        case 0: (terms.closesAt, terms.then) = (WallTime(1), .public)
+        case 0: (terms.closesAt, terms.afterClosing) = (WallTime(1), .public)
         case 1...5: terms.closesAt = WallTime(1)
         // Only from feature level 13, because before that a hold with one public seat could get
         // around the opening time.
-        case 6...8 where level >= .thirteenth: terms.opensAt = NodeCluster.epoch + .seconds(86_400)
+        case 6...8 where level >= .v13: terms.opensAt = NodeCluster.epoch + .seconds(86_400)
         default: break
         }
         return .setAllotment(terms)

@@ -83,7 +83,7 @@ extension Agency {
             return [.write(.by(buyer, .hold(hold)))]
         case (_, _, _, _): writes = [.hold(pricedHold(at: sale))]
         }
-        return writes.map { .write(signed($0)) }
+        return writes.map { .write(withAnyKey($0)) }
     }
 
     private mutating func any<Thing>(of things: ArraySlice<Thing>) -> Thing? {

@@ -40,7 +40,7 @@ struct Agency: Participant {
         } else if hasVariedTills, step % 8 == 4,
             let change = growth(in: cluster.safety.sale.inventory)
         {
-            inbox.expect(cluster.submit(signed(change), by: &random))
+            inbox.expect(cluster.submit(withAnyKey(change), by: &random))
         }
         if hasTills, keys.count >= 2, step % 2 == 0 {
             for operation in workAtTills(sales, cluster.safety.sale) {
@@ -58,11 +58,11 @@ struct Agency: Participant {
         case (0, _, _): return changeOfKeys()
         case (1...2, _, _): return changeOfTypes(at: sale)
         case (3, _, _): return .erasePersonalData(ErasePersonalData(user: anyUser()))
-        case (4...17, let hold?, _): return signed(payment(for: hold))
+        case (4...17, let hold?, _): return withAnyKey(payment(for: hold))
         case (18...25, _, let order?) where !order.seats.isEmpty:
-            return signed(.hold(exchange(order, for: sale)))
-        case (26...28, _, let order?): return signed(cancellation(of: order))
-        case (29...30, _, let order?): return signed(correction(of: order))
+            return withAnyKey(.hold(exchange(order, for: sale)))
+        case (26...28, _, let order?): return withAnyKey(cancellation(of: order))
+        case (29...30, _, let order?): return withAnyKey(correction(of: order))
         case (31, _, let order?) where !order.payments.isEmpty:
             let payment = order.payments.pick(&random).id
             return .settlePayment(SettlePayment(payment: payment, isPaid: true, reference: "late"))
@@ -71,7 +71,7 @@ struct Agency: Participant {
             let seats = seats(count: random.next(in: 1...3))
             options.tickets[seats[0]] = [nil, "child"].pick(&random)
             let wanted = options.tickets.isEmpty ? nil : options
-            return signed(.hold(hold(seats, at: sale, for: anyUser(), wanted, guest())))
+            return withAnyKey(.hold(hold(seats, at: sale, for: anyUser(), wanted, guest())))
         }
     }
 
@@ -87,7 +87,7 @@ struct Agency: Participant {
     }
 
     /// Returns the operation as a request by one of the agency's keys.
-    mutating func signed(_ operation: WriteOperation) -> WriteOperation {
+    mutating func withAnyKey(_ operation: WriteOperation) -> WriteOperation {
         .by(anyKey(), hasVariedTills ? varied(operation) : operation)
     }
 

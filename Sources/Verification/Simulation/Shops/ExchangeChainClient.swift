@@ -7,7 +7,7 @@ import Primitives
 /// For example, they buy a seat for show A, exchange it for B and then for C, and cancel. The money
 /// is still in A's payment, so the refund passes from C through B to A. These events are purged at
 /// different times, which is what this client tests.
-struct Waverer: Participant {
+struct ExchangeChainClient: Participant {
     let interval = Milliseconds(50)
     private var random: PRNG
     /// The request in flight, and the step in which it was sent. The client gives up on it after 20

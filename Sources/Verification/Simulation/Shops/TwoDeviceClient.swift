@@ -4,7 +4,7 @@ import Primitives
 
 /// Simulates two people who have one hold open on two devices. One of them switches its ticket
 /// between a free type and one with a price, while the other pays what their screen shows.
-struct Couple: Participant {
+struct TwoDeviceClient: Participant {
     let interval = Milliseconds(60)
     private var random: PRNG
     private var inbox = Inbox()

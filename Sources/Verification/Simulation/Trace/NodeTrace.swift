@@ -33,7 +33,7 @@ package struct NodeTrace {
 
     /// Records one input to a node. Call it after the core has handled the input, but before its
     /// effects are carried out, while the process's summary is still the previous one.
-    mutating func note(
+    mutating func recordStep(
         _ input: Input, _ effects: Effects, _ node: NodeID, _ process: NodeProcess,
         at time: UInt64
     ) {
@@ -51,14 +51,14 @@ package struct NodeTrace {
         for event in events { writeTraceLine(event, node, after, process.voterSets, at: time) }
     }
 
-    mutating func noteStart(_ node: NodeID, _ process: NodeProcess, at time: UInt64) {
+    mutating func recordStart(_ node: NodeID, _ process: NodeProcess, at time: UInt64) {
         fingerprint.combine(time)
         fingerprint.combine(process.summary.last.index.rawValue)
         guard form != .none else { return }
         writeTraceLine(.start, node, process.summary, process.voterSets, at: time)
     }
 
-    mutating func noteEnd(
+    mutating func recordEnd(
         _ node: NodeID, _ process: NodeProcess, because reason: @autoclosure () -> String,
         at time: UInt64
     ) {
@@ -68,7 +68,7 @@ package struct NodeTrace {
     }
 
     /// Records the description of a fault.
-    package mutating func noteFault(_ description: String, at time: UInt64) {
+    package mutating func recordFault(_ description: String, at time: UInt64) {
         fingerprint.combine(time)
         fingerprint.combine(description)
         switch form {
@@ -117,8 +117,9 @@ enum NodeTraceEvent {
         case .durable(let report): events.append(.durable(report.upTo))
         case .linkOpened: break
         case .gossip, .connected, .disconnected, .request, .fetched, .provider, .writeBehindBacklog,
-            .freeSpace, .impaired, .flushed, .checkpointed, .logCut, .snapshotArrived, .iteration,
-            .memory, .shelved, .past, .pastDamaged:
+            .freeSpace, .impaired, .flushed, .checkpointed, .logCompacted, .snapshotArrived,
+            .iteration,
+            .memory, .coldOrdersWritten, .coldOrdersLoaded, .coldOrdersDamaged:
             break
         }
         if before.term != after.term || before.vote != after.vote { events.append(.term) }
@@ -148,11 +149,11 @@ extension Input {
         case .iteration: 9
         case .connected, .linkOpened: 10
         case .checkpointed: 11
-        case .logCut: 12
+        case .logCompacted: 12
         case .snapshotArrived: 13
         case .freeSpace: 14
         case .memory: 18
-        case .shelved, .past, .pastDamaged: 19
+        case .coldOrdersWritten, .coldOrdersLoaded, .coldOrdersDamaged: 19
         case .impaired: 15
         case .disconnected: 16
         }

@@ -52,7 +52,7 @@ struct Wishers: Participant {
             cluster.safety.sale.inventory.clock + Milliseconds(Int64(random.next(below: 3_000)))
         var wish = MakeWish(
             event: sale.event, user: "u\(random.next(in: 1...Self.users))", pick: pick,
-            validUntil: random.next(below: 4) == 0 ? end : nil, bits: bits())
+            validUntil: random.next(below: 4) == 0 ? end : nil, randomBits: bits())
         wish.isBeyondQuota = hasQuotas && lastBits % 3 == 0
         return wish
     }

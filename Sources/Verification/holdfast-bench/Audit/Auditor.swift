@@ -19,13 +19,13 @@ struct Auditor {
     /// Audits the orders that were confirmed to buyers. Any mismatch that remains after
     /// `settlingMax`, or at `deadline`, is final.
     func audit(
-        _ promises: [Promise], of users: [String], settlingMax: Milliseconds,
+        _ promises: [AcknowledgedOrder], of users: [String], settlingMax: Milliseconds,
         until deadline: MonotonicTime
     ) throws(BenchError) -> SaleAudit {
         let settled = min(SystemClock.monotonicNow() + settlingMax, deadline)
         while true {
             var evidence = readOrders(of: users, until: deadline)
-            evidence.maps = try driver.nodes.places.map(readMap)
+            evidence.maps = try driver.nodes.indices.map(readMap)
             evidence.charges = try Charge.list(driver.loop, provider)
                 .filter { !earlierCharges.contains($0.attemptID) }
             let audit = SaleAudit(evidence, promises, in: hall)
@@ -37,14 +37,14 @@ struct Auditor {
     }
 
     /// Reads each user's orders from one node, rotating through the nodes.
-    func readOrders(of users: [String], until deadline: MonotonicTime) -> Evidence {
-        var evidence = Evidence()
+    func readOrders(of users: [String], until deadline: MonotonicTime) -> AuditEvidence {
+        var evidence = AuditEvidence()
         var finished = 0
-        let reads = Lane<Int>(
-            loop: driver.loop, nodes: driver.nodes, connections: Self.callersMax, persists: true
+        let reads = ConnectionPool<Int>(
+            loop: driver.loop, nodes: driver.nodes, connections: Self.callersMax, retries: true
         ) { number, caller in
             let path = "/users/\(users[number])/orders?consistency=linearizable"
-            caller.call(.node(NodePlace(number % driver.nodes.addresses.count))) {
+            caller.call(.node(NodeIndex(number % driver.nodes.addresses.count))) {
                 $0.appendRequest("GET", path, key: driver.key)
             }
         } answered: { number, status, body in
@@ -68,7 +68,7 @@ struct Auditor {
         return evidence
     }
 
-    private func readMap(at node: NodePlace) throws(BenchError) -> SeatMap {
+    private func readMap(at node: NodeIndex) throws(BenchError) -> SeatMap {
         let what = "the seat map of the node at \(driver.nodes.address(of: node))"
         return try driver.client.expect(200, what, .node(node)) {
             $0.appendSeatMapRequest(eventID: eventID)

@@ -8,7 +8,7 @@ import HTTPProtocol
 // booked in every node's seat map.
 
 /// An order that was confirmed to a buyer. The audit checks that the cluster still has it.
-struct Promise: Hashable, Sendable {
+struct AcknowledgedOrder: Hashable, Sendable {
     var order: OrderReceipt
     var ending: Ending
 
@@ -28,7 +28,7 @@ struct Promise: Hashable, Sendable {
 }
 
 /// Everything that the cluster and its payment provider report about a sale.
-struct Evidence: Sendable {
+struct AuditEvidence: Sendable {
     /// By user, as the nodes list them.
     var orders: [(user: String, orders: [OrderReceipt])] = []
     /// One for each node.
@@ -58,10 +58,10 @@ struct SaleAudit: Sendable {
     private var chargeByAttempt: [String: Charge] = [:]
     private let hall: Stadium
 
-    init(_ evidence: Evidence, _ promises: [Promise], in hall: Stadium) {
+    init(_ evidence: AuditEvidence, _ promises: [AcknowledgedOrder], in hall: Stadium) {
         self.hall = hall
         findings = evidence.failures
-        for charge in evidence.charges { take(charge) }
+        for charge in evidence.charges { record(charge) }
         // A repeated call returns the same order again.
         var promised = Dictionary(promises.map { ($0.order.orderID, $0) }) { first, _ in first }
         var listed: Set<String> = []
@@ -90,7 +90,7 @@ struct SaleAudit: Sendable {
     /// The number of seats in confirmed orders.
     var seatsBooked: Int { owners.count }
 
-    private mutating func take(_ charge: Charge) {
+    private mutating func record(_ charge: Charge) {
         charges += 1
         if charge.amountRefunded > 0 { refunds += 1 }
         amountKept += charge.amount - charge.amountRefunded
@@ -99,7 +99,7 @@ struct SaleAudit: Sendable {
         }
     }
 
-    private mutating func check(_ order: OrderReceipt, _ promise: Promise?) {
+    private mutating func check(_ order: OrderReceipt, _ promise: AcknowledgedOrder?) {
         let paid = order.payments.filter { $0.status == "succeeded" }
         switch order.status {
         case "failed" where promise == nil: return

@@ -3,7 +3,7 @@ import Primitives
 // When the benchmark retries a call to the cluster, and where.
 
 /// The result of one attempt of a call.
-enum TryResult: Hashable, Sendable {
+enum AttemptResult: Hashable, Sendable {
     case status(UInt16)
     /// The connection failed, so nothing was sent.
     case unreachable
@@ -22,18 +22,18 @@ enum CallOutcome: Hashable, Sendable {
     /// Ask the node that `Location` names.
     case redirected
     /// Retry, at another node if possible.
-    case elsewhere
+    case retryElsewhere
     /// Retry at the same node.
-    case again
+    case retrySameNode
 
-    init(_ result: TryResult) {
+    init(_ result: AttemptResult) {
         switch result {
         case .status(307): self = .redirected
         // An overloaded leader also answers 503. It is retried after a round of the other nodes.
-        case .status(503): self = .elsewhere
-        case .status(504), .status(429): self = .again
+        case .status(503): self = .retryElsewhere
+        case .status(504), .status(429): self = .retrySameNode
         case .status: self = .definite
-        case .unreachable, .lost: self = .elsewhere
+        case .unreachable, .lost: self = .retryElsewhere
         }
     }
 
@@ -43,7 +43,7 @@ enum CallOutcome: Hashable, Sendable {
         switch self {
         case .definite: .zero
         case .redirected where attempt <= 2: .zero
-        case .redirected, .elsewhere, .again:
+        case .redirected, .retryElsewhere, .retrySameNode:
             Milliseconds(min(Self.pauseMax, Self.pauseMin << min(Int64(attempt - 1), 16)))
         }
     }

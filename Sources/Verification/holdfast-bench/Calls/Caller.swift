@@ -6,7 +6,7 @@ enum Destination: Hashable, Sendable {
     /// The current leader, looked up for each attempt.
     case leader
     /// This node and no other.
-    case node(NodePlace)
+    case node(NodeIndex)
 }
 
 /// The benchmark's HTTP client: one keep-alive connection and its current call. A call is one
@@ -47,7 +47,7 @@ final class Caller {
     /// The offsets in `requests` at which the unanswered requests end.
     private var ends: ArraySlice<Int> = []
     private var attempt = 0
-    private var watch: TimerID?
+    private var timeoutTimer: TimerID?
 
     /// How often the timeout is checked. That is enough for a timeout of seconds.
     private static var watchInterval: Milliseconds { Milliseconds(250) }
@@ -120,10 +120,10 @@ final class Caller {
     /// Starts the timer that checks the timeout, unless it is running. Consecutive calls share it,
     /// because a timer costs more than a call.
     private func watchTimeout() {
-        guard watch == nil else { return }
-        watch = loop.schedule(after: Self.watchInterval) { [weak self] in
+        guard timeoutTimer == nil else { return }
+        timeoutTimer = loop.schedule(after: Self.watchInterval) { [weak self] in
             guard let self else { return }
-            watch = nil
+            timeoutTimer = nil
             switch phase {
             case .idle: return
             case .attempting(let until) where until <= loop.now: fail(.lost)
@@ -132,14 +132,14 @@ final class Caller {
         }
     }
 
-    private var target: NodePlace {
+    private var target: NodeIndex {
         switch destination {
         case .leader: nodes.leader
         case .node(let node): node
         }
     }
 
-    private func connect(to node: NodePlace) {
+    private func connect(to node: NodeIndex) {
         do {
             let connection = NodeConnection(
                 node: node, socket: try StreamSocket.connect(to: nodes.address(of: node)))
@@ -220,12 +220,12 @@ final class Caller {
             switch connection.scan() {
             case .incomplete: return
             case .malformed: return fail(.lost)
-            case .whole(let response): take(response, connection)
+            case .whole(let response): handleResponse(response, connection)
             }
         }
     }
 
-    private func take(_ response: ScannedResponse, _ connection: NodeConnection) {
+    private func handleResponse(_ response: ScannedResponse, _ connection: NodeConnection) {
         guard case .attempting = phase,
             ends.count > 1 || response.byteCount == connection.unread.count
         else {
@@ -243,13 +243,13 @@ final class Caller {
         case .keepAlive: break
         case .close: disconnect()
         }
-        let result = TryResult.status(response.status)
+        let result = AttemptResult.status(response.status)
         let outcome = result.isBusy && !retriesWhenBusy ? .definite : CallOutcome(result)
         switch outcome {
-        case .definite, .again: break
+        case .definite, .retrySameNode: break
         case .redirected:
             if let location = response.location { nodes.follow(location: text(location)) }
-        case .elsewhere: nodes.suspect(connection.node)
+        case .retryElsewhere: nodes.suspect(connection.node)
         }
         guard outcome == .definite else {
             // The requests after this one are retried too.
@@ -266,7 +266,7 @@ final class Caller {
     }
 
     /// Gives up on the connection and on its pending requests.
-    private func fail(_ result: TryResult) {
+    private func fail(_ result: AttemptResult) {
         let node =
             switch link {
             case .none: target
@@ -279,7 +279,7 @@ final class Caller {
         retry(CallOutcome(result), result)
     }
 
-    private func retry(_ outcome: CallOutcome, _ result: TryResult) {
+    private func retry(_ outcome: CallOutcome, _ result: AttemptResult) {
         nodes.tally.count(result)
         let timer = loop.schedule(after: outcome.pause(afterAttempt: attempt)) { [weak self] in
             self?.tryOnce()
@@ -290,7 +290,7 @@ final class Caller {
 
 /// A connection to one node, with its input and output buffers.
 final class NodeConnection {
-    let node: NodePlace
+    let node: NodeIndex
     let socket: StreamSocket
     var registration: Registration?
     var output = OutputBuffer(byteLimit: 1 << 20)
@@ -301,7 +301,7 @@ final class NodeConnection {
     /// Larger than the answer to a hold or an order.
     private static let inputBytesUsual = 4_096
 
-    init(node: NodePlace, socket: consuming StreamSocket) {
+    init(node: NodeIndex, socket: consuming StreamSocket) {
         self.node = node
         self.socket = socket
     }

@@ -5,7 +5,7 @@ import SystemIO
 // had to be retried.
 
 /// A node's index in the list that the program was given.
-struct NodePlace: Hashable, Sendable {
+struct NodeIndex: Hashable, Sendable {
     var rawValue: Int
     init(_ rawValue: Int) { self.rawValue = rawValue }
 }
@@ -14,7 +14,7 @@ struct NodePlace: Hashable, Sendable {
 final class ClusterNodes {
     let addresses: [SocketAddress]
     /// Where writes go now.
-    var leader = NodePlace(0)
+    var leader = NodeIndex(0)
     /// The leader according to the latest `Location`, if it isn't in `addresses`.
     private(set) var unknownLeader: SocketAddress?
     /// Counts the attempts that had to be retried.
@@ -28,9 +28,9 @@ final class ClusterNodes {
     /// The default addresses of the three nodes of `scripts/cluster up`.
     static var local: [SocketAddress] { (8_101...8_103).map { .ipv4(0x7F00_0001, port: $0) } }
 
-    var places: [NodePlace] { addresses.indices.map(NodePlace.init) }
+    var indices: [NodeIndex] { addresses.indices.map(NodeIndex.init) }
 
-    func address(of node: NodePlace) -> SocketAddress { addresses[node.rawValue] }
+    func address(of node: NodeIndex) -> SocketAddress { addresses[node.rawValue] }
 
     /// Follows a redirect. A `Location` that names an unknown node doesn't change where writes go.
     func follow(location: String) {
@@ -40,14 +40,14 @@ final class ClusterNodes {
         guard let address = SocketAddress(String(authority)) else { return }
         let index = addresses.firstIndex(of: address)
         unknownLeader = index == nil ? address : nil
-        if let index { leader = NodePlace(index) }
+        if let index { leader = NodeIndex(index) }
     }
 
     /// Moves on from a node that wasn't the leader to the next one, unless another caller has found
     /// the leader meanwhile.
-    func suspect(_ node: NodePlace) {
+    func suspect(_ node: NodeIndex) {
         guard leader == node else { return }
-        leader = NodePlace((node.rawValue + 1) % addresses.count)
+        leader = NodeIndex((node.rawValue + 1) % addresses.count)
     }
 }
 
@@ -65,7 +65,7 @@ struct CallTally: Hashable, Sendable {
     var refused = 0
 
     /// Counts an attempt that is retried.
-    mutating func count(_ result: TryResult) {
+    mutating func count(_ result: AttemptResult) {
         switch result {
         case .status(307): redirected += 1
         case .status(504): outcomeUnknown += 1

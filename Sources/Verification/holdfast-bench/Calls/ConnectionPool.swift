@@ -3,7 +3,7 @@ import SystemIO
 
 /// A pool of connections for one kind of request, with a queue of the jobs that wait for one. Each
 /// kind has its own pool, because real buyers don't wait for each other's connections.
-final class Lane<Job> {
+final class ConnectionPool<Job> {
     private var callers: [Caller] = []
     /// By connection: the job whose answer it waits for.
     private var jobs: [Job?]
@@ -21,7 +21,7 @@ final class Lane<Job> {
     ///   - send: begins the job's call.
     ///   - answered: gets the answer that ends the call.
     init(
-        loop: EventLoop, nodes: ClusterNodes, connections: Int, persists: Bool = false,
+        loop: EventLoop, nodes: ClusterNodes, connections: Int, retries: Bool = false,
         send: @escaping (Job, Caller) -> Void,
         answered: @escaping (Job, _ status: UInt16, _ body: Span<UInt8>) -> Void
     ) {
@@ -29,8 +29,8 @@ final class Lane<Job> {
         jobs = Array(repeating: nil, count: connections)
         idle = Array(0..<connections)
         callers = idle.map { number in
-            let caller = Caller(loop: loop, nodes: nodes, timeout: .seconds(persists ? 5 : 30))
-            caller.retriesWhenBusy = persists
+            let caller = Caller(loop: loop, nodes: nodes, timeout: .seconds(retries ? 5 : 30))
+            caller.retriesWhenBusy = retries
             caller.handler = { [unowned self] status, body in
                 guard let job = jobs[number].take() else { return }
                 idle.append(number)

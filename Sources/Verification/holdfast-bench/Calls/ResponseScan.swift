@@ -21,7 +21,7 @@ enum ResponseScan: Hashable {
             } else if end - cursor <= 1 {
                 self = response.finished(headBytes: end + 1, of: bytes)
                 return
-            } else if !response.take(line: cursor..<end, of: bytes) {
+            } else if !response.record(line: cursor..<end, of: bytes) {
                 self = .malformed
                 return
             }
@@ -96,7 +96,7 @@ struct ScannedResponse: Hashable {
     }
 
     /// Records a header field. Returns false if the field makes the length unknown.
-    fileprivate mutating func take(line: Range<Int>, of bytes: Span<UInt8>) -> Bool {
+    fileprivate mutating func record(line: Range<Int>, of bytes: Span<UInt8>) -> Bool {
         // The first letter is enough to skip most fields.
         switch bytes[line.lowerBound] | 0x20 {
         case UInt8(ascii: "c"):

@@ -30,7 +30,7 @@ extension BenchCommand {
     }
 }
 
-extension BenchError: CommandLineFailure {}
+extension BenchError: CommandLineError {}
 
 typealias Arguments = CommandLineReader<BenchError>
 

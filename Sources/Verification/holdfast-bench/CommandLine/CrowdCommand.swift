@@ -53,7 +53,7 @@ extension CrowdOptions: BenchCommand {
         case "--edges": edges = try arguments.addresses()
         case "--people": people = try arguments.integer(in: 100...3_000_000)
         case "--join-seconds": joinSeconds = try arguments.integer(in: 1...600)
-        case "--stay": stay = try arguments.integer(in: 1...1_000_000)
+        case "--stay": stayingCount = try arguments.integer(in: 1...1_000_000)
         case "--listeners": listeners = try arguments.integer(in: 0...20_000)
         case "--admit": admittedPerSecond = try arguments.integer(in: 1...10_000)
         case "--active": activeMax = try arguments.integer(in: 1...1_000_000)
@@ -66,11 +66,11 @@ extension CrowdOptions: BenchCommand {
     }
 
     func finishOptions() throws(BenchError) {
-        guard stay <= people else {
+        guard stayingCount <= people else {
             throw .usage("--stay must not exceed --people, \(people)")
         }
-        guard listeners <= stay else {
-            throw .usage("--listeners must not exceed --stay, \(stay)")
+        guard listeners <= stayingCount else {
+            throw .usage("--listeners must not exceed --stay, \(stayingCount)")
         }
     }
 
@@ -93,11 +93,11 @@ struct CrowdOptions: Hashable, Sendable {
     var joinSeconds = 60
     /// How many people from the front of the line stay until they are admitted or the event sells
     /// out.
-    var stay = 100_000
+    var stayingCount = 100_000
     /// How many of those who stay follow the waiting room's stream. The others poll.
     var listeners = 1_000
     /// How often each person polls.
-    var lookInterval = Milliseconds.seconds(10)
+    var pollInterval = Milliseconds.seconds(10)
     var admittedPerSecond = 500
     /// How many people may buy at the same time.
     var activeMax = 3_000
@@ -111,7 +111,7 @@ struct CrowdOptions: Hashable, Sendable {
         options.sale.buyers = 100
         options.people = 20_000
         options.joinSeconds = 5
-        options.stay = 2_000
+        options.stayingCount = 2_000
         options.listeners = 100
         options.admittedPerSecond = 50
         options.activeMax = 500
@@ -121,5 +121,5 @@ struct CrowdOptions: Hashable, Sendable {
     /// The number of connections for joining and for reading places.
     static var connections: Int { 256 }
     /// The gap between the last scheduled join and the start of the sale.
-    static var lull: Milliseconds { .seconds(5) }
+    static var pauseBeforeSale: Milliseconds { .seconds(5) }
 }

@@ -64,18 +64,18 @@ extension LoadOptions: BenchCommand {
         case "--repeat": spans = try arguments.integer(in: 1...1_000)
         case "--count": length = .count(try arguments.integer(in: 1...50_000_000))
         case "--rate": pace = .perSecond(try arguments.integer(in: 1...100_000))
-        case "--seats": offer.seatsPerHold = try arguments.integer(in: 1...10)
-        case "--pick": offer.arePicked = true
-        case "--named": offer.areNamed = true
+        case "--seats": seatsOnSale.seatsPerHold = try arguments.integer(in: 1...10)
+        case "--pick": seatsOnSale.clusterPicksSeats = true
+        case "--named": seatsOnSale.holdsHaveNames = true
         case "--browser": tokenSecretFile = try arguments.value()
         case "--cash": paysCash = true
         case "--paying": shopFolder = try arguments.value()
         case "--ttl": ttlSeconds = try arguments.integer(in: 1...900)
         case "--event-seats":
-            offer.stadium = Stadium(
+            seatsOnSale.stadium = Stadium(
                 about: try arguments.integer(in: 1_000...1_000_000))
-        case "--events": offer.eventsAtOnce = try arguments.integer(in: 1...10_000)
-        case "--again": offer.whenSoldOut = .sameSeats
+        case "--events": seatsOnSale.eventsAtOnce = try arguments.integer(in: 1...10_000)
+        case "--again": seatsOnSale.whenSoldOut = .sameSeats
         case "--watch": watched = try arguments.processes()
         default: throw arguments.notAnOption
         }
@@ -91,8 +91,8 @@ extension LoadOptions: BenchCommand {
             throw .usage("--paying can't be used with --cash or --browser")
         }
         if kind == .sellout {
-            offer.stadium = .full
-            length = .count(offer.holdsPerEvent)
+            seatsOnSale.stadium = .full
+            length = .count(seatsOnSale.holdsPerEvent)
         }
     }
 

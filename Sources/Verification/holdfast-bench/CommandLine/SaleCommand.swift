@@ -51,7 +51,7 @@ extension SaleOptions: BenchCommand {
         case "--seed": seed = UInt64(try arguments.integer(in: 0...Int.max))
         case "--progress-file": progressFile = try arguments.value()
         case "--seconds-max":
-            limit = .seconds(Int64(try arguments.integer(in: 1...3_600)))
+            timeLimit = .seconds(Int64(try arguments.integer(in: 1...3_600)))
         default: throw arguments.notAnOption
         }
     }
@@ -84,9 +84,9 @@ struct SaleOptions: Hashable, Sendable {
     /// The file that receives the sale's progress in thousandths, as four digits and a line feed.
     var progressFile: String?
     /// The time limit for the sale and its audit.
-    var limit = Milliseconds.seconds(480)
+    var timeLimit = Milliseconds.seconds(480)
 
     /// How long the audit waits for refunds. They happen after their orders are cancelled, and are
     /// retried when they fail.
-    var refundsLimit = Milliseconds.seconds(30)
+    var refundTimeout = Milliseconds.seconds(30)
 }

@@ -34,7 +34,7 @@ struct LoadOptions: Hashable, Sendable {
     /// The number of back-to-back measurements.
     var spans = 1
     var pace = Pace.asAnswered
-    var offer = Offer()
+    var seatsOnSale = SeatsOnSale()
     /// The file with the secret for buyers' tokens, if requests are to be those of browsers.
     var tokenSecretFile: String?
     var paysCash = false

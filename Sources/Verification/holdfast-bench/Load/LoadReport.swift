@@ -19,13 +19,13 @@ struct LoadFigures: Sendable {
     /// Calls that had no definite answer when the program gave up.
     private(set) var unanswered = 0
     /// Requests that were due when the run ended, but had no free connection.
-    var unasked = 0
+    var unsent = 0
     /// Covers good answers, and the waits of unanswered calls. Measured from when each request was
     /// due, including retries.
     private(set) var latency = LatencyHistogram()
 
     /// Records a definite answer.
-    mutating func record(_ verdict: Judgement, _ status: UInt16, _ span: Nanoseconds) {
+    mutating func record(_ verdict: AnswerVerdict, _ status: UInt16, _ span: Nanoseconds) {
         switch verdict {
         case .good:
             good += 1
@@ -38,7 +38,7 @@ struct LoadFigures: Sendable {
 
     /// Records an answer that arrived after the end. It doesn't count towards the rate, but
     /// omitting its latency would flatter the figures.
-    mutating func recordLate(_ verdict: Judgement, _ status: UInt16, _ span: Nanoseconds) {
+    mutating func recordLate(_ verdict: AnswerVerdict, _ status: UInt16, _ span: Nanoseconds) {
         guard verdict == .good else { return record(verdict, status, span) }
         late += 1
         latency.record(span)
@@ -86,7 +86,7 @@ struct LoadReport: Report {
     /// Whether every request was sent in time and got the expected answer.
     var isClean: Bool {
         figures.good > 0 && figures.refused == 0 && figures.errors.isEmpty
-            && figures.unanswered == 0 && figures.unasked == 0
+            && figures.unanswered == 0 && figures.unsent == 0
     }
 
     private var watchedText: String {
@@ -102,7 +102,7 @@ struct LoadReport: Report {
         refused          \(grouped(figures.refused))
         errors           \(figures.errorsText)
         unanswered       \(grouped(figures.unanswered)), \
-        never asked \(grouped(figures.unasked)), answered late \(grouped(figures.late))
+        never asked \(grouped(figures.unsent)), answered late \(grouped(figures.late))
         latency (ms)     \(latency.text)
         generator CPU    \(generatorCPUPerRequest.oneDecimal) microseconds a request
         retries          \(tally.text)
@@ -118,7 +118,7 @@ struct LoadReport: Report {
         report.field("refused", figures.refused)
         report.field("errors", figures.errorCount)
         report.field("unanswered", figures.unanswered)
-        report.field("unasked", figures.unasked)
+        report.field("unasked", figures.unsent)
         report.field("connections", connections)
         report.field("duration_us", span.microseconds)
         report.object("latency_us") { latency.writeLatencies(to: &$0) }

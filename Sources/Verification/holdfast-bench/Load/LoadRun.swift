@@ -61,11 +61,11 @@ final class LoadRun {
         openIdleConnections()
         for number in 0..<options.connections {
             let caller = Caller(loop: loop, nodes: nodes)
-            caller.handler = { [unowned self] in answered($0, $1, on: number) }
+            caller.handler = { [unowned self] in handleAnswer($0, $1, on: number) }
             clients.append(Client(caller))
         }
         begin()
-        while isBusy, !drainIsLate {
+        while isBusy, !hasDrainTimedOut {
             loop.iterate(waitingAtMost: Milliseconds(schedule == nil ? 100 : 1))
             sendDueRequests(at: SystemClock.monotonicNow())
             driver.progress.tick {
@@ -95,7 +95,7 @@ final class LoadRun {
             let missing = options.idleConnections - idleCallers.count
             let group = (0..<min(missing, 1_000)).map { _ in Caller(loop: loop, nodes: nodes) }
             for (number, caller) in group.enumerated() {
-                caller.call(.node(nodes.places[number % nodes.places.count])) {
+                caller.call(.node(nodes.indices[number % nodes.indices.count])) {
                     $0.appendRequest("GET", "/healthz")
                 }
             }
@@ -119,7 +119,9 @@ final class LoadRun {
         }
         switch options.pace {
         case .asAnswered:
-            for number in clients.indices { ask(number, dueAt: SystemClock.monotonicNow()) }
+            for number in clients.indices {
+                sendNextRequest(number, dueAt: SystemClock.monotonicNow())
+            }
         case .perSecond(let rate):
             schedule = ArrivalSchedule(perSecond: rate, from: SystemClock.monotonicNow())
             idle = Array(clients.indices)
@@ -138,17 +140,17 @@ final class LoadRun {
     }
 
     private var isBusy: Bool {
-        if schedule != nil, isAsking { return true }
+        if schedule != nil, isSending { return true }
         return clients.contains { $0.caller.isCalling }
     }
 
-    private var isAsking: Bool {
+    private var isSending: Bool {
         if case .draining = phase { return false }
         return true
     }
 
-    private var drainIsLate: Bool {
-        !isAsking && figures.endedAt + Self.drainLimit < loop.now
+    private var hasDrainTimedOut: Bool {
+        !isSending && figures.endedAt + Self.drainLimit < loop.now
     }
 
     private func startMeasuring() {
@@ -172,7 +174,7 @@ final class LoadRun {
         // If the load ran out of requests, all this has been done already.
         guard case .measuring = phase else { return }
         phase = .draining
-        figures.unasked = schedule?.countDue(at: now) ?? 0
+        figures.unsent = schedule?.countDue(at: now) ?? 0
         finishFigures(at: now)
     }
 
@@ -188,14 +190,14 @@ final class LoadRun {
     /// Sends the due requests on free connections. The rest wait for a connection, and that wait
     /// counts as latency.
     private func sendDueRequests(at now: MonotonicTime) {
-        guard isAsking, schedule != nil else { return }
+        guard isSending, schedule != nil else { return }
         while !idle.isEmpty, let dueAt = schedule?.next(at: now), let number = idle.popLast() {
             clients[number].waited = Nanoseconds(from: dueAt, to: now)
-            ask(number, dueAt: dueAt)
+            sendNextRequest(number, dueAt: dueAt)
         }
     }
 
-    private func ask(_ number: Int, dueAt: MonotonicTime) {
+    private func sendNextRequest(_ number: Int, dueAt: MonotonicTime) {
         requests.removeAll(keepingCapacity: true)
         ends.removeAll(keepingCapacity: true)
         var destination: Destination?
@@ -216,15 +218,16 @@ final class LoadRun {
         clients[number].caller.call(destination, endingAt: ends) { $0.append(contentsOf: requests) }
     }
 
-    private func answered(_ status: UInt16, _ body: Span<UInt8>, on number: Int) {
+    private func handleAnswer(_ status: UInt16, _ body: Span<UInt8>, on number: Int) {
         let now = SystemClock.monotonicNow()
-        let verdict = workload.judge(status, body, on: number)
+        let verdict = workload.classify(status, body, on: number)
         if verdict == .preparation {
             // In an unpaced run, every due request has been sent.
-            guard isAsking || schedule != nil else { return }
+            guard isSending || schedule != nil else { return }
             // Time spent waiting for a connection counts as latency.
             let waited = clients[number].waited.rawValue
-            return ask(number, dueAt: MonotonicTime(nanoseconds: now.nanoseconds - waited))
+            return sendNextRequest(
+                number, dueAt: MonotonicTime(nanoseconds: now.nanoseconds - waited))
         }
         let span = Nanoseconds(from: clients[number].dueAt, to: now)
         switch phase {
@@ -234,8 +237,8 @@ final class LoadRun {
             if case .count(figures.answers) = options.length { stopMeasuring() }
         case .draining: figures.recordLate(verdict, status, span)
         }
-        guard isAsking, !clients[number].caller.isCalling else { return }
-        if schedule == nil { return ask(number, dueAt: now) }
+        guard isSending, !clients[number].caller.isCalling else { return }
+        if schedule == nil { return sendNextRequest(number, dueAt: now) }
         idle.append(number)
         sendDueRequests(at: now)
     }

@@ -44,12 +44,12 @@ struct LoadSetup {
     /// Waits for the events' rows to be written, so that this work doesn't distort the measurement.
     func flush() throws(BenchError) {
         driver.progress.show("writing their rows")
-        for node in nodes.places where answers(node) {
+        for node in nodes.indices where isResponding(node) {
             _ = try driver.client.perform("POST /cluster/flush", .node(node)) {
                 $0.appendRequest("POST", inGroup("/cluster/flush"), key: driver.key, body: [])
             }
             // Followers forward a request with a token, so no redirect would lead to the leader.
-            if nodes.places.count > 1, answers(node, "/leaderz", within: Milliseconds(200)) {
+            if nodes.indices.count > 1, isResponding(node, "/leaderz", within: Milliseconds(200)) {
                 nodes.leader = node
             }
         }
@@ -66,8 +66,8 @@ struct LoadSetup {
 
     /// Whether the node answers. This is checked because a cluster can sell even if some of its
     /// nodes are down.
-    private func answers(
-        _ node: NodePlace, _ path: String = "/healthz", within limit: Milliseconds = .seconds(2)
+    private func isResponding(
+        _ node: NodeIndex, _ path: String = "/healthz", within limit: Milliseconds = .seconds(2)
     ) -> Bool {
         do throws(BenchError) {
             _ = try driver.client.perform("GET \(path)", .node(node), within: limit) {
@@ -83,8 +83,9 @@ struct LoadSetup {
     func createEvents() throws(BenchError) -> [String] {
         let count =
             options.kind.takesSeats
-            ? options.offer.eventsNeeded(holds: options.holdsMax) : options.offer.eventsAtOnce
-        let stadium = options.offer.stadium
+            ? options.seatsOnSale.eventsNeeded(holds: options.holdsMax)
+            : options.seatsOnSale.eventsAtOnce
+        let stadium = options.seatsOnSale.stadium
         let venue = try driver.create(
             inGroup("/venues"), "venue_id", part: "venue",
             body: stadium.venueBody(name: "Load Arena \(run)"))
@@ -106,7 +107,7 @@ struct LoadSetup {
     /// event.
     private func takeSeats(of eventID: String) throws(BenchError) -> WriteWorkload {
         driver.progress.show("taking seats")
-        let offer = options.offer
+        let offer = options.seatsOnSale
         var supply = SeatSupply(offer, eventCount: 1)
         var writer = HoldWriter(offer, eventIDs: [eventID], run: "\(run)-first")
         var seats: [SeatNumber] = []

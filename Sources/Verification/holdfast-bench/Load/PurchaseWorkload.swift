@@ -74,7 +74,7 @@ final class PurchaseWorkload: Workload {
         bytes.appendRequest("POST", "/reservations/\(hold.id)/commit", key: key, body: body)
     }
 
-    func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement {
+    func classify(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> AnswerVerdict {
         switch (steps.removeValue(forKey: connection), payee) {
         case (nil, _):
             guard status == 201, let hold = HoldAnswer(body) else { return .wrong }

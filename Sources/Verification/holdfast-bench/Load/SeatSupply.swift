@@ -3,7 +3,7 @@ import Primitives
 // Chooses the seats that a load's holds ask for, and writes those requests.
 
 /// The seats on sale during a load, and how holds ask for them.
-struct Offer: Hashable, Sendable {
+struct SeatsOnSale: Hashable, Sendable {
     /// The venue of every event.
     var stadium = Stadium(sections: 40, rowsPerSection: 40, seatsPerRow: 50)
     /// Events that are sold at the same time.
@@ -12,9 +12,9 @@ struct Offer: Hashable, Sendable {
     var whenSoldOut = WhenSoldOut.nextEvents
     var seatsPerHold = 2
     /// Whether the cluster picks the seats.
-    var arePicked = false
+    var clusterPicksSeats = false
     /// Whether holds have a name, an email address and a reference.
-    var areNamed = false
+    var holdsHaveNames = false
 
     enum WhenSoldOut: Hashable, Sendable {
         case nextEvents
@@ -35,14 +35,14 @@ struct Offer: Hashable, Sendable {
 /// Supplies groups of neighbouring seats that haven't been requested yet. Like real buyers, it
 /// scatters them over the event, so that no store profits from sequential access.
 struct SeatSupply: Sendable {
-    private let offer: Offer
+    private let offer: SeatsOnSale
     private let eventCount: Int
     /// The step through the groups. It is coprime to their number and near its golden section, so
     /// each group comes up once, and neighbours come up far apart.
     private let stride: Int
     private(set) var taken = 0
 
-    init(_ offer: Offer, eventCount: Int) {
+    init(_ offer: SeatsOnSale, eventCount: Int) {
         self.offer = offer
         self.eventCount = eventCount
         var stride = offer.holdsPerEvent * 618 / 1_000 + 1
@@ -75,12 +75,12 @@ struct HoldWriter {
     private let paths: [String]
     private let browsers: Browsers?
     private let run: [UInt8]
-    private let offer: Offer
+    private let offer: SeatsOnSale
     private var body: [UInt8] = []
 
     /// - Parameter run: makes this run's keys unique.
     init(
-        _ offer: Offer, eventIDs: [String], run: String, browsers: Browsers? = nil,
+        _ offer: SeatsOnSale, eventIDs: [String], run: String, browsers: Browsers? = nil,
         key: AdminKey? = nil
     ) {
         let authorization = key.map { "Authorization: Bearer \($0.text)\r\n" } ?? ""
@@ -111,19 +111,19 @@ struct HoldWriter {
             body.append("\",\"user_id\":\"")
             appendName(number)
         }
-        if offer.areNamed {
+        if offer.holdsHaveNames {
             body.append("\",\"reference\":\"order-")
             appendName(number)
         }
         body.append("\"")
-        if offer.areNamed || browsers != nil {
+        if offer.holdsHaveNames || browsers != nil {
             body.append(",\"holder\":{\"name\":\"Alexandra Buyer ")
             body.appendDecimal(number)
             body.append("\",\"email\":\"buyer")
             body.appendDecimal(number)
             body.append("@example.com\"}")
         }
-        if offer.arePicked {
+        if offer.clusterPicksSeats {
             body.append(",\"pick\":{\"quantity\":")
             body.appendDecimal(offer.seatsPerHold)
             body.append("}}")

@@ -26,11 +26,11 @@ protocol Workload: AnyObject {
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination?
 
     /// Classifies a definite answer.
-    func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement
+    func classify(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> AnswerVerdict
 }
 
 /// A load's classification of an answer.
-enum Judgement: Hashable, Sendable {
+enum AnswerVerdict: Hashable, Sendable {
     /// The expected answer.
     case good
     /// A legitimate refusal.
@@ -42,7 +42,7 @@ enum Judgement: Hashable, Sendable {
 
     /// For a load that an overloaded cluster may refuse.
     init(_ status: UInt16, isGood: Bool) {
-        self = isGood ? .good : TryResult.status(status).isBusy ? .refused : .wrong
+        self = isGood ? .good : AttemptResult.status(status).isBusy ? .refused : .wrong
     }
 }
 
@@ -65,9 +65,9 @@ final class HoldWorkload: Workload {
         key: AdminKey? = nil
     ) {
         (self.eventIDs, self.browsers) = (eventIDs, browsers)
-        supply = SeatSupply(options.offer, eventCount: eventIDs.count)
+        supply = SeatSupply(options.seatsOnSale, eventCount: eventIDs.count)
         writer = HoldWriter(
-            options.offer, eventIDs: eventIDs, run: run, browsers: browsers, key: key)
+            options.seatsOnSale, eventIDs: eventIDs, run: run, browsers: browsers, key: key)
         holdsMax = options.holdsMax
     }
 
@@ -79,7 +79,7 @@ final class HoldWorkload: Workload {
         return .leader
     }
 
-    func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement {
+    func classify(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> AnswerVerdict {
         switch status {
         case 201: .good
         case 409: .refused
@@ -107,7 +107,7 @@ final class WriteWorkload: Workload {
         return .leader
     }
 
-    func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement {
+    func classify(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> AnswerVerdict {
         status == expected ? .good : .wrong
     }
 }
@@ -116,7 +116,7 @@ final class WriteWorkload: Workload {
 final class ReadWorkload: Workload {
     let goal: String
     private let request: [UInt8]
-    private let nodes: [NodePlace]
+    private let nodes: [NodeIndex]
     private let expected: UInt16
 
     private init(
@@ -125,7 +125,7 @@ final class ReadWorkload: Workload {
     ) {
         self.goal = goal
         request = Array("GET \(path) HTTP/1.1\r\nHost: holdfast\r\n\(fields)\r\n\r\n".utf8)
-        self.nodes = nodes.places
+        self.nodes = nodes.indices
         self.expected = expected
     }
 
@@ -157,7 +157,7 @@ final class ReadWorkload: Workload {
         return .node(nodes[connection % nodes.count])
     }
 
-    func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement {
+    func classify(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> AnswerVerdict {
         status == expected && (body.count > 0) == (status == 200) ? .good : .wrong
     }
 }
@@ -181,7 +181,7 @@ final class MixedWorkload: Workload {
         return parts[visit % parts.count].next(on: connection, to: &bytes)
     }
 
-    func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement {
-        parts[(visits[connection] ?? 0) % parts.count].judge(status, body, on: connection)
+    func classify(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> AnswerVerdict {
+        parts[(visits[connection] ?? 0) % parts.count].classify(status, body, on: connection)
     }
 }

@@ -19,13 +19,13 @@ struct GapMeter: Sendable {
     private(set) var longest = Nanoseconds.zero
 
     /// Records the start of a write that depends only on the cluster.
-    mutating func ask(at now: MonotonicTime) {
+    mutating func writeDidStart(at now: MonotonicTime) {
         pendingWriteCount += 1
         if case .idle = phase { phase = .waiting(since: now) }
     }
 
     /// Records any answer to such a write.
-    mutating func answer(at now: MonotonicTime) {
+    mutating func writeDidEnd(at now: MonotonicTime) {
         invariant(pendingWriteCount > 0, "an answer without a question")
         pendingWriteCount -= 1
         guard pendingWriteCount == 0, case .waiting = phase else { return }
@@ -34,7 +34,7 @@ struct GapMeter: Sendable {
     }
 
     /// Records any successful write, including one that waits for a third party.
-    mutating func success(at now: MonotonicTime) {
+    mutating func writeDidSucceed(at now: MonotonicTime) {
         guard case .waiting = phase else { return }
         end(at: now)
         phase = .waiting(since: now)

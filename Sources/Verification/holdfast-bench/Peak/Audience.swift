@@ -50,7 +50,7 @@ final class Audience {
     private var agenda: [UInt64: [Int]] = [:]
     private var nextTick: UInt64
     private var draws: UInt64 = 0
-    private var pools: [Lane<Read>] = []
+    private var pools: [ConnectionPool<Read>] = []
     private let streams: VisitorStreams
     private let event: String
     private let now: () -> MonotonicTime
@@ -67,8 +67,10 @@ final class Audience {
         streams = VisitorStreams(
             loop: loop, nodes: nodes.addresses, event: event, connections: streamsMax)
         streams.handler = { [unowned self] in handleStreamEvent($1, for: $0) }
-        pools = nodes.places.map { node in
-            Lane(loop: loop, nodes: nodes, connections: max(connections / nodes.places.count, 1)) {
+        pools = nodes.indices.map { node in
+            ConnectionPool(
+                loop: loop, nodes: nodes, connections: max(connections / nodes.indices.count, 1)
+            ) {
                 read, caller in
                 caller.call(.node(node)) {
                     Browsers.appendRead(read.resource, of: event, by: read.visitor, to: &$0)
@@ -134,7 +136,7 @@ final class Audience {
 
     private func readAnswered(_ read: Read, _ status: UInt16, tag: String) {
         let (number, time) = (read.visitor, now())
-        let verdict = Judgement(status, isGood: status == 200 || status == 304)
+        let verdict = AnswerVerdict(status, isGood: status == 200 || status == 304)
         figures.polls.record(verdict, status, Nanoseconds(from: read.dueAt, to: time))
         guard case .map = read.resource else { return }
         guard verdict == .good else {
@@ -149,7 +151,7 @@ final class Audience {
         wake(number, at: min(visitor.pollAt, visitor.streamAt))
     }
 
-    private func handleStreamEvent(_ streamEvent: VisitorStreams.News, for number: Int) {
+    private func handleStreamEvent(_ streamEvent: VisitorStreams.StreamEvent, for number: Int) {
         switch streamEvent {
         case .opened:
             let visitor = visitors[number]
@@ -159,7 +161,7 @@ final class Audience {
             visitors[number].refusals = 0
         case .reached(let id): show(id, to: number)
         case .refused(let status):
-            if !TryResult.status(status).isBusy { figures.polls.record(.wrong, status, .zero) }
+            if !AttemptResult.status(status).isBusy { figures.polls.record(.wrong, status, .zero) }
             figures.streamsRefused += 1
             backOff(number)
         case .ended:
@@ -214,7 +216,7 @@ struct MapHistory {
     /// Ascending in both fields.
     private var changes: [(revision: Int, at: MonotonicTime)] = []
 
-    mutating func noteChange(to revision: Int, at time: MonotonicTime) {
+    mutating func recordChange(to revision: Int, at time: MonotonicTime) {
         if revision > changes.last?.revision ?? 0 { changes.append((revision, time)) }
     }
 

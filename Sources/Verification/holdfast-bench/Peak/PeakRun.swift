@@ -42,7 +42,7 @@ struct PeakRun {
         if let audience { traffic.figures.audience = audience.measure() }
 
         // Wait for outstanding answers. A request that takes longer has missed the latency limit.
-        traffic.isLate = true
+        traffic.isAfterMeasurement = true
         while !traffic.isFinished, loop.now <= endedAt + PeakReport.latencyMax { iterate() }
         traffic.abandon()
         return PeakReport(

@@ -27,7 +27,7 @@ struct PeakSetup {
             audience = Audience(
                 loop: loop, nodes: nodes, event: holds.eventOnSale, count: mix.visitors,
                 streamsMax: streamsMax, connections: connections)
-            traffic.changeHandler = { audience?.history.noteChange(to: $0, at: loop.now) }
+            traffic.changeHandler = { audience?.history.recordChange(to: $0, at: loop.now) }
         }
         return PeakRun(
             loop: loop, traffic: traffic, audience: audience, mix: mix, seconds: seconds,
@@ -35,8 +35,8 @@ struct PeakSetup {
     }
 
     /// The main hall. Visitors stay at one event, so it then needs seats for the whole run.
-    private func stadiumOffer() throws(BenchError) -> Offer {
-        var offer = Offer()
+    private func stadiumOffer() throws(BenchError) -> SeatsOnSale {
+        var offer = SeatsOnSale()
         guard mix.visitors > 0, holdCount > offer.holdsPerEvent else { return offer }
         // `Stadium` rounds down by less than this.
         let seats = holdCount * offer.seatsPerHold + 5_000
@@ -48,19 +48,19 @@ struct PeakSetup {
     }
 
     /// A hall with seats for one second's latecomers, who find it sold out after that.
-    private var smallOffer: Offer {
+    private var smallOffer: SeatsOnSale {
         let rows = max(mix.latecomersPerSecond / 10, 1)
-        return Offer(
+        return SeatsOnSale(
             stadium: Stadium(sections: 1, rowsPerSection: rows, seatsPerRow: 20),
             whenSoldOut: .sameSeats)
     }
 
     /// Creates the events for these seats, and returns the load that holds them.
     private func open(
-        _ offer: Offer, _ loop: EventLoop, _ nodes: ClusterNodes
+        _ offer: SeatsOnSale, _ loop: EventLoop, _ nodes: ClusterNodes
     ) throws(BenchError) -> (holds: HoldWorkload, browsers: Browsers) {
         var options = options
-        (options.offer, options.length) = (offer, .count(holdCount))
+        (options.seatsOnSale, options.length) = (offer, .count(holdCount))
         guard let file = options.tokenSecretFile else { throw .usage("--browser is required") }
         let driver = Driver(loop: loop, nodes: nodes, key: try AdminKey.read(options.keyFile))
         var browsers = try driver.browsers(secretFile: file)

@@ -29,7 +29,7 @@ final class PeakTraffic {
 
     var figures = PeakFigures()
     /// Whether the measurement is over. Later answers count, except towards the rates.
-    var isLate = false
+    var isAfterMeasurement = false
     /// Whether buyers pay only when `repeatDuePayments` is called.
     var defersPayments = false
     /// The buyer's page waits this long before it repeats a commit.
@@ -49,7 +49,9 @@ final class PeakTraffic {
     /// Payments that will be sent again, earliest first.
     private var pausing: ArraySlice<(payment: Payment, until: MonotonicTime)> = []
 
-    private lazy var holds = Lane<Hold>(loop: loop, nodes: nodes, connections: connections) {
+    private lazy var holds = ConnectionPool<Hold>(
+        loop: loop, nodes: nodes, connections: connections
+    ) {
         [unowned self] hold, caller in
         invariant(hold.buyer == workload.nextBuyer, "buyer \(hold.buyer) is out of turn")
         caller.call(.leader) { _ = workload.next(on: 0, to: &$0) }
@@ -57,7 +59,9 @@ final class PeakTraffic {
         holdAnswered($0, $1, $2)
     }
 
-    private lazy var payments = Lane<Payment>(loop: loop, nodes: nodes, connections: connections) {
+    private lazy var payments = ConnectionPool<Payment>(
+        loop: loop, nodes: nodes, connections: connections
+    ) {
         [browsers] payment, caller in
         caller.call(.leader) {
             browsers.appendCommit(of: payment.holdID, buyer: payment.hold.buyer, to: &$0)
@@ -66,7 +70,7 @@ final class PeakTraffic {
         paymentAnswered(payment, status)
     }
 
-    private lazy var latecomers = Lane<MonotonicTime>(
+    private lazy var latecomers = ConnectionPool<MonotonicTime>(
         loop: loop, nodes: nodes, connections: max(connections / 10, 1)
     ) { [smallHall] _, caller in
         caller.call(.leader) { _ = smallHall?.next(on: 0, to: &$0) }
@@ -75,7 +79,7 @@ final class PeakTraffic {
     }
 
     /// One pool for each node.
-    private lazy var reads = nodes.places.map(readPool)
+    private lazy var reads = nodes.indices.map(readPool)
 
     /// - Parameters:
     ///   - workload: must have seats for every buyer.
@@ -140,8 +144,10 @@ final class PeakTraffic {
         }
     }
 
-    private func readPool(to node: NodePlace) -> Lane<Read> {
-        Lane(loop: loop, nodes: nodes, connections: max(connections / nodes.places.count, 1)) {
+    private func readPool(to node: NodeIndex) -> ConnectionPool<Read> {
+        ConnectionPool(
+            loop: loop, nodes: nodes, connections: max(connections / nodes.indices.count, 1)
+        ) {
             read, caller in
             caller.call(.node(node)) {
                 Browsers.appendRead(read.resource, of: read.event, by: read.reader, to: &$0)
@@ -170,13 +176,13 @@ final class PeakTraffic {
         guard status == 409, let smallHall else {
             return record(status, isGood: status == 201, since: dueAt, in: &figures.latecomers)
         }
-        if !isLate { figures.soldOut += 1 }
+        if !isAfterMeasurement { figures.soldOut += 1 }
         addRead(.newestMap, of: smallHall.eventOnSale, dueAt: dueAt)
     }
 
     private func paymentAnswered(_ payment: Payment, _ status: UInt16) {
         // 202 and 409 say that the payment is still in progress.
-        if status == 202 || status == 409 || TryResult.status(status).isBusy {
+        if status == 202 || status == 409 || AttemptResult.status(status).isBusy {
             return pausing.append((payment, now() + paymentPause))
         }
         record(status, isGood: status == 200, since: payment.heldAt, in: &figures.payments)
@@ -187,8 +193,8 @@ final class PeakTraffic {
         _ status: UInt16, isGood: Bool, since start: MonotonicTime, in kind: inout LoadFigures
     ) {
         // 410: the cluster was so slow that the hold expired before its payment began.
-        let verdict = status == 410 ? .refused : Judgement(status, isGood: isGood)
-        if isLate { return kind.recordLate(verdict, status, time(since: start)) }
+        let verdict = status == 410 ? .refused : AnswerVerdict(status, isGood: isGood)
+        if isAfterMeasurement { return kind.recordLate(verdict, status, time(since: start)) }
         kind.record(verdict, status, time(since: start))
     }
 

@@ -7,7 +7,7 @@ import SystemIO
 /// browser wouldn't open a new one either.
 final class VisitorStreams {
     /// What has happened to a visitor's stream.
-    enum News {
+    enum StreamEvent {
         case opened
         /// The id of the latest message.
         case reached(String)
@@ -21,7 +21,7 @@ final class VisitorStreams {
         case following(visitor: Int)
     }
 
-    var handler: (_ visitor: Int, News) -> Void = { _, _ in }
+    var handler: (_ visitor: Int, StreamEvent) -> Void = { _, _ in }
     var bytesByNode: [Int]
     /// The most that one node has sent within a second of the clock.
     private(set) var busiestSecondBytes = 0
@@ -92,7 +92,7 @@ final class VisitorStreams {
         bytesByNode[node] += count
     }
 
-    private func release(_ connection: Int, reporting event: News) {
+    private func release(_ connection: Int, reporting event: StreamEvent) {
         switch uses[connection] {
         case .free: return
         case .asking(let visitor, _), .following(let visitor):

@@ -34,7 +34,7 @@ final class Buyer {
             loop.schedule(after: Self.idleInterval) { [weak self] in self?.enter() }
         case .session(let session):
             self.session = session
-            take(session.firstStep)
+            perform(session.firstStep)
         }
     }
 
@@ -45,19 +45,19 @@ final class Buyer {
         browser.abandon()
     }
 
-    private func take(_ step: SessionStep) {
+    private func perform(_ step: SessionStep) {
         guard let session else { return }
         switch step {
         case .call(let call):
             self.call = call
-            sale.noteCall(call, of: session)
+            sale.willCall(call, of: session)
             let caller = if case .authenticate = call { browser } else { caller }
             caller.call(.leader) { sale.writer.append(call, of: session, to: &$0) }
         case .pause(let span):
             loop.schedule(after: span) { [weak self] in self?.resume() }
         case .leave(let ending):
             self.session = nil
-            sale.noteEnd(of: session, ending)
+            sale.sessionDidEnd(of: session, ending)
             // Refused buyers look at the map again before they try once more.
             loop.schedule(after: ending == .refused ? Self.idleInterval : .zero) { [weak self] in
                 self?.enter()
@@ -67,16 +67,16 @@ final class Buyer {
 
     private func resume() {
         guard let step = session?.resume() else { return }
-        take(step)
+        perform(step)
     }
 
     private func takeResponse(_ status: UInt16, _ body: Span<UInt8>) {
         let now = SystemClock.monotonicNow()
         let answer = SaleAnswer(status, [UInt8](copying: body), call.form, sale.writer.stadium)
-        sale.noteAnswer(call, answer, Nanoseconds(from: caller.startedAt, to: now), at: now)
+        sale.recordAnswer(call, answer, Nanoseconds(from: caller.startedAt, to: now), at: now)
         let seatsBefore = session?.seats ?? []
         guard let step = session?.takeAnswer(answer, at: now), let session else { return }
-        sale.noteSeats(of: session, from: seatsBefore)
-        take(step)
+        sale.recordSeats(of: session, from: seatsBefore)
+        perform(step)
     }
 }

@@ -39,8 +39,9 @@ struct SaleFixture {
     func sell(
         at front: ClusterNodes, to visitors: any VisitorSource
     ) throws(BenchError) -> SaleReport {
-        let deadline = SystemClock.monotonicNow() + options.limit
-        let sale = try SaleRun(driver, at: front, options: options, writer: writer, door: visitors)
+        let deadline = SystemClock.monotonicNow() + options.timeLimit
+        let sale = try SaleRun(
+            driver, at: front, options: options, writer: writer, visitors: visitors)
         front.tally = CallTally()
         sale.run(until: deadline)
         let tally = front.tally
@@ -48,7 +49,8 @@ struct SaleFixture {
             driver: driver, provider: options.provider, hall: options.stadium,
             eventID: writer.eventID, earlierCharges: earlierCharges)
         let audit = try auditor.audit(
-            sale.promises, of: visitors.users, settlingMax: options.refundsLimit, until: deadline)
+            sale.acknowledgedOrders, of: visitors.users, settlingMax: options.refundTimeout,
+            until: deadline)
         var findings = sale.findings
         findings.add(audit.findings)
         return SaleReport(

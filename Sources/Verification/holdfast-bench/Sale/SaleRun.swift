@@ -25,7 +25,7 @@ final class SaleRun {
     private let progress: Progress
     private let progressFile: ProgressFile?
     private let till: Till?
-    private let door: any VisitorSource
+    private let visitors: any VisitorSource
     private let mapReader: Caller
     private var buyers: [Buyer] = []
     private var phase = Phase.selling
@@ -36,7 +36,7 @@ final class SaleRun {
 
     private(set) var figures = SaleFigures()
     /// The orders that were confirmed to buyers, for the audit.
-    private(set) var promises: [Promise] = []
+    private(set) var acknowledgedOrders: [AcknowledgedOrder] = []
     private(set) var findings = Findings()
 
     private static var sweepInterval: Milliseconds { Milliseconds(500) }
@@ -45,7 +45,7 @@ final class SaleRun {
 
     init(
         _ driver: Driver, at nodes: ClusterNodes, options: SaleOptions, writer: SaleWriter,
-        door: any VisitorSource
+        visitors: any VisitorSource
     ) throws(BenchError) {
         loop = driver.loop
         self.nodes = nodes
@@ -54,12 +54,12 @@ final class SaleRun {
         progress = driver.progress
         progressFile = try options.progressFile.map(ProgressFile.init)
         till = try options.tillFile.map(Till.init)
-        self.door = door
+        self.visitors = visitors
         pool = SeatPool(seatCount: options.stadium.seatCount)
         random = PRNG(seed: options.seed)
         mapReader = Caller(loop: loop, nodes: nodes)
         mapReader.handler = { [unowned self] status, body in
-            sweep(status, [UInt8](copying: body))
+            reconcile(status, [UInt8](copying: body))
         }
     }
 
@@ -105,7 +105,7 @@ final class SaleRun {
 
     func admit() -> Admission {
         guard phase == .selling else { return .over }
-        guard pool.count > 0, let visitor = door.next(),
+        guard pool.count > 0, let visitor = visitors.next(),
             let plan = SessionPlan.draw(
                 number: sessions + 1, pool, options.stadium, thinkMax: options.thinkMax,
                 in: till != nil, &random)
@@ -117,24 +117,24 @@ final class SaleRun {
                 startingAt: SystemClock.monotonicNow()))
     }
 
-    func noteCall(_ call: SaleCall, of session: BuyerSession) {
+    func willCall(_ call: SaleCall, of session: BuyerSession) {
         switch call {
         case .purchase(.cash, _), .reportPaid: takeMoney(of: session)
         case .purchase, .hold, .drop, .release, .readHold, .cancelOrder, .authenticate: break
         }
-        if call.demand == .write { figures.gaps.ask(at: SystemClock.monotonicNow()) }
+        if call.demand == .write { figures.gaps.writeDidStart(at: SystemClock.monotonicNow()) }
     }
 
-    func noteAnswer(
+    func recordAnswer(
         _ call: SaleCall, _ answer: SaleAnswer, _ span: Nanoseconds, at now: MonotonicTime
     ) {
         figures.record(call, answer, span)
-        if call.demand != .read, answer.isSuccess { figures.gaps.success(at: now) }
-        if call.demand == .write { figures.gaps.answer(at: now) }
+        if call.demand != .read, answer.isSuccess { figures.gaps.writeDidSucceed(at: now) }
+        if call.demand == .write { figures.gaps.writeDidEnd(at: now) }
     }
 
     /// Records a change in a session's seats.
-    func noteSeats(of session: BuyerSession, from before: [SeatNumber]) {
+    func recordSeats(of session: BuyerSession, from before: [SeatNumber]) {
         let after = session.seats
         guard before != after else { return }
         for seat in before where !after.contains(seat) {
@@ -147,18 +147,18 @@ final class SaleRun {
         if pool.count < options.buyers * SessionPlan.seatsMax { figures.gaps.close(at: loop.now) }
     }
 
-    func noteEnd(of session: BuyerSession, _ ending: SessionResult) {
+    func sessionDidEnd(of session: BuyerSession, _ ending: SessionResult) {
         figures.record(ending)
         switch ending {
         case .booked(let order):
-            promises.append(Promise(order: order, ending: .confirmed))
-            door.leave(session.visitor, with: order)
+            acknowledgedOrders.append(AcknowledgedOrder(order: order, ending: .confirmed))
+            visitors.leave(session.visitor, with: order)
         case .cancelled(let order):
-            promises.append(Promise(order: order, ending: .cancelled))
-            door.leave(session.visitor, with: order)
+            acknowledgedOrders.append(AcknowledgedOrder(order: order, ending: .cancelled))
+            visitors.leave(session.visitor, with: order)
         case .refused, .released, .lapsed, .wrong:
             giveMoneyBack(to: session)
-            door.leave(session.visitor, with: nil)
+            visitors.leave(session.visitor, with: nil)
         }
         if case .wrong(let what) = ending {
             findings.add("a buyer got a wrong answer", what)
@@ -169,7 +169,7 @@ final class SaleRun {
 
     private func takeMoney(of session: BuyerSession) {
         let number = session.plan.number
-        keepBooks { () throws(BenchError) in
+        updateTill { () throws(BenchError) in
             try till?.take(
                 options.stadium.price(of: session.seats), reference: writer.reference(of: number),
                 session: number)
@@ -177,11 +177,11 @@ final class SaleRun {
     }
 
     private func giveMoneyBack(to session: BuyerSession) {
-        keepBooks { () throws(BenchError) in try till?.giveBack(session: session.plan.number) }
+        updateTill { () throws(BenchError) in try till?.giveBack(session: session.plan.number) }
     }
 
     /// Writes to the till's file. A failure becomes a finding.
-    private func keepBooks(_ write: () throws(BenchError) -> Void) {
+    private func updateTill(_ write: () throws(BenchError) -> Void) {
         do { try write() } catch { findings.add("the till's books can't be written", "\(error)") }
     }
 
@@ -199,7 +199,7 @@ final class SaleRun {
 
     /// Returns the seats that the map shows as free to the pool, and reports seats that are booked
     /// without an acknowledged order.
-    private func sweep(_ status: UInt16, _ body: [UInt8]) {
+    private func reconcile(_ status: UInt16, _ body: [UInt8]) {
         guard status == 200, let map = SeatMap(body, seatCount: options.stadium.seatCount) else {
             return findings.add("the seat map can't be read", "status \(status)")
         }
@@ -208,7 +208,9 @@ final class SaleRun {
         }
         let unexpectedSeats =
             map.count(.booked)
-            - promises.reduce(0) { $0 + ($1.ending == .confirmed ? $1.order.seats.count : 0) }
+            - acknowledgedOrders.reduce(0) {
+                $0 + ($1.ending == .confirmed ? $1.order.seats.count : 0)
+            }
         if unexpectedSeats > 0, map.count(.available) == 0, map.count(.held) == 0 {
             findings.add(
                 "seats are booked without an acknowledged order", "\(unexpectedSeats) seats")

@@ -52,7 +52,7 @@ struct CrowdGroups: Sendable {
 
 /// Figures about polls and reconnects while people waited.
 struct LineFigures: Sendable {
-    var looks = 0
+    var pollCount = 0
     var latency = LatencyHistogram()
     var reconnects = 0
 }
@@ -82,9 +82,9 @@ struct CrowdReport: Report {
             \(grouped(joined.perSecond)) a second; ms: \(joined.latency.text)
             read a number    everybody, \(grouped(numbered.perSecond)) a second, and the draw's \
             public data gives the same
-            \(watchedText)waited           \(grouped(options.stay)) people, of whom \
+            \(watchedText)waited           \(grouped(options.stayingCount)) people, of whom \
             \(grouped(options.listeners)) listened (\(grouped(line.reconnects)) reconnects) and \
-            the others looked \(grouped(line.looks)) times; ms: \(line.latency.text)
+            the others looked \(grouped(line.pollCount)) times; ms: \(line.latency.text)
             admitted         \(grouped(serving)); \(grouped(jumpers)) failed to jump the line
             \(byNumber)by arrival       share with seats in each tenth: \(byArrival)
             \(sale.textWithoutFindings)\(findings.text)
@@ -106,7 +106,7 @@ struct CrowdReport: Report {
         report.object("joins") { joined.writeFields(to: &$0) }
         report.object("places") { numbered.writeFields(to: &$0) }
         report.field("served", serving)
-        report.field("looks", line.looks)
+        report.field("looks", line.pollCount)
         report.object("look_latency_us") { line.latency.writeLatencies(to: &$0) }
         report.field("reconnects", line.reconnects)
         report.field("turned_away", jumpers)

@@ -18,7 +18,8 @@ final class CrowdRun {
         self.driver = driver
         self.options = options
         let saleBeginsAt =
-            SystemClock.wallNow() + .seconds(Int64(options.joinSeconds)) + CrowdOptions.lull
+            SystemClock.wallNow() + .seconds(Int64(options.joinSeconds))
+            + CrowdOptions.pauseBeforeSale
         fixture = try SaleFixture(driver, options.sale, onSaleAt: saleBeginsAt)
         edges = options.edges.isEmpty ? driver.nodes : ClusterNodes(options.edges)
         crowd = Crowd(options.people, run: driver.name)
@@ -48,8 +49,9 @@ final class CrowdRun {
         jumpers.end()
         let end = try readQueue(.leader)
         let stillWaiting = awaitSoldOutNotices(line)
-        driver.progress.show("\(grouped(options.stay)) people read their places again")
-        let served = measure(places(options.stay, serving: end.serving), count: options.stay)
+        driver.progress.show("\(grouped(options.stayingCount)) people read their places again")
+        let served = measure(
+            places(options.stayingCount, serving: end.serving), count: options.stayingCount)
         var findings = sale.findings
         for others in [crowd.findings, line.findings, jumpers.findings] { findings.add(others) }
         if end.state != "sold_out" {
@@ -79,8 +81,8 @@ final class CrowdRun {
             .perSecond(max(options.people / options.joinSeconds, 1)))
         crowd.close(after: workload.people)
         options.people = crowd.count
-        options.stay = min(options.stay, options.people)
-        options.listeners = min(options.listeners, options.stay)
+        options.stayingCount = min(options.stayingCount, options.people)
+        options.listeners = min(options.listeners, options.stayingCount)
         return report
     }
 
@@ -116,11 +118,11 @@ final class CrowdRun {
     /// drawn order.
     private func awaitDraw() throws(BenchError) {
         driver.progress.show("waiting for the sale to begin")
-        let deadline = SystemClock.monotonicNow() + .seconds(60) + CrowdOptions.lull
+        let deadline = SystemClock.monotonicNow() + .seconds(60) + CrowdOptions.pauseBeforeSale
         // This replaces drand, a public source of randomness, because a benchmark stays on this
         // machine.
         let value = SHA256.digest(Array(path.utf8)).bytes
-        for node in driver.nodes.places {
+        for node in driver.nodes.indices {
             while true {
                 let draw = try readQueue(.node(node)).draw
                 guard let draw, draw.secret.isEmpty else {
@@ -145,7 +147,7 @@ final class CrowdRun {
     /// Once everything is sold, waits for the people still in line to learn of it.
     /// - Returns: how many of them never did.
     private func awaitSoldOutNotices(_ line: WaitingLine) -> Int {
-        let deadline = SystemClock.monotonicNow() + options.lookInterval + .seconds(20)
+        let deadline = SystemClock.monotonicNow() + options.pollInterval + .seconds(20)
         while line.waitingCount > 0, loop.now < deadline {
             loop.iterate(waitingAtMost: Milliseconds(10))
             driver.progress.tick { _ in

@@ -45,7 +45,7 @@ final class CrowdJoinWorkload: Workload {
         return .leader
     }
 
-    func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement {
+    func classify(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> AnswerVerdict {
         guard status == 201, let place = PlaceAnswer(body) else { return .wrong }
         crowd.join(asking[connection], place)
         return .good
@@ -57,7 +57,7 @@ final class CrowdPlacesWorkload: Workload {
     let goal = "places read"
     private let crowd: Crowd
     private let path: String
-    private let nodes: [NodePlace]
+    private let nodes: [NodeIndex]
     private let count: Int
     /// The highest admitted number. Nil if it may still change.
     private let serving: Int?
@@ -71,7 +71,7 @@ final class CrowdPlacesWorkload: Workload {
         self.count = count
         self.serving = serving
         self.path = path
-        self.nodes = nodes.places
+        self.nodes = nodes.indices
     }
 
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
@@ -83,7 +83,7 @@ final class CrowdPlacesWorkload: Workload {
         return .node(nodes[connection % nodes.count])
     }
 
-    func judge(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> Judgement {
+    func classify(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> AnswerVerdict {
         let person = people[connection]
         let isServed = serving.map { crowd.number(person) <= $0 }
         guard status == 200, let place = PlaceAnswer(body),

@@ -37,10 +37,10 @@ final class WaitingLine: VisitorSource {
     private var roundBeganAt = MonotonicTime.zero
     /// Polls for one person after another. Real browsers would use more connections, but send the
     /// same requests.
-    private lazy var polls = Lane<(number: Int, sentAt: MonotonicTime)>(
-        loop: loop, nodes: edges, connections: Self.pollConnectionsMax, persists: true
+    private lazy var polls = ConnectionPool<(number: Int, sentAt: MonotonicTime)>(
+        loop: loop, nodes: edges, connections: Self.pollConnectionsMax, retries: true
     ) { [unowned self] _, caller in
-        caller.call(.node(edges.places[polledInRound % edges.places.count])) { $0 += request }
+        caller.call(.node(edges.indices[polledInRound % edges.indices.count])) { $0 += request }
     } answered: { [unowned self] poll, status, body in
         figures.latency.record(Nanoseconds(from: poll.sentAt, to: SystemClock.monotonicNow()))
         handlePoll(status, [UInt8](copying: body), for: poll.number)
@@ -69,14 +69,16 @@ final class WaitingLine: VisitorSource {
         var request: [UInt8] = []
         request.appendRequest("GET", "/events/\(eventID)/queue")
         self.request = request
-        waitingCount = options.stay
-        stages = Array(repeating: .waiting, count: options.stay)
+        waitingCount = options.stayingCount
+        stages = Array(repeating: .waiting, count: options.stayingCount)
         // Spread the listeners evenly over the line.
-        listenerNumbers = (0..<options.listeners).map { $0 * options.stay / options.listeners + 1 }
+        listenerNumbers = (0..<options.listeners).map {
+            $0 * options.stayingCount / options.listeners + 1
+        }
         let listening = Set(listenerNumbers)
         // People poll in random order, not in the order of their numbers.
         var random = PRNG(seed: options.sale.seed)
-        round = (1...options.stay).filter { !listening.contains($0) }
+        round = (1...options.stayingCount).filter { !listening.contains($0) }
         for last in round.indices.dropFirst().reversed() {
             round.swapAt(last, random.next(in: 0...last))
         }
@@ -122,7 +124,7 @@ final class WaitingLine: VisitorSource {
     // MARK: polling
 
     private func handlePoll(_ status: UInt16, _ body: [UInt8], for number: Int) {
-        figures.looks += 1
+        figures.pollCount += 1
         if status != 200 { findings.add("the waiting room can't be read", "status \(status)") }
         if let queue = QueueAnswer(body) { update(number, queue) }
         if isWaiting(number) { nextRound.append(number) }
@@ -137,12 +139,12 @@ final class WaitingLine: VisitorSource {
         guard waitingCount > 0 else { return }
         let now = SystemClock.monotonicNow()
         let age = now.milliseconds(since: roundBeganAt).rawValue
-        let due = Int(age) * round.count / Int(options.lookInterval.rawValue)
+        let due = Int(age) * round.count / Int(options.pollInterval.rawValue)
         while polledInRound < min(due, round.count), polls.hasFreeConnection {
             polledInRound += 1
             polls.add((round[polledInRound - 1], SystemClock.monotonicNow()))
         }
-        if polledInRound == round.count, age >= options.lookInterval.rawValue {
+        if polledInRound == round.count, age >= options.pollInterval.rawValue {
             (round, nextRound) = (nextRound, [])
             (polledInRound, roundBeganAt) = (0, now)
         }

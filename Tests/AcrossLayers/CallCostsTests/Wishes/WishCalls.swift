@@ -21,7 +21,7 @@ extension Fixture {
                     quantity: 2, sections: [UInt32(number / 100)], priceMax: Int64(number % 100))
                 let wish = MakeWish(
                     event: event, user: "u\(number)", pick: pick,
-                    bits: Self.wish(number, of: event).bits)
+                    randomBits: Self.wish(number, of: event).bits)
                 return .shard(event.shard, .feature(.wishes(.make(wish))))
             })
         change.onSaleAt = .some(nil)

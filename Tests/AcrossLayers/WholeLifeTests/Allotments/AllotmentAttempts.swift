@@ -18,7 +18,7 @@ extension Attempt {
         allotment("spelling") { $0.code = .some("CAF\u{C9}") },
         allotment("times") { $0.closesAt = .some(Sale.start + .seconds(7_200)) },
         allotment("name") { $0.name = "new" },
-        allotment("then public") { ($0.closesAt, $0.then) = (WallTime(1), .public) },
+        allotment("then public") { ($0.closesAt, $0.afterClosing) = (WallTime(1), .public) },
     ]
 }
 

@@ -11,10 +11,10 @@ extension Attempt {
             var signed = attempt
             signed.commands = { show, sale in
                 attempt.commands(show, &sale).map { command in
-                    guard case .shard(let shard, let inner) = command, inner.isSigned else {
+                    guard case .shard(let shard, let inner) = command, inner.isAttributed else {
                         return command
                     }
-                    return .signed(by: "globe\u{1F}ann", shard, inner)
+                    return .attributed(by: "globe\u{1F}ann", shard, inner)
                 }
             }
             return signed

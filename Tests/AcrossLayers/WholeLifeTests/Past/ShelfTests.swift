@@ -14,7 +14,7 @@ import Testing
 
     /// Expects the same answer from a node that has just started, once it has asked its file.
     private func expectSame<Value>(
-        _ read: (Inventory) -> Value, needs: (Inventory) -> [PastQuery],
+        _ read: (Inventory) -> Value, needs: (Inventory) -> [ColdOrderQuery],
         sourceLocation: SourceLocation = #_sourceLocation
     ) throws {
         var inventory = stage.restarted
@@ -26,8 +26,8 @@ import Testing
 
     @Test func aStartLeavesShelvedOrdersInTheFile() throws {
         let started = stage.restarted
-        #expect(started.shelvedOrderCount > 10)
-        #expect(started.orderCountInMemory + started.shelvedOrderCount == whole.orderCountInMemory)
+        #expect(started.coldOrderCount > 10)
+        #expect(started.orderCountInMemory + started.coldOrderCount == whole.orderCountInMemory)
         #expect(started.digest == whole.digest && started.ledger() == whole.ledger())
         let inPieces = try stage.shelved.shard.loadInPieces(rowsMax: 3).get()
         var other = Inventory(shardCount: 1)
@@ -125,9 +125,9 @@ import Testing
         "UPDATE shelved_events SET order_count = order_count + 1",
     ])
     func bothChecksFindDamage(_ statement: String) throws {
-        let (files, shelves) = (stage.shelved, Shelves(directory: stage.shelved.path))
+        let (files, shelves) = (stage.shelved, ColdOrderStore(directory: stage.shelved.path))
         func checkInSteps() throws {
-            var check = ShelfCheck()
+            var check = ColdOrderCheck()
             while try shelves.advance(&check, in: Sale.shard) {}
         }
         try checkInSteps()
@@ -143,17 +143,17 @@ import Testing
         sale.commands = []
         sale.finish(stage.repertoire.shows.map(\.event))
         for (index, stamp, command) in sale.commands {
-            let isLoaded = inventory.loadPast(for: [command], at: index) {
+            let isLoaded = inventory.loadColdOrders(for: [command], at: index) {
                 try? files.shard.answer($0)
             }
             try #require(isLoaded)
             inventory.beginEntry(index, stamp: stamp, level: .current)
             _ = inventory.apply(command)
             inventory.endEntry()
-            let hasShelved = inventory.shelve(in: Sale.shard, atMost: 7)
+            let hasShelved = inventory.makeOrdersCold(in: Sale.shard, atMost: 7)
             try files.write(
                 inventory.shards.compactMap { inventory.takeDelta(of: $0, idle: .skip) })
-            if hasShelved { inventory.noteShelved(in: Sale.shard) }
+            if hasShelved { inventory.didWriteColdOrders(in: Sale.shard) }
             inventory.evict(atMost: 5)
         }
         #expect(inventory.digest == sale.inventory.digest)

@@ -21,7 +21,8 @@ extension Repertoire {
             for number in 0..<16 {
                 let wish = MakeWish(
                     event: show.event, user: "fan \(number)",
-                    pick: SeatPick(quantity: Sale.seatsInRow, priceMax: 400), bits: sale.bits())
+                    pick: SeatPick(quantity: Sale.seatsInRow, priceMax: 400),
+                    randomBits: sale.bits())
                 if case .feature(.wishes(.wish(let view, _))) = sale.apply(
                     .feature(.wishes(.make(wish))))
                 {
@@ -85,7 +86,8 @@ extension Attempt {
         [SeatPick(quantity: 2), SeatPick(quantity: 2, priceMax: 1)].enumerated().map {
             // Wishes of two events must differ in their bits, which give their offers' ids.
             let wish = MakeWish(
-                event: show.event, user: "wisher \($0)", pick: $1, bits: show.event.bits << 40)
+                event: show.event, user: "wisher \($0)", pick: $1, randomBits: show.event.bits << 40
+            )
             return .feature(.wishes(.make(wish)))
         }
     }

@@ -82,8 +82,8 @@ func invalidEventPatchIsRefused(_ body: String, _ status: Int, _ field: String) 
     for none in ["null", "[]"] {
         let removal = try change(#"{"ends_at":null,"ticket_types":\#(none)}"#)
         #expect(removal?.endsAt == .some(nil) && removal?.ticketTypes == [])
-        #expect(removal?.withoutIdleRemovals(at: .eighth) == AmendEvent(event: Sample.event))
-        #expect(removal?.withoutIdleRemovals(at: .ninth) == removal)
+        #expect(removal?.withoutIdleRemovals(at: .v8) == AmendEvent(event: Sample.event))
+        #expect(removal?.withoutIdleRemovals(at: .v9) == removal)
     }
 }
 
@@ -109,7 +109,7 @@ func cancelAtThatDoesNotFitIsIgnoredUnlessHandlingIsStrict(fields: String) throw
     let field = #""cancel_at":"2020-01-01T00:00:00Z""#
     let refusal = Answer.outcome(.refused(.eventInvalid(.cancellationInThePast)))
     func again(_ call: OpenCall) throws -> Decision {
-        var incoming = try #require(try call.decode(field).0.reconsidered(after: refusal))
+        var incoming = try #require(try call.decode(field).0.requestToDecodeAgain(after: refusal))
         return RequestDecoder(Client.configuration)
             .decode(&incoming, body: call.body(field), at: Sample.now) { 1 }
     }
@@ -119,7 +119,7 @@ func cancelAtThatDoesNotFitIsIgnoredUnlessHandlingIsStrict(fields: String) throw
     #expect(rest.name == "N" && rest.cancelAt == nil)
     #expect(try Client.receive(alone).status == 422)
     let (strict, _) = try OpenCall.eventChange.decode(field, prefer: ["handling=strict"])
-    #expect(strict.reconsidered(after: refusal) == nil)
+    #expect(strict.requestToDecodeAgain(after: refusal) == nil)
 }
 
 @Test func anEventShowsItsEndAndTicketTypes() throws {

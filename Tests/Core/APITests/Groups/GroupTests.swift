@@ -87,7 +87,7 @@ func theGroupParameterMustNameThisGroup(number: String, status: Int?) throws {
     for writer in 0...2 as ClosedRange<UInt8> {
         let text = FeedCursor.text(Sample.feedPlace, in: GroupID(writer))
         for reader in 0...2 as ClosedRange<UInt8> {
-            #expect((FeedCursor.place(text, in: GroupID(reader)) != nil) == (reader == writer))
+            #expect((FeedCursor.position(text, in: GroupID(reader)) != nil) == (reader == writer))
         }
     }
 }

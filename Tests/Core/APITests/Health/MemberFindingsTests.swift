@@ -13,7 +13,7 @@ import Wire
     private var othersHearAll = false
     private var settings: [SharedSettings?] = Array(
         repeating: SharedSettings(
-            times: KeepingTimes(
+            times: RetentionTimes(
                 liveEventSeconds: 1, eventSeconds: 1, changeSeconds: 1, endedHoldSeconds: 1),
             lacksTimes: false, digests: SharedSetting.allCases.map { _ in 0 }), count: 3)
 

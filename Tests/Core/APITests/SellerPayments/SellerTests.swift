@@ -173,8 +173,8 @@ func tokensAreNotMistakenForCardNumbers(_ token: String) throws {
     var client = Client()
     let answer = try client.response("GET", "/changes", to: .changes(Sample.feedPage))
     let cursor = FeedCursor.text(Sample.feedPlace, in: .first)
-    #expect(FeedCursor.place(cursor, in: .first) == Sample.feedPlace)
-    #expect(FeedCursor.place(cursor, in: GroupID(1)) == nil)
+    #expect(FeedCursor.position(cursor, in: .first) == Sample.feedPlace)
+    #expect(FeedCursor.position(cursor, in: GroupID(1)) == nil)
     #expect(answer.status == 200)
     #expect(answer.document?["next"]?.text == cursor)
     let change = answer.document?["data"]?[0]

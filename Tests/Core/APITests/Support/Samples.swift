@@ -201,7 +201,7 @@ extension Sample {
                 ])
         ], next: 1)
 
-    static let feedPlace = FeedPlace(
+    static let feedPlace = FeedReaderPosition(
         history: HistoryID(7),
         position: FeedPosition(index: LogIndex(9), shard: ShardID(3), step: 0))
     static let feedPage = FeedPage(

@@ -96,10 +96,10 @@ func invalidWaitingRoomSettingsAreRefused(_ body: String, _ status: Int, _ field
 }
 
 @Test(arguments: [
-    (AdmissionFault.noTicket, "Join it"), (.otherTicket, "doesn't belong to this user"),
+    (AdmissionError.noTicket, "Join it"), (.otherTicket, "doesn't belong to this user"),
     (.waiting, "not been admitted yet"), (.over, "already used"),
 ])
-func admissionRefusalGivesTheReason(_ error: AdmissionFault, _ message: String) throws {
+func admissionRefusalGivesTheReason(_ error: AdmissionError, _ message: String) throws {
     var client = Client()
     let received = try client.response(
         "POST", holds, to: .outcome(.refused(.admissionRequired(error))))

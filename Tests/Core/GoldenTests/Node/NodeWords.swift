@@ -80,7 +80,7 @@ extension Answer {
     var words: (what: String, rest: String) {
         switch self {
         case .outcome(let outcome): outcome.words
-        case .paymentUnderWay(let order): ("under way", "order \(order.id.number)")
+        case .paymentPending(let order): ("under way", "order \(order.id.number)")
         case .paymentAwaits(let order, .buyer): ("buyer must act", "order \(order.id.number)")
         case .paymentAwaits(let order, .seller): ("seller takes money", "order \(order.id.number)")
         case .tokenMissing: ("refused", "no token")

@@ -12,7 +12,7 @@ extension RaftCluster {
 
     private func statusRow(_ id: NodeID) -> [String] {
         guard let raft = self[id].raft else { return ["\(id)", "down"] }
-        let match = raft.peers.map { "\($0.id):\($0.match.word)" }.joined(separator: " ")
+        let match = raft.peers.map { "\($0.id):\($0.matchIndex.word)" }.joined(separator: " ")
         return [
             "\(id)", raft.role.word, raft.term.word, self[id].vote.map { "\($0)" } ?? "-",
             raft.leader.map { "\($0)" } ?? "-", raft.commitIndex.word, raft.lastPosition.word,

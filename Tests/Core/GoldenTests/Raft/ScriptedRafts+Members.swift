@@ -19,7 +19,7 @@ extension ScriptedRafts {
         }
         let new = Member(
             id: id, incarnation: cluster[id].configuration.incarnation,
-            prospect: replaced.map { .successor(of: $0) } ?? .voter)
+            pendingPromotion: replaced.map { .successor(of: $0) } ?? .voter)
         var outcome = ""
         step { cluster in
             do throws(MembershipChangeError) {
@@ -48,7 +48,7 @@ extension MembershipChangeError {
         case .notLeader(nil): "no leader"
         case .transferring(let target): "\(target) takes over"
         case .noSuccessor: "nobody takes over"
-        case .underWay: "a change is under way"
+        case .changeInProgress: "a change is under way"
         case .notAMember(let id): "\(id) is no member"
         case .inUse(let id): "\(id) is a member that is up"
         case .notAVoter(let id): "\(id) is no voter"

@@ -14,7 +14,7 @@ import Testing
             event: event, seats: [0, 1, 2].map(SeatIndex.init), target: .blocked, allotment: "fans")
         _ = world.apply(.shard(event.shard, .setBlocked(block)))
         var terms = SetAllotment(event: event, name: "fans")
-        (terms.opensAt, terms.closesAt, terms.then) = (World.start, closesAt, .public)
+        (terms.opensAt, terms.closesAt, terms.afterClosing) = (World.start, closesAt, .public)
         _ = world.apply(.shard(event.shard, .setAllotment(terms)))
     }
 

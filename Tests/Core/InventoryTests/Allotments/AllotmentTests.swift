@@ -57,7 +57,7 @@ import Testing
     }
 
     @Test(arguments: [
-        (FeatureLevel.twelfth, "refused wish allotmentClosed"), (.current, "hold held"),
+        (FeatureLevel.v12, "refused wish allotmentClosed"), (.current, "hold held"),
     ])
     mutating func holdFromAClosedAllotmentGainsAPublicSeatFromLevel13(
         level: FeatureLevel, tag: String
@@ -70,7 +70,7 @@ import Testing
         #expect(world.amend(hold.id, adding: [2]).tag == tag)
     }
 
-    @Test(arguments: [(FeatureLevel.twelfth, "hold held"), (.current, "refused not on sale")])
+    @Test(arguments: [(FeatureLevel.v12, "hold held"), (.current, "refused not on sale")])
     mutating func publicSeatDoesNotOpenAnAllotmentEarlyFromLevel13(
         level: FeatureLevel, tag: String
     ) throws {
@@ -95,7 +95,7 @@ import Testing
         #expect(
             world.hold(event, seats: [0], allotment: AllotmentKey(name: "fans", code: composed)).tag
                 == "hold held")
-        world.level = .eighth
+        world.level = .v8
         _ = set { $0.code = .some(apart) }
         #expect(world.inventory.allotments(of: event)?.first?.code?.utf8.count == 5)
     }

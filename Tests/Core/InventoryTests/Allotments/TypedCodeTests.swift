@@ -41,7 +41,7 @@ import Testing
 
     @Test mutating func codeMustBeExactWhileMembersAreOlder() {
         world = World()
-        world.level = .eighth
+        world.level = .v8
         world.makeVenue()
         _ = world.apply(world.newEvent("e"))
         let results = [opens("SNOW", with: "snow"), opens("SNOW", with: "SNOW")]

@@ -7,12 +7,12 @@ import Testing
     private var world = World()
     private let event: EventID
 
-    private static let levels = [FeatureLevel.tenth, .current]
+    private static let levels = [FeatureLevel.v10, .current]
     private static func days(_ count: Int64) -> Milliseconds { .seconds(count * 86_400) }
     private static func day(_ number: Int64) -> WallTime { World.start + days(number) }
 
     init() throws {
-        (world.level, world.signer) = (.tenth, "owner")
+        (world.level, world.signer) = (.v10, "owner")
         world.makeVenue()
         let show = world.newEvent("e", startsAt: Self.day(50))
         event = show.event
@@ -32,7 +32,7 @@ import Testing
 
     private static func step(in inventory: inout Inventory, on day: Int64) -> Command? {
         var cursor = 0
-        let ages = Retirement(archiveAge: days(30), purgeAge: days(400), stepMax: 9)
+        let ages = RetentionPolicy(archiveAge: days(30), purgeAge: days(400), stepMax: 9)
         return inventory.nextRetirement(ages, from: &cursor, at: Self.day(day))
     }
 
@@ -66,7 +66,7 @@ import Testing
         world.level = level
         move(on: 35, to: -315)
         _ = world.archive(event, after: Self.days(30))
-        #expect(world.inventory.stage(of: event) == (level == .tenth ? .archived : .live))
+        #expect(world.inventory.stage(of: event) == (level == .v10 ? .archived : .live))
     }
 
     @Test(arguments: levels, levels)
@@ -118,7 +118,7 @@ import Testing
     }
 
     @Test mutating func pauseThatEndsAtLevel11LeavesNoRecord() throws {
-        world.level = .eleventh
+        world.level = .v11
         change(on: 49) { $0.status = .paused }
         change(on: 100) { $0.status = .ended }
         #expect(try stage(on: 100) == .archived)
@@ -152,7 +152,7 @@ import Testing
     }
 
     @Test mutating func olderPauseThatTheEventsLogLacksKeepsTheShow() throws {
-        (world.level, world.signer) = (.tenth, nil)
+        (world.level, world.signer) = (.v10, nil)
         change(on: 49) { $0.status = .paused }
         try expectLife(archivedOn: 450, forgottenOn: 480)
     }

@@ -26,7 +26,7 @@ private struct Answers {
             record(inventory.money(of: event))
             record(
                 inventory.orders(ofEvent: event, skipping: 0, status: nil, limit: 9)?.orders.count)
-            inventory.findHolds(ofEvent: event)
+            inventory.indexHoldsByUser(ofEvent: event)
             record(inventory.holds(ofUser: "u", at: event)?.count)
         }
         for payment in payments {
@@ -53,7 +53,7 @@ private struct Answers {
         record(inventory.queueCounts)
         record(inventory.activeHolds)
         record(inventory.appliedLevel)
-        let retirement = Retirement(archiveAge: .zero, purgeAge: .zero, stepMax: 1)
+        let retirement = RetentionPolicy(archiveAge: .zero, purgeAge: .zero, stepMax: 1)
         var cursor = 0
         record(inventory.nextRetirement(retirement, from: &cursor, at: WallTime(.max / 2)))
         record(inventory.dueAdmissions(at: WallTime(.max / 2), percent: 100, by: .current).count)

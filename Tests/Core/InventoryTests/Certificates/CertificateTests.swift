@@ -248,7 +248,7 @@ import Testing
 
     @Test mutating func certificateIsRefusedForAnEventOfAnEarlierVersion() {
         world = World()
-        world.level = .eighth
+        world.level = .v8
         world.makeVenue()
         _ = world.apply(world.newEvent("e"))
         world.level = .current

@@ -74,7 +74,7 @@ import Testing
     }
 
     @Test mutating func companionSeatsAreNotSparedWhileMembersAreOlder() {
-        world.level = .eighth
+        world.level = .v8
         #expect(pick(1) == "A-4")
     }
 }

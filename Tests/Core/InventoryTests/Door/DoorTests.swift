@@ -128,14 +128,14 @@ import Testing
         #expect(ticket?.inside == nil && ticket?.lastVisit?.at == time)
     }
 
-    @Test(arguments: [FeatureLevel.ninth, .tenth])
+    @Test(arguments: [FeatureLevel.v9, .v10])
     mutating func guestWhoLeftBeforeTheirEntryWasReportedCanReenter(level: FeatureLevel) throws {
         world.level = level
         let offline = Scan(code: code, gate: "north", id: "1", at: world.now)
         letOut()
         #expect(world.inventory.attendance(at: event)?.sections[0].checkedOut == 0)
         for _ in 1...2 { #expect(admit(offline) == "S-A-1") }
-        #expect(admit(Scan(code: code)) == (level == .tenth ? "S-A-1" : "in at north"))
+        #expect(admit(Scan(code: code)) == (level == .v10 ? "S-A-1" : "in at north"))
         try world.expectSameAfterRestart()
     }
 
@@ -171,7 +171,7 @@ import Testing
         #expect(attendance() == "1/1 0/1 north+south")
     }
 
-    @Test(arguments: [FeatureLevel.ninth, .tenth])
+    @Test(arguments: [FeatureLevel.v9, .v10])
     mutating func cancelledTicketThatGotInStaysOnRecord(level: FeatureLevel) throws {
         world.level = level
         _ = world.cancel(order.id, seats: [0])
@@ -182,7 +182,7 @@ import Testing
         let resold = try #require(world.sell(hold.id, for: hold.amount, key: "again").order)
         #expect(admit(Scan(code: resold.tickets[0].code.text)) == "S-A-1")
         let gates = try world.restored().attendance(at: event)?.voids.flatMap(\.voids).map(\.gate)
-        #expect(gates == (level == .tenth ? ["north"] : []))
+        #expect(gates == (level == .v10 ? ["north"] : []))
     }
 
     @Test(arguments: [EventStatus.paused, .ended, .cancelled])

@@ -4,7 +4,7 @@ import Testing
 
 /// When lobbies close, and what is fixed then. Entries of the level before keep their old results.
 struct LobbyTests {
-    private static let levels = [FeatureLevel.ninth, .current]
+    private static let levels = [FeatureLevel.v9, .current]
     private let opensAt = World.start + .seconds(100)
     private let value = Digest256(high: 5, low: 6)
 

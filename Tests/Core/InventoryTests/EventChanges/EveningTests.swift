@@ -100,7 +100,7 @@ private func day(_ number: Int64) -> WallTime { start + .seconds(number * 86_400
     }
 
     @Test mutating func boxOfficeClosesWithThePublicSaleWhileMembersAreOlder() {
-        world.level = .eighth
+        world.level = .v8
         let late = world.change(event) { $0.offSaleAt = closing }
         #expect(late.tag == "refused event offSaleAfterStart")
         world.change(event) { $0.offSaleAt = World.start }

@@ -62,7 +62,7 @@ extension World {
         #expect(world.change(event) { $0.name = "Caf\u{E9}" }.tag == "event")
         #expect(world.content(event)?.event.name.utf8.count == 5)
         #expect(world.change(event) { $0.name = "Caf\u{E9}" }.tag == "event again")
-        world.level = .eighth
+        world.level = .v8
         #expect(world.change(event) { $0.name = "Cafe\u{301}" }.tag == "event again")
         try world.expectSameAfterRestart()
     }

@@ -19,10 +19,10 @@ struct WindingUpTests {
         #expect(try freed(1, by: .current) == [0, 1])
         #expect(try freed(2, by: .current) == [0, 1])
         #expect(try freed(3, by: .current) == [0, 1, 2, 3])
-        #expect(try freed(2, by: .eighth) == [0, 1, 2, 3], "members of the last release")
+        #expect(try freed(2, by: .v8) == [0, 1, 2, 3], "members of the last release")
     }
 
-    @Test(arguments: [FeatureLevel.eighth, .current])
+    @Test(arguments: [FeatureLevel.v8, .current])
     func expiryStepIsLimitedBySeats(level: FeatureLevel) throws {
         var (world, event) = World.withEvent()
         world.level = level
@@ -55,7 +55,7 @@ struct WindingUpTests {
     }
 
     /// Nodes restart at different moments, and must continue identically.
-    @Test(arguments: [FeatureLevel.eighth, .current])
+    @Test(arguments: [FeatureLevel.v8, .current])
     func restartDoesNotChangeWindUpSteps(level: FeatureLevel) throws {
         var (world, event) = World.withEvent()
         world.level = level

@@ -100,7 +100,7 @@ import Testing
     }
 
     @Test mutating func exchangeLimitFollowsTheOldRulesWhileMembersAreOlder() throws {
-        world.level = .eighth
+        world.level = .v8
         let hold = try #require(exchange([0, 1], for: [2]).hold)
         #expect(world.amend(hold.id, adding: [3]).tag == Self.refused)
         #expect(exchange([0], for: [4]).tag == Self.refused)

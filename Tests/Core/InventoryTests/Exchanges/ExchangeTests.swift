@@ -58,7 +58,7 @@ import Testing
         #expect(due == [1_300])
         #expect(try order(former).status == .cancelled)
         #expect(try order(former).seats.isEmpty)
-        #expect(world.inventory.takeFurtherRefunds(of: event.shard).count == 1)
+        #expect(world.inventory.takeDerivedRefunds(of: event.shard).count == 1)
         // A second exchange moves the money on.
         let next = SeatExchange(order: new.id, seats: [SeatIndex(0)])
         let last = try #require(world.hold(event, seats: [1], exchange: next).hold)
@@ -221,7 +221,7 @@ import Testing
         #expect((grown.amount, grown.expiresAt) == (1_900, hold.expiresAt))
         #expect(world.apply(grow([3, 4])).tag == "refused limit seatsPerHold(max: 4)")
         #expect(world.apply(grow([2])).tag == "hold held")
-        world.inventory.findHolds(ofEvent: event)
+        world.inventory.indexHoldsByUser(ofEvent: event)
         #expect(world.inventory.holds(ofUser: "u", at: event)?.map(\.id) == [hold.id])
         _ = world.release(hold.id)
         #expect(world.inventory.holds(ofUser: "u", at: event)?.isEmpty == true)

@@ -77,7 +77,7 @@ import Testing
     }
 
     @Test mutating func exchangeIgnoresTheOrdersUserWhileMembersAreOlder() throws {
-        world.level = .eighth
+        world.level = .v8
         let hold = try #require(exchange(0, for: 2, by: "v").hold)
         #expect(give(to: "w").tag == "order confirmed")
         #expect(world.status(hold.id) == .held)

@@ -80,7 +80,7 @@ struct MoveTests {
         try settle()
         _ = world.refund(try #require(world.inventory.dueRefunds().first).id, .succeeded)
         world.now = world.now + .seconds(100 * 365 * 86_400)
-        let ages = Retirement(archiveAge: .zero, purgeAge: .zero, stepMax: 9)
+        let ages = RetentionPolicy(archiveAge: .zero, purgeAge: .zero, stepMax: 9)
         for stage in [.archived, nil] as [EventStage?] {
             var cursor = 0
             for _ in 0..<20 {

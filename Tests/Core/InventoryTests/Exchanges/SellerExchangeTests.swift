@@ -146,7 +146,7 @@ struct SellerExchangeTests {
 
     /// Members of the last release refuse the seller's report, so newer members must too.
     @Test mutating func sellersReportFollowsTheOldRulesWhileMembersAreOlder() throws {
-        world.level = .eighth
+        world.level = .v8
         let payment = try beginPayment()
         try lose(.cancellation)
         #expect(world.settle(payment.id, isPaid: true).tag.hasPrefix("refused"))
@@ -191,7 +191,7 @@ struct LateExchangeTests {
     }
 
     @Test func lateExchangeFollowsTheOldRulesWhileMembersAreOlder() throws {
-        var (world, event, payment) = try exchange([10], by: .eighth)
+        var (world, event, payment) = try exchange([10], by: .v8)
         _ = world.observe(payment, .succeeded)
         #expect(world.state(event, 10) == .available)
         #expect(world.inventory.dueRefunds().map(\.amount) == [400])

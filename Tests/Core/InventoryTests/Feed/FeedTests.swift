@@ -37,7 +37,7 @@ struct FeedTests {
         #expect(world.inventory.feedCount == 12)
     }
 
-    @Test(arguments: [(FeatureLevel.twelfth, 0), (FeatureLevel.current, 1)])
+    @Test(arguments: [(FeatureLevel.v12, 0), (FeatureLevel.current, 1)])
     func feedReportsAnAmendedVenueFromLevelThirteen(level: FeatureLevel, count: Int) throws {
         var world = World()
         world.level = level
@@ -111,7 +111,7 @@ struct FeedTests {
     /// Nodes of two versions apply one log.
     @Test func feedIsEmptyWhileMembersAreOlder() throws {
         var (world, event) = World.withEvent()
-        world.level = .fourth
+        world.level = .v4
         let payment = try world.begun(try world.held(event, [1]).id)
         _ = world.observe(payment, .succeeded)
         #expect(world.inventory.feedCount == 0)

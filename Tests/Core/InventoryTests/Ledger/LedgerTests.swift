@@ -29,12 +29,12 @@ private struct Books {
     mutating func cancel() { _ = world.cancel(payment.order) }
 
     mutating func report(
-        _ result: ObserveRefund.Word, _ reference: String = "r", wait: RefundWait? = nil
+        _ result: ObserveRefund.Status, _ reference: String = "r", wait: RefundWait? = nil
     ) {
         let id = world.inventory.refunds(ofPayment: payment.id)[0].id
         apply(
             .observeRefund(
-                ObserveRefund(refund: id, reference: reference, word: result, wait: wait)))
+                ObserveRefund(refund: id, reference: reference, status: result, wait: wait)))
     }
 
     mutating func dispute(_ status: Dispute.Status, _ amount: Int64 = 1_000, id: String = "dp") {
@@ -54,7 +54,7 @@ private struct Books {
     }
 }
 
-@Test(arguments: [FeatureLevel.tenth, .current])
+@Test(arguments: [FeatureLevel.v10, .current])
 func bouncedRefundKeepsEachOfItsSteps(firstLevel: FeatureLevel) throws {
     var books = try Books(level: firstLevel)
     books.cancel()
@@ -66,13 +66,13 @@ func bouncedRefundKeepsEachOfItsSteps(firstLevel: FeatureLevel) throws {
     #expect(books.story == ["refund -1000", "refundReturned 1000", "payout -1000"])
 }
 
-@Test(arguments: [FeatureLevel.tenth, .current])
+@Test(arguments: [FeatureLevel.v10, .current])
 func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) throws {
     var books = try Books(level: level)
     books.dispute(.lost)
     books.cancel()
     #expect(books.owed.isEmpty)
-    #expect(books.world.inventory.chargedBackRefunds.count == (level == .tenth ? 1 : 0))
+    #expect(books.world.inventory.chargedBackRefunds.count == (level == .v10 ? 1 : 0))
     books.report(.paidOut, "dp")
     #expect(books.story == ["disputeLost -1000"])
 }
@@ -111,7 +111,7 @@ func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) thro
 @Test func providersLateReportsAfterAPayoutReachTheLedgerButOweNothing() throws {
     var books = try Books()
     books.cancel()
-    for result in [.paidOut, .succeeded, .failed] as [ObserveRefund.Word] { books.report(result) }
+    for result in [.paidOut, .succeeded, .failed] as [ObserveRefund.Status] { books.report(result) }
     #expect(books.story == ["payout -1000", "refund -1000", "refundReturned 1000"])
     #expect(books.owed.isEmpty)
 }
@@ -146,7 +146,7 @@ func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) thro
     #expect(books.story.suffix(2) == ["disputeLost -1000", "payout -1000"])
 }
 
-@Test(arguments: [FeatureLevel.tenth, .current])
+@Test(arguments: [FeatureLevel.v10, .current])
 func ordersThatShareAPaymentEachOweOnlyTheirOwnRefund(level: FeatureLevel) throws {
     var books = try Books(level: level)
     let exchange = SeatExchange(order: books.payment.order, seats: [SeatIndex(0)])
@@ -172,7 +172,7 @@ func ordersThatShareAPaymentEachOweOnlyTheirOwnRefund(level: FeatureLevel) throw
     #expect(books.world.inventory.dueRefunds().map(\.isByHand) == [true])
 }
 
-@Test(arguments: [FeatureLevel.tenth, .current])
+@Test(arguments: [FeatureLevel.v10, .current])
 func refundThatALostDisputeCoveredIsOwedAgainOnceItIsWon(firstLevel: FeatureLevel) throws {
     var books = try Books(level: firstLevel)
     books.dispute(.lost)
@@ -209,7 +209,7 @@ func refundThatWasPaidOutBesideALostDisputeIsNotOwedAgain(isReportedLast: Bool) 
     #expect(books.owed.isEmpty && books.entries.reduce(0) { $0 + $1.amount } == 0)
 }
 
-@Test(arguments: [FeatureLevel.twelfth, .current])
+@Test(arguments: [FeatureLevel.v12, .current])
 func latePayoutSettlesItsRenewalBesideAnotherRefund(level: FeatureLevel) throws {
     var books = try Books(level: level)
     let rebate = OrderCorrection(order: books.payment.order, key: "k", .refund(300))
@@ -234,7 +234,7 @@ func latePayoutSettlesItsRenewalBesideAnotherRefund(level: FeatureLevel) throws 
 }
 
 @Test func lostDisputeStaysLostAtTheReleasedLevel() throws {
-    var books = try Books(level: .eleventh)
+    var books = try Books(level: .v11)
     books.dispute(.lost)
     books.dispute(.won)
     #expect(books.story == ["disputeLost -1000"])

@@ -37,7 +37,7 @@ struct ResendTests {
     @Test mutating func erasureFindsAWishAndItsOfferAfterARestart() throws {
         world.setWishes(event, .open)
         var wish = MakeWish(
-            event: event, user: "u", pick: SeatPick(quantity: 1), bits: world.bits())
+            event: event, user: "u", pick: SeatPick(quantity: 1), randomBits: world.bits())
         wish.holder = holder
         world.apply(.shard(event.shard, .feature(.wishes(.make(wish)))))
         func holders() -> [TicketHolder?] {

@@ -89,7 +89,7 @@ struct RefusedReportTests {
     }
 
     @Test func releasedLevelsReplayByTheirOldRule() throws {
-        var late = try LatePayment(level: .twelfth)
+        var late = try LatePayment(level: .v12)
         try late.getRefused("")
         #expect(late.report() == "order confirmed")
     }

@@ -25,7 +25,7 @@ extension World {
     /// The numbers that follow from the draw's public data.
     fileprivate func promisedStates(_ tickets: [TicketID], _ event: EventID) throws -> [String] {
         let draw = try #require(self.draw(event))
-        let list = tickets.map { Hex.encode($0.entry.bytes) + "\n" }.joined()
+        let list = tickets.map { Hex.encode($0.publicHash.bytes) + "\n" }.joined()
         let digest = SHA256.digest(Array(list.utf8))
         #expect(draw.entries?.digest == digest)
         #expect(draw.entries?.count == UInt32(tickets.count))
@@ -171,7 +171,7 @@ extension World {
 
     /// Buyers were told that the secret decides, and how.
     @Test mutating func drawAnnouncedByAnEarlierVersionKeepsItsRules() throws {
-        world.level = .eighth
+        world.level = .v8
         _ = world.setQueue(event, rate: 10_000, draw: true)
         var tickets = try world.joined(event, count: 100)
         world.level = .current
@@ -240,7 +240,7 @@ extension DrawTests {
 
     /// An older level draws an empty lobby, which publishes the secret. Then the sale is postponed.
     @Test mutating func repeatedDrawUsesANewSecret() throws {
-        world.level = .ninth
+        world.level = .v9
         _ = world.setQueue(event, .paused, draw: true)
         open()
         #expect(world.draw(event)?.secret == World.secret)

@@ -77,7 +77,7 @@ import Testing
             _ = world.cancel(try #require(world.sell(hold.id, for: 500, key: "\(number)").order).id)
         }
         for refund in world.inventory.dueRefunds() {
-            let word = ObserveRefund(refund: refund.id, reference: "", word: .paidOut)
+            let word = ObserveRefund(refund: refund.id, reference: "", status: .paidOut)
             world.apply(.shard(event.shard, .observeRefund(word)))
         }
         #expect(try join() == first)
@@ -122,7 +122,7 @@ import Testing
 
     @Test mutating func rejoiningIsOffInARoomOfAnEarlierVersion() throws {
         world = World()
-        world.level = .eighth
+        world.level = .v8
         world.makeVenue()
         _ = world.apply(world.newEvent("e"))
         let ticket = try world.admittedAndWaiting(event)[0]

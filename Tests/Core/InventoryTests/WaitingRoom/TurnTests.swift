@@ -88,7 +88,7 @@ extension World {
 
     /// The buyer was admitted while members ran the last release.
     @Test mutating func turnContinuesAfterAnUpgrade() throws {
-        world.level = .eighth
+        world.level = .v8
         let tickets = try world.admittedAndWaiting(event)
         world.serve(event, for: 40)
         world.level = .current
@@ -104,7 +104,7 @@ extension World {
 
     /// Nodes of the last release apply the same log.
     @Test mutating func turnClockKeepsRunningWhileMembersAreOlder() throws {
-        world.level = .eighth
+        world.level = .v8
         let tickets = try world.admittedAndWaiting(event)
         let hold = try #require(world.hold(event, 0, user: "ann", ticket: tickets[0]).hold)
         world.change(event) { $0.status = .paused }

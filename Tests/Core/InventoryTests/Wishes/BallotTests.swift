@@ -62,7 +62,7 @@ import Testing
     }
 
     @Test mutating func ballotRevealsNothingBeforeTheOpening() throws {
-        #expect(try Set(world.words(wishes, event)) == ["waiting in the lobby"])
+        #expect(try Set(world.stateNames(wishes, event)) == ["waiting in the lobby"])
         #expect(try world.inventory.wishes(of: event).draw?.secret == nil)
         #expect((try? lines(.entries)) == nil)
         #expect(world.setWishes(event, nil, value: value).tag == "refused draw beaconTooEarly")
@@ -146,7 +146,7 @@ import Testing
     }
 
     @Test mutating func priceChangeInterruptsABallotOfAnOlderLevel() throws {
-        world.level = .ninth
+        world.level = .v9
         _ = try firstWinner()
         _ = world.change(event) { $0.prices = [SectionPrice(section: "*", amount: 501)] }
         try world.catchUp(event)
@@ -161,7 +161,7 @@ import Testing
         _ = world.change(event) { $0.status = .cancelled }
         open()
         try world.catchUp(event)
-        #expect(try Set(world.words(wishes, event)) == ["sale_over"])
+        #expect(try Set(world.stateNames(wishes, event)) == ["sale_over"])
         #expect(try lines(.results).isEmpty)
     }
 
@@ -175,7 +175,7 @@ import Testing
         #expect(world.wish(event, "ann", picks[0]).refusal == .wishes(.closed))
         world.setWishes(event, .open, .lot, secret: secret)
         let wish = try world.wished(event, "ann", picks[0])
-        #expect(try world.words([wish], event) == ["waiting in the lobby"])
+        #expect(try world.stateNames([wish], event) == ["waiting in the lobby"])
     }
 
     @Test mutating func ballotDoesNotDelayAnotherEventOfItsShard() throws {

@@ -25,15 +25,16 @@ import Testing
 
     @Test mutating func waitingListOffersSeatsToTheFirstPartyThatFits() throws {
         let wishes = try line(three, two, two)
-        #expect(try world.words(wishes, event) == ["waiting 1", "waiting 2", "waiting 3"])
+        #expect(try world.stateNames(wishes, event) == ["waiting 1", "waiting 2", "waiting 3"])
         _ = world.cancel(orders[0])
-        #expect(try world.words(wishes, event) == ["waiting 1", "offered [0, 1]", "waiting 2"])
+        #expect(
+            try world.stateNames(wishes, event) == ["waiting 1", "offered [0, 1]", "waiting 2"])
         let offer = try #require(try world.offer(of: wishes[1], event))
         #expect(offer.expiresAt == world.now + .seconds(60))
         let change = try #require(world.inventory.changes(after: nil, limit: 99)?.changes.last)
         #expect(change.kind == .wishOffered && change.offer?.offer == offer)
         #expect(world.sell(offer.hold, for: 1_000).tag == "order confirmed")
-        #expect(try world.words([wishes[1]], event) == ["served [0, 1]"])
+        #expect(try world.stateNames([wishes[1]], event) == ["served [0, 1]"])
         #expect(world.withdraw(wishes[1], event).tag == "refused committed")
         try world.expectSameAfterRestart()
     }
@@ -44,25 +45,29 @@ import Testing
             SeatPick(quantity: 3, sections: [1], priceMax: 900))
         _ = world.cancel(orders[3])
         #expect(
-            try world.words(wishes, event) == ["waiting 1", "waiting 2", "offered [10, 11, 12]"])
+            try world.stateNames(wishes, event) == [
+                "waiting 1", "waiting 2", "offered [10, 11, 12]",
+            ])
     }
 
     @Test mutating func offersSplitOnlyPartiesThatAllowIt() throws {
         let wishes = try line(two, SeatPick(quantity: 2, isTogether: false))
         _ = world.cancel(orders[0], seats: [0])
         _ = world.cancel(orders[3], seats: [11])
-        #expect(try world.words(wishes, event) == ["waiting 1", "offered [0, 11]"])
+        #expect(try world.stateNames(wishes, event) == ["waiting 1", "offered [0, 11]"])
     }
 
     @Test mutating func endedOfferPassesToTheNextWish() throws {
         let wishes = try line(two, two, two)
         _ = world.cancel(orders[0])
         #expect(world.withdraw(wishes[0], event).tag == "released")
-        #expect(try world.words(wishes, event) == ["offer_ended", "offered [0, 1]", "waiting 1"])
+        #expect(
+            try world.stateNames(wishes, event) == ["offer_ended", "offered [0, 1]", "waiting 1"])
         world.pass(.seconds(60))
-        #expect(try world.words(wishes, event) == ["offer_ended", "offer_ended", "offered [0, 1]"])
+        #expect(
+            try world.stateNames(wishes, event) == ["offer_ended", "offer_ended", "offered [0, 1]"])
         let again = try world.wished(event, "u0", two)
-        #expect(try world.words([wishes[0], again], event) == ["offer_ended", "waiting 1"])
+        #expect(try world.stateNames([wishes[0], again], event) == ["offer_ended", "waiting 1"])
         world.inventory = try world.restored()
         #expect(world.wish(event, "u0", two).wish?.id == again)
     }
@@ -73,7 +78,7 @@ import Testing
         let wishes = try line(two)
         world.now = world.now + .seconds(10)
         #expect(world.hold(event, [0], user: "bot").tag == "refused seats unavailable")
-        #expect(try world.words(wishes, event) == ["offered [0, 1]"])
+        #expect(try world.stateNames(wishes, event) == ["offered [0, 1]"])
     }
 
     @Test mutating func seatsThatFitNoWishGoOnPublicSale() throws {
@@ -85,7 +90,7 @@ import Testing
     @Test mutating func newWishIsOfferedFreeSeatsAtOnce() throws {
         _ = world.cancel(orders[1])
         let wishes = try line(three)
-        #expect(try world.words(wishes, event) == ["offered [2, 3, 4]"])
+        #expect(try world.stateNames(wishes, event) == ["offered [2, 3, 4]"])
     }
 
     @Test mutating func wishCannotBypassAWaitingRoom() throws {
@@ -109,7 +114,7 @@ import Testing
         let wishes = [try world.wished(event, "buyer 2", two), try world.wished(event, "bob", two)]
         _ = world.change(event) { $0.maxSeatsPerUser = .some(4) }
         _ = world.cancel(orders[0])
-        #expect(try world.words(wishes, event) == ["over_limit", "offered [0, 1]"])
+        #expect(try world.stateNames(wishes, event) == ["over_limit", "offered [0, 1]"])
     }
 
     @Test mutating func wishesExpireAtTheirDeadline() throws {
@@ -121,17 +126,17 @@ import Testing
             try world.wished(event, "cem", two),
         ]
         world.pass(.seconds(5))
-        #expect(try world.words(wishes, event) == ["expired", "waiting 1", "waiting 2"])
+        #expect(try world.stateNames(wishes, event) == ["expired", "waiting 1", "waiting 2"])
         world.now = world.now + .seconds(4)
         _ = world.cancel(orders[0])
-        #expect(try world.words(wishes, event) == ["expired", "expired", "offered [0, 1]"])
+        #expect(try world.stateNames(wishes, event) == ["expired", "expired", "offered [0, 1]"])
     }
 
     @Test mutating func wishIsServedWhenPricesFall() throws {
         let wishes = try line(SeatPick(quantity: 3, priceMax: 600))
         _ = world.cancel(orders[3])
         _ = world.change(event) { $0.prices = [SectionPrice(section: "*", amount: 600)] }
-        #expect(try world.words(wishes, event) == ["offered [10, 11, 12]"])
+        #expect(try world.stateNames(wishes, event) == ["offered [10, 11, 12]"])
     }
 
     @Test mutating func waitingListStopsWhileTheSaleIsPaused() throws {
@@ -139,10 +144,10 @@ import Testing
         _ = world.change(event) { $0.status = .paused }
         _ = world.cancel(orders[0])
         #expect(try world.catchUp(event) == 0)
-        #expect(try world.words(wishes, event) == ["waiting 1"])
+        #expect(try world.stateNames(wishes, event) == ["waiting 1"])
         world.inventory = try world.restored()
         _ = world.change(event) { $0.status = .onSale }
-        #expect(try world.words(wishes, event) == ["offered [0, 1]"])
+        #expect(try world.stateNames(wishes, event) == ["offered [0, 1]"])
     }
 
     @Test mutating func waitingListIsServedWhileClosedButNotWhileOff() throws {
@@ -153,9 +158,9 @@ import Testing
         world.setWishes(event, .off)
         _ = world.cancel(orders[2])
         #expect(world.hold(event, [5, 6]).tag == "hold held")
-        #expect(try world.words(wishes, event) == ["offered [0, 1]", "waiting 1"])
+        #expect(try world.stateNames(wishes, event) == ["offered [0, 1]", "waiting 1"])
         world.setWishes(event, .open)
-        #expect(try world.words(wishes, event) == ["offered [0, 1]", "offered [7, 8, 9]"])
+        #expect(try world.stateNames(wishes, event) == ["offered [0, 1]", "offered [7, 8, 9]"])
     }
 
     @Test(arguments: [EventStatus.ended, .cancelled])
@@ -164,7 +169,7 @@ import Testing
         _ = world.change(event) { $0.status = status }
         _ = world.cancel(orders[0])
         try world.catchUp(event)
-        #expect(try world.words(wishes, event) == ["sale_over"])
+        #expect(try world.stateNames(wishes, event) == ["sale_over"])
         #expect(world.wish(event, "late", two).refusal == .saleClosed(status))
     }
 
@@ -174,10 +179,10 @@ import Testing
         let wishes = try line(two, two)
         world.now = try #require(world.content(event)).event.startsAt
         try world.catchUp(event)
-        #expect(try world.words(wishes, event) == ["offer_ended", "sale_over"])
+        #expect(try world.stateNames(wishes, event) == ["offer_ended", "sale_over"])
     }
 
-    @Test(arguments: [(FeatureLevel.tenth, "sale_over"), (.current, "offered [0, 1]")])
+    @Test(arguments: [(FeatureLevel.v10, "sale_over"), (.current, "offered [0, 1]")])
     mutating func waitingListOutlastsAMistypedDate(level: FeatureLevel, word: String) throws {
         world.level = level
         let wishes = try line(two)
@@ -187,7 +192,7 @@ import Testing
         try world.catchUp(event)
         world.change(event) { $0.startsAt = start }
         try world.catchUp(event)
-        #expect(try world.words(wishes, event) == [word])
+        #expect(try world.stateNames(wishes, event) == [word])
         try world.expectSameAfterRestart()
     }
 
@@ -222,11 +227,11 @@ import Testing
         let wishes = try line(SeatPick(quantity: 5), two, three)
         _ = world.cancel(orders[0])
         _ = world.cancel(orders[1])
-        let before = try world.words(wishes, event)
+        let before = try world.stateNames(wishes, event)
         #expect(before == ["waiting 1", "offered [0, 1]", "offered [2, 3, 4]"])
         _ = world.inventory.pauseSales()
         resume()
-        #expect(try world.words(wishes, event) == before)
+        #expect(try world.stateNames(wishes, event) == before)
     }
 
     /// An earlier release's restore released the holds of offers, and let their wishes wait again.
@@ -239,7 +244,7 @@ import Testing
         let shard = Int(event.shard.rawValue)
         world.inventory.eventShards[shard].with(\.wishes) { wishes, _ in
             wishes.changeWishes(WishListIndex(position: 0)) { list, changes in
-                for place in list.interrupted {
+                for place in list.restoredOffers {
                     list.update(wish: place, &changes) { $0.status = .waiting }
                 }
             }
@@ -247,7 +252,9 @@ import Testing
         let kept = SetBlocked(event: event, seats: [SeatIndex(0), SeatIndex(1)], target: .blocked)
         resume(after: offers.map { .releaseHold($0.hold) } + [.setBlocked(kept)])
         #expect(
-            try world.words(wishes, event) == ["waiting 1", "offer_ended", "offered [2, 3, 4]"])
+            try world.stateNames(wishes, event) == [
+                "waiting 1", "offer_ended", "offered [2, 3, 4]",
+            ])
         #expect(try world.offer(of: wishes[2], event)?.hold != offers[1].hold)
     }
 
@@ -263,7 +270,7 @@ import Testing
         _ = world.cancel(orders[0], seats: [0])
         #expect(world.hold(event, [0]).refusal == .wishes(.searchRuns))
         try world.catchUp(event, limit: 100, restarting: true)
-        #expect(try world.words([last], event) == ["offered [0]"])
+        #expect(try world.stateNames([last], event) == ["offered [0]"])
         #expect(world.hold(event, [11]).tag == "hold held")
     }
 
@@ -278,7 +285,7 @@ import Testing
         _ = world.cancel(orders[3], seats: [11])
         _ = world.cancel(orders[0], seats: [0])
         for number in 0..<40 { _ = world.change(event) { $0.name = "Show \(number)" } }
-        #expect(try world.words([last], event) == ["offered [0]"])
+        #expect(try world.stateNames([last], event) == ["offered [0]"])
         #expect(world.hold(event, [11]).tag == "hold held")
     }
 }

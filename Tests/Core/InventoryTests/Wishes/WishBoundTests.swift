@@ -4,7 +4,7 @@ import Testing
 
 /// The limits of wishes and offers. Entries of the level before keep their old results.
 struct WishBoundTests {
-    private static let levels = [FeatureLevel.ninth, .current]
+    private static let levels = [FeatureLevel.v9, .current]
 
     private func list(_ level: FeatureLevel) -> (World, EventID) {
         var (world, event) = World.withEvent()
@@ -18,7 +18,7 @@ struct WishBoundTests {
 
     /// The leader dry-runs commands at the members' level while it applies older entries.
     @Test func judgingInsideAnEntryDoesNotChangeItsOffers() throws {
-        var (world, event) = list(.ninth)
+        var (world, event) = list(.v9)
         let start = world.now + .seconds(600)
         world.change(event) { $0.startsAt = start }
         let count = try #require(world.inventory.event(event)).content.layout.seatCount
@@ -30,10 +30,10 @@ struct WishBoundTests {
         let command = Command.shard(event.shard, .setBlocked(block))
         let ends = [false, true].map { isLeader in
             var inventory = world.inventory
-            inventory.beginEntry(world.index.next, stamp: world.now, level: .ninth)
+            inventory.beginEntry(world.index.next, stamp: world.now, level: .v9)
             _ = inventory.apply(command)
             if isLeader {
-                _ = inventory.judge(command, at: world.now, by: .current)
+                _ = inventory.dryRun(command, at: world.now, by: .current)
                 _ = inventory.nextDue(event.shard, for: ExpireDue(limit: 1), by: .current)
             }
             inventory.endEntry()
@@ -118,11 +118,11 @@ struct WishBoundTests {
         #expect(world.nextDue(event) == end)
         world.now = end
         try world.catchUp(event)
-        #expect(try world.words([wish], event) == ["sale_over"])
+        #expect(try world.stateNames([wish], event) == ["sale_over"])
         world.change(event) { $0.offSaleAt = .some(nil) }
         world.inventory = try world.restored()
         _ = world.release(basket.id)
-        #expect((try world.words([wish], event) == ["sale_over"]) == (level == .current))
+        #expect((try world.stateNames([wish], event) == ["sale_over"]) == (level == .current))
         let again = try world.wished(event, "ann", SeatPick(quantity: 1))
         #expect(try world.offer(of: again, event) != nil)
     }

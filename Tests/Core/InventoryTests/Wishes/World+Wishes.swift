@@ -18,7 +18,8 @@ extension World {
     mutating func wish(
         _ event: EventID, _ user: String, _ pick: SeatPick, until time: WallTime? = nil
     ) -> Outcome {
-        let wish = MakeWish(event: event, user: user, pick: pick, validUntil: time, bits: bits())
+        let wish = MakeWish(
+            event: event, user: user, pick: pick, validUntil: time, randomBits: bits())
         return apply(.shard(event.shard, .feature(.wishes(.make(wish)))))
     }
 
@@ -33,7 +34,7 @@ extension World {
         return apply(.shard(event.shard, .feature(.wishes(.withdraw(command)))))
     }
 
-    func words(_ wishes: [WishID], _ event: EventID) throws -> [String] {
+    func stateNames(_ wishes: [WishID], _ event: EventID) throws -> [String] {
         try wishes.map { wish in
             switch try inventory.wish(wish, of: event).state {
             case .waiting(let position?): "waiting \(position)"

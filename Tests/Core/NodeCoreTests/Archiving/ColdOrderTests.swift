@@ -14,9 +14,9 @@ import Testing
 
     init() throws {
         cluster = NodeCluster(nodes: 3) {
-            $0.retirement = Retirement(
+            $0.retirement = RetentionPolicy(
                 archiveAge: .seconds(10), purgeAge: .seconds(40), stepMax: 2)
-            ($0.past.cachedBytesMax, $0.past.stepMax) = (0, 2)
+            ($0.coldOrders.cachedBytesMax, $0.coldOrders.stepMax) = (0, 2)
         }
         sale = cluster.openSale()
         for seat in 0..<5 {
@@ -80,7 +80,7 @@ import Testing
     /// The sale must not stop while a healthy node and a quorum are there.
     @Test mutating func aLeaderThatCannotLoadTheNextEntrysOrderHandsOver() throws {
         let stuck = try #require(cluster.ids.first { $0 != leader })
-        cluster[stuck].hasUnreadableShelf = true
+        cluster[stuck].hasUnreadableColdOrders = true
         #expect(
             cluster.answer(to: .cancelOrder(orders[0], refundBits: 1)).summary == "order cancelled")
         _ = cluster.answer(to: .administer(.transferLeadership(to: stuck)), at: leader)
@@ -100,7 +100,7 @@ import Testing
         // A restart leaves the forgotten event's orders in the files.
         for node in cluster.ids {
             cluster.crash(node, .killed)
-            cluster[node].hasUnreadableShelf = true
+            cluster[node].hasUnreadableColdOrders = true
         }
         for node in cluster.ids { cluster.start(node) }
         cluster.elect()
@@ -117,8 +117,10 @@ import Testing
 
 @Test func cacheOfColdOrdersCountsTheirMetadata() throws {
     var cluster = NodeCluster(nodes: 1) {
-        $0.retirement = Retirement(archiveAge: .seconds(3), purgeAge: .seconds(99), stepMax: 9)
-        ($0.past.cachedBytesMax, $0.past.stepMax, $0.past.idleTime) = (12 << 10, 1, .seconds(99))
+        $0.retirement = RetentionPolicy(archiveAge: .seconds(3), purgeAge: .seconds(99), stepMax: 9)
+        ($0.coldOrders.cachedBytesMax, $0.coldOrders.stepMax, $0.coldOrders.idleTime) = (
+            12 << 10, 1, .seconds(99)
+        )
     }
     let (sale, node) = (cluster.openSale(), NodeID(1))
     let text = String(repeating: "x", count: 100)
@@ -134,6 +136,6 @@ import Testing
     let query = EventOrderQuery(event: sale.event, skipped: 0, status: nil, limit: 9)
     _ = cluster.answer(to: .read(.eventOrders(query), .local), at: node)
     cluster.run(for: Milliseconds(200))
-    #expect(cluster.core(node).inventory.shelvedOrderCount == 5)
+    #expect(cluster.core(node).inventory.coldOrderCount == 5)
     #expect(1...2 ~= cluster.core(node).inventory.orderCountInMemory)
 }

@@ -12,8 +12,8 @@ import Wire
         archive: Int64, purge: Int64, stepMax: UInt32 = 2, old: NodeID? = nil
     ) -> NodeCluster {
         NodeCluster(nodes: 3) {
-            if $0.raft.id == old { $0.featureLevel = .first }
-            $0.retirement = Retirement(
+            if $0.raft.id == old { $0.featureLevel = .v1 }
+            $0.retirement = RetentionPolicy(
                 archiveAge: .seconds(archive), purgeAge: .seconds(purge), stepMax: stepMax)
             $0.feedAge = .seconds(purge)
         }
@@ -60,7 +60,7 @@ import Wire
     /// The log's time follows a wrong clock, and never goes back.
     @Test func brieflyWrongClockPurgesNothing() {
         var cluster = NodeCluster(nodes: 1) {
-            $0.retirement = Retirement(
+            $0.retirement = RetentionPolicy(
                 archiveAge: .seconds(10), purgeAge: Self.day, stepMax: 2)
         }
         let sale = cluster.openSale()
@@ -77,7 +77,7 @@ import Wire
 
     @Test func startWithAWrongClockArchivesNothing() {
         var cluster = NodeCluster(nodes: 1) {
-            $0.retirement = Retirement(archiveAge: Self.day, purgeAge: Self.day, stepMax: 2)
+            $0.retirement = RetentionPolicy(archiveAge: Self.day, purgeAge: Self.day, stepMax: 2)
         }
         let sale = cluster.openSale()
         cluster[NodeID(1)].skew = Self.day + Self.day

@@ -11,7 +11,7 @@ import Wire
     private static let careful = NodeID(3)
     private var cluster = NodeCluster(nodes: 3) {
         let factor: Int64 = $0.raft.id == careful ? 10 : 1
-        $0.retirement = Retirement(
+        $0.retirement = RetentionPolicy(
             archiveAge: .seconds(2 * factor), purgeAge: .seconds(4 * factor), stepMax: 2)
         $0.feedAge = .seconds(3 * factor)
     }

@@ -40,7 +40,7 @@ import Testing
         #expect(checkout.cluster.answer(to: commit).summary == "order confirmed")
     }
 
-    @Test(arguments: [FeatureLevel.eleventh, .current])
+    @Test(arguments: [FeatureLevel.v11, .current])
     func withOwnASeatThatOvertakesAFreeCommitIsNeitherBookedNorLocked(_ level: FeatureLevel) throws
     {
         var checkout = Checkout { ($0.paymentProvider, $0.featureLevel) = (PaymentRow.own, level) }
@@ -72,7 +72,7 @@ import Testing
     }
 
     @Test func anExpectedAmountIsNotLoggedUntilAllMembersKnowIt() {
-        var checkout = Checkout { $0.featureLevel = .eleventh }
+        var checkout = Checkout { $0.featureLevel = .v11 }
         let commit = purchase(checkout.sale.holdID(1), .token("tok_visa"), expecting: 1)
         #expect(checkout.cluster.answer(to: commit).summary == "membersAreOlder")
     }

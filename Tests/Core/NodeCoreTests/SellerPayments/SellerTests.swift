@@ -76,7 +76,7 @@ import Testing
 
     /// A member that is not updated yet could not read these commands.
     @Test func sellerCommandsWaitForOlderMembers() {
-        var checkout = Checkout { $0.featureLevel = .fourth }
+        var checkout = Checkout { $0.featureLevel = .v4 }
         #expect(checkout.cluster.answer(to: purchase(checkout, cash)).summary == "membersAreOlder")
         let part = WriteOperation.cancelOrder(
             checkout.sale.orderID(2), seats: [NodeSale.seat(0)], refundBits: 1)

@@ -56,7 +56,7 @@ extension CommandSamples {
         ).with(),
         CommandForms(
             "6a18edf", "makeWish",
-            MakeWish(event: id(1), user: "u", pick: SeatPick(quantity: 1), bits: 2),
+            MakeWish(event: id(1), user: "u", pick: SeatPick(quantity: 1), randomBits: 2),
             { .feature(.wishes(.make($0))) }
         ).only(["named": { $0.holder = TicketHolder(email: "a@example.org", language: "de") }]),
     ].flatMap(\.self)

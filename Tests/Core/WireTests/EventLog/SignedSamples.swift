@@ -10,11 +10,11 @@ extension CommandSamples {
             [
                 Sample(
                     name: "15d7e71 signed",
-                    command: .signed(
+                    command: .attributed(
                         by: "root", shard, .giveOrder(GiveOrder(order: id(3), user: "u")))),
                 Sample(
                     name: "15d7e71 signed, a seller's hold",
-                    command: .signed(by: owner, shard, .hold(hold))),
+                    command: .attributed(by: owner, shard, .hold(hold))),
             ]
         ]
     }

@@ -14,7 +14,7 @@ enum CommandSamples {
         Release.first + Release.second + third + scheduledCancellations + corrections + shops
         + refundWaits
     private static let refundWaits = RefundWait.allCases.map { wait in
-        let report = ObserveRefund(refund: id(1), reference: "", word: .delayed, wait: wait)
+        let report = ObserveRefund(refund: id(1), reference: "", status: .delayed, wait: wait)
         return Sample(
             name: "772d743 settleRefund waiting for \(wait)",
             command: .shard(shard, .observeRefund(report)))

@@ -12,7 +12,7 @@ enum GoldenFrames {
     static let samples: [Sample] = {
         let key = SipHash.Key([UInt8](0..<16))
         return frames(.checksum(FrameSamples.seed), "protocol 4") + frames(.code(key), "protocol 5")
-            + handshake(.released, "protocol 4")
+            + handshake(.firstRelease, "protocol 4")
             + handshake(ProtocolVersionRange(oldest: 4, newest: 5), "protocol 5")
     }()
 

@@ -70,9 +70,9 @@ extension CommandSamples.Release {
         ).with(["not paid": { $0.isPaid = false }, "no reference": { $0.reference = "" }]),
         forms(
             "observeRefund",
-            ObserveRefund(refund: Samples.id(16), reference: "re_1", word: .failed),
+            ObserveRefund(refund: Samples.id(16), reference: "re_1", status: .failed),
             { .observeRefund($0) }
-        ).with(["paid out": { $0.word = .paidOut }, "no reference": { $0.reference = "" }]),
+        ).with(["paid out": { $0.status = .paidOut }, "no reference": { $0.reference = "" }]),
     ]
 
     private static let tickets: [[CommandSamples.Sample]] = [

@@ -52,11 +52,13 @@ extension CommandSamples {
                 ]),
             CommandForms(
                 "8ba0282", "settleRefund",
-                ObserveRefund(refund: id(2), reference: "r", word: .paidOut), { .observeRefund($0) }
+                ObserveRefund(refund: id(2), reference: "r", status: .paidOut),
+                { .observeRefund($0) }
             ).only(["method": { $0.method = "cash" }]),
             CommandForms(
                 "unreleased", "settleRefund",
-                ObserveRefund(refund: id(2), reference: "r", word: .paidOut), { .observeRefund($0) }
+                ObserveRefund(refund: id(2), reference: "r", status: .paidOut),
+                { .observeRefund($0) }
             ).only(["expected amount": { $0.expectedAmount = 500 }]),
             CommandForms("6a18edf", "publishVenue", publication, system: { .publishVenue($0) })
                 .only(["address": { $0.address = "a" }]),
@@ -70,7 +72,10 @@ extension CommandSamples {
             CommandForms(
                 "6a18edf", "setAllotment", SetAllotment(event: id(1), name: "a"),
                 { .setAllotment($0) }
-            ).only(["then": { $0.then = .public }, "then taken away": { $0.then = .some(nil) }]),
+            ).only([
+                "then": { $0.afterClosing = .public },
+                "then taken away": { $0.afterClosing = .some(nil) },
+            ]),
         ]
         return forms.flatMap(\.self)
     }()

@@ -15,7 +15,7 @@ extension CommandSamples {
         ]),
         CommandForms(
             "15d7e71", "makeWish",
-            MakeWish(event: id(1), user: "u", pick: SeatPick(quantity: 2), bits: 3),
+            MakeWish(event: id(1), user: "u", pick: SeatPick(quantity: 2), randomBits: 3),
             { .feature(.wishes(.make($0))) }
         ).with([
             "with conditions": {

@@ -188,13 +188,13 @@ struct PaymentNotifierTests {
         var limits = WebhookLimits.quick
         limits.roundsMax = 1
         let sender = try sender(limits)
-        var ends: [PaymentNotifier.End] = []
+        var ends: [PaymentNotifier.Outcome] = []
         sender.announce(event()) { ends.append($0) }
         try loop.iterate { ends.count == 1 }
         for node in nodes { node.answer = { _ in .json(.serviceUnavailable, "") } }
         sender.announce(event()) { ends.append($0) }
         try loop.iterate { ends.count == 2 }
-        #expect(ends == [.taken, .dropped])
+        #expect(ends == [.accepted, .dropped])
     }
 
     @Test func withoutNodesNoWebhookIsQueued() throws {

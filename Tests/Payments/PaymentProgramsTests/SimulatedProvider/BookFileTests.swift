@@ -39,9 +39,9 @@ struct BookFileTests {
         let provider = try DiskProvider(disk)
         #expect(provider.tornBytes == 0)
         let payments = provider.book.payments
-        #expect(payments.map(\.shown.id) == ["pay_1", "pay_\"2\"\n"])
-        #expect(payments.map(\.shown.status) == [.succeeded, .requiresConfirmation])
-        #expect(payments.map(\.shown.amountRefunded) == [400, 0])
+        #expect(payments.map(\.visible.id) == ["pay_1", "pay_\"2\"\n"])
+        #expect(payments.map(\.visible.status) == [.succeeded, .requiresConfirmation])
+        #expect(payments.map(\.visible.amountRefunded) == [400, 0])
         #expect(payments.map(\.token) == ["tok_visa", "tok_slow_7\u{1F3AB}"])
         #expect(provider.book.refund(id: "ref_1")?.reference == "re_1")
         #expect(

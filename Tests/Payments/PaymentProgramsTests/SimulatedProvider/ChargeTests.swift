@@ -84,8 +84,8 @@ struct ChargeTests {
             book.apply(
                 .created(
                     ProviderBook.Payment(
-                        shown: payment, token: "tok_visa", createdAt: Instant.at(0).wall)))
-            book.apply(.moved(reference: payment.reference, .succeeded, dueAt: nil))
+                        visible: payment, token: "tok_visa", createdAt: Instant.at(0).wall)))
+            book.apply(.statusChanged(reference: payment.reference, .succeeded, dueAt: nil))
         }
         let body = ChargeReport.everything(book).body
         #expect(body.count { $0 == UInt8(ascii: "{") } == 10_002)

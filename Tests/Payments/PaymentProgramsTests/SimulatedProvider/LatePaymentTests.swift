@@ -72,7 +72,7 @@ struct LatePaymentTests {
         #expect(try provider.commit().isEmpty)
         var next = try DiskProvider(disk.copy, at: .at(500))
         next.settleDue(at: .at(500))
-        let payment = try #require(next.book.payment(id: "pay_1")?.shown)
+        let payment = try #require(next.book.payment(id: "pay_1")?.visible)
         #expect(try next.commit() == [.payment(payment)])
         #expect(payment.status == .succeeded)
     }

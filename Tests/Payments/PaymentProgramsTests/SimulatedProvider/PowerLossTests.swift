@@ -49,7 +49,7 @@ struct PowerLossTests {
             }
             provider.settleDue(at: now)
             _ = try provider.commit()
-            for id in touched { reported.payments[id] = provider.book.payment(id: id)?.shown }
+            for id in touched { reported.payments[id] = provider.book.payment(id: id)?.visible }
             for refund in refunded {
                 reported.refunds[refund] = provider.book.refund(id: refund)?.reference
             }
@@ -64,7 +64,7 @@ struct PowerLossTests {
         let id = "pay_\(random.next(in: 0...9))"
         let tokens = ["tok_visa", "tok_declined", "tok_slow_3", "tok_unknown"]
         let token = tokens[random.next(in: 0...tokens.count - 1)]
-        let known = provider.book.payment(id: id)?.shown.reference
+        let known = provider.book.payment(id: id)?.visible.reference
         touched.append(id)
         do throws(ProviderProblem) {
             switch (known, random.next(in: 0...3)) {
@@ -92,7 +92,7 @@ struct PowerLossTests {
     private func check(_ reported: ReportedState, on disk: SharedDisk) throws {
         let provider = try DiskProvider(disk, at: .at(0))
         for (id, payment) in reported.payments {
-            let now = try #require(provider.book.payment(id: id)?.shown)
+            let now = try #require(provider.book.payment(id: id)?.visible)
             #expect(now.reference == payment.reference)
             #expect(now.amountRefunded >= payment.amountRefunded)
             if payment.status.isFinal { #expect(now.status == payment.status) }
@@ -101,10 +101,10 @@ struct PowerLossTests {
         for (refund, reference) in reported.refunds {
             #expect(provider.book.refund(id: refund)?.reference == reference)
         }
-        let charged = provider.book.payments.filter { $0.shown.status == .succeeded }
+        let charged = provider.book.payments.filter { $0.visible.status == .succeeded }
         #expect(provider.book.totals.map(\.count).reduce(0, +) == charged.count)
         for payment in provider.book.payments {
-            #expect((0...payment.shown.amount).contains(payment.shown.amountRefunded))
+            #expect((0...payment.visible.amount).contains(payment.visible.amountRefunded))
         }
     }
 }

@@ -33,6 +33,6 @@ extension SimulatedProvider where Store == SharedDisk {
     }
 
     func status(_ id: String) -> ProviderPayment.Status? {
-        book.payment(id: id)?.shown.status
+        book.payment(id: id)?.visible.status
     }
 }

@@ -111,7 +111,7 @@ struct ResourceTests {
         var answers = 0
         var iterationsWithAnswersDue = 0
         try iterate {
-            let areAnswersDue = provider.service.areAnswersDue
+            let areAnswersDue = provider.service.hasPendingAnswers
             try provider.service.iterate()
             // Safe to skip: `iterationsWithAnswersDue` is checked below.
             guard areAnswersDue else { return }

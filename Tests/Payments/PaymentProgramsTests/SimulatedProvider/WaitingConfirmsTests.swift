@@ -5,8 +5,8 @@ import Testing
 
 /// Which confirms wait for which payment, and how many may wait.
 struct WaitingConfirmsTests {
-    private func responseSlot(_ number: UInt64) -> ResponsePlace {
-        ResponsePlace(connection: ConnectionID(slot: 1, generation: 1), number: number)
+    private func responseSlot(_ number: UInt64) -> ResponseSlot {
+        ResponseSlot(connection: ConnectionID(slot: 1, generation: 1), number: number)
     }
 
     @Test func aPaymentsWaitingConfirmsAreTakenTogetherInOrder() {

@@ -29,34 +29,36 @@ private func second(_ count: Int64) -> MonotonicTime { .zero + .seconds(count) }
     @Test func mailKeepsToItsRateAndThreeConnections() {
         var account = MailAccount(perMinuteMax: 30)
         #expect(account.isOpen(at: .zero, running: 2) && !account.isOpen(at: .zero, running: 3))
-        for time: Int64 in 0..<30 { account.noteAttempt(at: second(time)) }
+        for time: Int64 in 0..<30 { account.recordAttempt(at: second(time)) }
         #expect(!account.isOpen(at: second(59), running: 0))
         #expect(account.isOpen(at: second(60), running: 0))
     }
 
     @Test func aMailServerThatRestartsIsNoIncident() {
         var account = MailAccount(perMinuteMax: nil)
-        let pauses = (0..<7).map { _ in account.note(MailFailure(reason: ""), at: .zero).rawValue }
+        let pauses = (0..<7).map { _ in
+            account.recordOutage(MailError(reason: ""), at: .zero).rawValue
+        }
         #expect(pauses.map { $0 / 1_000 } == [2, 4, 8, 16, 32, 50, 50])
         #expect(account.incident(at: second(30)) == nil && account.incident(at: second(61)) != nil)
     }
 
     @Test func refusalsAreTheAccountsOnlyIfSeveralBuyersGetThem() {
         var account = MailAccount(perMinuteMax: nil)
-        let refusal = MailFailure(cause: .refused, reason: "")
+        let refusal = MailError(cause: .refused, reason: "")
         let blames = ["ann", "ann", "ann", "ben", "cem"].map {
             account.takesBlame(for: refusal, of: $0, firstFailedAt: second(1))
         }
-        account.noteSent(after: .zero, at: second(2))
+        account.recordSuccess(after: .zero, at: second(2))
         let later = account.takesBlame(for: refusal, of: "cem", firstFailedAt: second(1))
         #expect(blames == [false, false, false, false, true] && !later)
     }
 
     @Test func oneBuyerWhoCannotBeRelayedToDoesNotPauseTheOthersAgain() {
         var account = MailAccount(perMinuteMax: nil)
-        let denial = MailFailure(exitCode: 65, output: "server message: 554 Relay access denied")
+        let denial = MailError(exitCode: 65, output: "server message: 554 Relay access denied")
         let first = account.takesBlame(for: denial, of: "ann", firstFailedAt: second(1))
-        account.noteSent(after: .zero, at: second(2))
+        account.recordSuccess(after: .zero, at: second(2))
         let later = account.takesBlame(for: denial, of: "ann", firstFailedAt: second(1))
         #expect(first && !later)
     }
@@ -65,14 +67,14 @@ private func second(_ count: Int64) -> MonotonicTime { .zero + .seconds(count) }
         var account = MailAccount(perMinuteMax: nil)
         _ = account.takesBlame(
             for: .init(cause: .timeout, reason: ""), of: "", firstFailedAt: .zero)
-        account.noteSent(after: .seconds(35), at: second(70))
+        account.recordSuccess(after: .seconds(35), at: second(70))
         #expect(account.timeout == .seconds(60))
     }
 
     @Test(arguments: [
         (
             "recipient address a@b not accepted\nserver message: 550 5.1.1 unknown",
-            MailFailure.Cause.address
+            MailError.Cause.address
         ),
         ("recipient address a@b not accepted\nserver message: 450 try later", .deferred),
         ("recipient address a@b not accepted\nserver message: 554 Relaying denied", .sender),
@@ -82,9 +84,9 @@ private func second(_ count: Int64) -> MonotonicTime { .zero + .seconds(count) }
         ("recipient address a@b not accepted\n550-No Such User\n550 Sender verify failed", .sender),
     ])
     func onlyAFinalRefusalOfTheRecipientBlamesTheAddress(
-        _ output: String, _ cause: MailFailure.Cause
+        _ output: String, _ cause: MailError.Cause
     ) {
-        #expect(MailFailure(exitCode: 65, output: output).cause == cause)
+        #expect(MailError(exitCode: 65, output: output).cause == cause)
     }
 
     @Test(arguments: [
@@ -95,6 +97,6 @@ private func second(_ count: Int64) -> MonotonicTime { .zero + .seconds(count) }
     ])
     func theCheckExcusesOnlyASenderWithoutAMailbox(_ reply: String, _ isExcused: Bool) {
         let output = "recipient address a@b not accepted\nserver message: \(reply)"
-        #expect(MailFailure(exitCode: 65, output: output).mayLackMailbox == isExcused)
+        #expect(MailError(exitCode: 65, output: output).mayLackMailbox == isExcused)
     }
 }

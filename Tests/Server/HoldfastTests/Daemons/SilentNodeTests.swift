@@ -40,7 +40,7 @@ struct SilentNodeTests {
         let failure = try call([silentURL, liveURL]) { client in
             for _ in 1...3 {
                 _ = try client.answerOfAnyNode(
-                    to: .init(method: .put, url: "/a", repetition: .always))
+                    to: .init(method: .put, url: "/a", retryPolicy: .always))
             }
         }
         #expect(failure == nil)
@@ -52,7 +52,7 @@ struct SilentNodeTests {
         let failure = try call([silentURL, liveURL]) { client in
             for _ in 1...2 {
                 _ = try client.answerOfAnyNode(
-                    to: .init(method: .put, url: "/a", repetition: .always))
+                    to: .init(method: .put, url: "/a", retryPolicy: .always))
             }
         }
         let ids = (silent.requests + shell.node.requests).map {
@@ -65,7 +65,7 @@ struct SilentNodeTests {
     @Test func refusalAfterALostAttemptDoesNotClaimThatNothingWasDone() throws {
         shell.node.answer = { _ in .json(.conflict, #"{"detail":"No. Nothing was done."}"#) }
         let failure = try call([silentURL, liveURL]) {
-            _ = try $0.answerOfAnyNode(to: .init(method: .put, url: "/a", repetition: .always))
+            _ = try $0.answerOfAnyNode(to: .init(method: .put, url: "/a", retryPolicy: .always))
         }
         #expect(failure == "No.\nAn attempt got no answer, so the change may have been made.")
     }

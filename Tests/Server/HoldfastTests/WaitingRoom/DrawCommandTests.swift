@@ -162,7 +162,7 @@ private struct Story {
             + #""bfa58c3aaf46aac9020edd55de28c648415ab1079bebdb70a2581b535fe4fdba"}"#
         var check = try DrawCheck(try JSONValue(parsing: Array(draw.utf8)), ticket: "c")
         for byte in Story.list(["a", "b", "c"], suffix: " 2 seats").utf8 { check.take([byte]) }
-        #expect(check.place == 2 && check.number == 3)
+        #expect(check.entryIndex == 2 && check.number == 3)
         #expect(check.findings.map(\.verdict) == [.sound, .sound, .unproven, .sound])
     }
 
@@ -181,6 +181,6 @@ private struct Story {
 }
 
 @Test func beaconCourierKnowsAllOfDrandsRelaysByDefault() throws {
-    let courier = try BeaconCourier(try ParsedArguments([], CommandSyntax()))
+    let courier = try BeaconFetcher(try ParsedArguments([], CommandSyntax()))
     #expect(Set(courier.relays).count == 5)
 }

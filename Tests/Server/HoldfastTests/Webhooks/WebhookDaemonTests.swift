@@ -112,11 +112,11 @@ struct WebhookDaemonTests {
         #expect(try run([]).failure.contains("already uses"))
         try other.save(.after("a"))
         try shell.directory.link("link", to: other.path)
-        #expect(throws: CommandFailure.self) {
+        #expect(throws: CommandError.self) {
             try CursorFile(shell.directory.file("link"), else: .oldest) { $0 }
         }
         let damaged = try shell.directory.write("damaged", "")
-        #expect(throws: CommandFailure.self) { try CursorFile(damaged, else: .oldest) { $0 } }
+        #expect(throws: CommandError.self) { try CursorFile(damaged, else: .oldest) { $0 } }
         withExtendedLifetime(other) { #expect(story == []) }
     }
 }

@@ -28,7 +28,7 @@ struct WebhookRuleTests {
         "", "whsec_", "whsec_c2hvcnQ=", String(secret.dropFirst(6)), "\(secret)!", "\(secret)\nx",
     ])
     func secretFileWithAnythingButSecretsIsRejected(file: String) {
-        let failure = #expect(throws: CommandFailure.self) { try signatures(file) }
+        let failure = #expect(throws: CommandError.self) { try signatures(file) }
         #expect(failure?.reason.contains("MfKQ") == false)
     }
 

@@ -14,7 +14,7 @@ private struct Record {
 
     init() throws {
         entries = Array(
-            ids.map { Hex.encode($0.entry.bytes) + " 2 - - together 0\n" }.joined().utf8)
+            ids.map { Hex.encode($0.publicHash.bytes) + " 2 - - together 0\n" }.joined().utf8)
         let secret = Digest256.zero.bytes
         let text = """
             {"commitment": "\(Hex.encode(SHA256.digest(secret).bytes))", "entries": 2,

@@ -92,7 +92,7 @@ private func hold(for user: String) -> String {
         try client.send([hold(for: "a")])
         stage.iterate { stage.node.submitted.count == 1 }
         stage.answer(0, .unavailable(.noLeader))
-        stage.handlers[0].leads(NodeID(2))
+        stage.handlers[0].leaderDidChange(NodeID(2))
         stage.iterate { stage.node.submitted.count == 2 }
         stage.answer(1, .outcome(.released))
         #expect(client.await(1).map(\.status) == [204])

@@ -42,7 +42,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         handler(of: stage).receiveForwardResponse(response)
         // A second answer is ignored.
         handler(of: stage).receiveForwardResponse(response)
-        handler(of: stage).lost(NodeID(1))
+        handler(of: stage).peerWasLost(NodeID(1))
         let answer = client.await(1)[0]
         #expect(answer.status == 410)
         #expect(answer.requestID == "r0")
@@ -64,11 +64,11 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
     @Test(arguments: HTTPThreads.allCases)
     func losingTheLeaderMakesTheOutcomeUnknown(_ threads: HTTPThreads) throws {
         let (stage, client) = try forwarded(threads)
-        handler(of: stage).lost(NodeID(3))
+        handler(of: stage).peerWasLost(NodeID(3))
         for _ in 0..<5 { stage.iterate() }
         client.receive()
         #expect(client.responses.isEmpty)
-        handler(of: stage).lost(NodeID(1))
+        handler(of: stage).peerWasLost(NodeID(1))
         let answer = client.await(1)[0]
         #expect(answer.status == 504)
         #expect(answer.body?["code"]?.text == "outcome_unknown")
@@ -93,7 +93,7 @@ private let leader = LeaderHint(leader: NodeID(1), term: Term(7))
         let stage = try HandlerStage(.onTwoLoops)
         forward(1, padding: 9_000, to: stage)
         for link in stage.handlers.dropFirst() {
-            for _ in 0..<ForwardRouter.waitingMessagesMax { link.lost(NodeID(1)) }
+            for _ in 0..<ForwardRouter.waitingMessagesMax { link.peerWasLost(NodeID(1)) }
         }
         forward(2, to: stage)
         #expect(stage.node.submitted.map(\.id.handler) == [0, 0])

@@ -137,14 +137,14 @@ final class ScriptedNode: NodeInterface, ForwardingPeers {
     private(set) var submitted: [ClientRequest] = []
     private(set) var forwarded: [(request: ForwardRequest, leader: NodeID)] = []
     private(set) var answered: [(response: ForwardResponse, peer: NodeID)] = []
-    private(set) var backups: [BackupOrder] = []
+    private(set) var backups: [BackupRequest] = []
     private(set) var drained = 0
 
     func submit(_ request: ClientRequest) { submitted.append(request) }
     func forward(_ request: ForwardRequest, to leader: NodeID) {
         forwarded.append((request, leader))
     }
-    func backUp(_ order: BackupOrder) { backups.append(order) }
+    func backUp(_ order: BackupRequest) { backups.append(order) }
     func handlerDrained() { drained += 1 }
     func answer(_ response: ForwardResponse, to peer: NodeID) { answered.append((response, peer)) }
 }

@@ -15,14 +15,14 @@ import Testing
     private mutating func answerHolds(after delays: Int64...) {
         for delay in delays {
             now = now + Milliseconds(60)
-            gate.noteHoldAnswered(after: Milliseconds(delay), at: now)
+            gate.recordHoldAnswered(after: Milliseconds(delay), at: now)
         }
     }
 
     private var isClosed: Bool { gate.isClosed(requests: 1_000, at: now) }
 
     @Test mutating func holdsAreRefusedOnlyWhileTheirDelayLasts() {
-        gate.notePurchase(at: now)
+        gate.recordPurchase(at: now)
         answerHolds(after: 900, 900, 10, 900, 900)
         #expect(!isClosed)
         answerHolds(after: 900)

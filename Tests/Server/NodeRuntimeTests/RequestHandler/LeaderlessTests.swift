@@ -21,7 +21,7 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         try client.send([hold])
         stage.iterate { stage.node.submitted.count == 1 }
         stage.answer(0, .unavailable(.noLeader))
-        for handler in stage.handlers { handler.leads(NodeID(2)) }
+        for handler in stage.handlers { handler.leaderDidChange(NodeID(2)) }
         stage.iterate { stage.node.submitted.count == 2 }
         stage.answer(1, .outcome(.released))
         #expect(client.await(1).map(\.status) == [204])
@@ -35,7 +35,7 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         try client.send([hold])
         stage.iterate { stage.node.submitted.count == 1 }
         for leader in [NodeID(1), NodeID(2)] {
-            for handler in stage.handlers { handler.leads(leader) }
+            for handler in stage.handlers { handler.leaderDidChange(leader) }
             stage.answer(
                 stage.node.submitted.count - 1,
                 .notLeader(LeaderHint(leader: leader, term: Term(3))))
@@ -64,6 +64,6 @@ private let hold = "DELETE /reservations/hold_001g0000000000000000000000006"
         }
         var requests = LeaderlessRequests(since: .zero)
         let request = try PendingRequest.sample(1, startedAt: time(started))
-        #expect(requests.keep(request, led: time(led), at: time(now)) == isKept)
+        #expect(requests.keep(request, leaderSeenAt: time(led), at: time(now)) == isKept)
     }
 }

@@ -36,7 +36,7 @@ import Testing
         stage.iterate { !stage.node.submitted.isEmpty }
         let buyer = try WireClient(stage)
         try buyer.send(["DELETE /reservations/hold_001g0000000000000000000000006"])
-        stage.iterate { stage.node.submitted.contains { $0.operation.precedence == .payment } }
+        stage.iterate { stage.node.submitted.contains { $0.operation.priority == .payment } }
         #expect(stage.node.submitted.count <= 9)
         // The core answers none of the reads, so the others time out.
         #expect(readers[29].await(1).map(\.status) == [503])

@@ -37,7 +37,7 @@ import Testing
         let sizes = [
             small.server.outputBytesTotalMax, small.api.followedBytesMax,
             small.api.documentBytesCachedMax, 10 * small.api.seatMapSeatsCachedMax,
-            small.core.past.cachedBytesMax,
+            small.core.coldOrders.cachedBytesMax,
         ]
         #expect(sizes.reduce(0, +) < 32 << 20)
     }

@@ -7,7 +7,7 @@ import Testing
     @Test func theTimeAdvancesOnlyAsFarAsTheFolderIsComplete() {
         var lag = BackupLag()
         func record(saved: UInt64, applied: UInt64, at time: Int64) -> Int64? {
-            lag.note(LogIndex(saved), present: (LogIndex(applied), WallTime(time)))?.rawValue
+            lag.record(LogIndex(saved), present: (LogIndex(applied), WallTime(time)))?.rawValue
         }
         #expect(record(saved: 0, applied: 10, at: 1) == 1)
         #expect(record(saved: 9, applied: 20, at: 2) == nil)

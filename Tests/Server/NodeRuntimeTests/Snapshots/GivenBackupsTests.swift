@@ -29,7 +29,7 @@ import Testing
             for _ in 0...count { #expect(pipe.send(piece)) }
             for _ in 0..<count { _ = pipe.next() }
         }
-        backups.watch()
+        backups.checkProgress()
     }
 
     @Test func aSlowlyReadBackupGivesWayToANewOne() throws {
@@ -50,7 +50,7 @@ import Testing
     @Test func aBackupKeepsItsSlotWhileThereIsNothingToRead() throws {
         let pipes = try pipes()
         var backups = twoBackups(pipes)
-        for _ in 0..<4 { backups.watch() }
+        for _ in 0..<4 { backups.checkProgress() }
         #expect(!backups.hasSpace)
     }
 }

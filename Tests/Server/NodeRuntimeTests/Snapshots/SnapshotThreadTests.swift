@@ -26,12 +26,12 @@ import Wire
         var backups = AwaitedBackups(wakeup: wakeup)
         let inbox = Mailbox<SnapshotTask>(capacity: 4, wakeup: try Wakeup())
         for number in UInt64(1)...2 {
-            let order = backups.order(RequestID(number))
+            let order = backups.makeRequest(RequestID(number))
             _ = inbox.offer(
                 .backUp(
                     WaitingBackups.Request(
                         order: try #require(order), appliedIndex: .zero, staleness: nil)))
-            _ = inbox.offer(.notCopied(.interrupted))
+            _ = inbox.offer(.copyFailed(.interrupted))
         }
         inbox.close()
         let outbox = Mailbox<NodeMessage>(capacity: 16, wakeup: wakeup)

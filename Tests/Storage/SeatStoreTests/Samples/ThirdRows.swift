@@ -24,9 +24,9 @@ extension RowSample {
             [
                 "past": {
                     $0.terms = OrderTerms()
-                    $0.terms?.past = [
-                        PastMoment(.seatsCancelled([SeatIndex(3)]), at: WallTime(7)),
-                        PastMoment(.handedOver("Zoë"), at: WallTime(8)),
+                    $0.terms?.history = [
+                        OrderHistoryEntry(.seatsCancelled([SeatIndex(3)]), at: WallTime(7)),
+                        OrderHistoryEntry(.handedOver("Zoë"), at: WallTime(8)),
                     ]
                 }
             ]
@@ -45,7 +45,7 @@ extension RowSample {
         )
 
     private static let system = [
-        RowSample("15d7e71 level", shard: .system) { $0.level = .ninth },
+        RowSample("15d7e71 level", shard: .system) { $0.level = .v9 },
         RowSample("15d7e71 former history", shard: .system) {
             $0.formerHistories = [FormerHistory(HistoryID(.max), lastIndex: LogIndex(7))]
         },

@@ -20,7 +20,7 @@ extension RowSample {
         let allotments = others(
             "6a18edf allotment", \.features.allotments.rows,
             AllotmentRow(eventNumber: 1, number: 1, name: "a"),
-            ["then public": { $0.then = .public }])
+            ["then public": { $0.afterClosing = .public }])
         return [shops, german] + events + allotments
             + others(
                 "772d743 event", \.events, event(1, seats: 5),

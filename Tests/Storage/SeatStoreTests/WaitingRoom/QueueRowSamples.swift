@@ -27,7 +27,7 @@ extension RowSample {
             eventNumber: 1, state: .open, ratePerSecond: 50, activeMax: 9, sessionSeconds: 600,
             secret: .zero, lobbyCount: 3, drawnAt: nil, serving: 4, credit: 999,
             creditAt: WallTime(8),
-            terms: QueueTerms(turns: TurnClock(time: WallTime(5), at: WallTime(6)))),
+            terms: QueueTerms(turnClock: TurnClock(time: WallTime(5), at: WallTime(6)))),
         [
             "draw": { $0.terms?.draw = EntryDraw() },
             "rejoin": { $0.allowsRejoin = true }, "no rejoin": { $0.allowsRejoin = false },

@@ -109,7 +109,7 @@ import Testing
         QueueRow(
             eventNumber: event, state: .open, ratePerSecond: 50, activeMax: 0, sessionSeconds: 60,
             secret: nil, lobbyCount: 0, drawnAt: nil, serving: 0, credit: 0, creditAt: .zero,
-            terms: QueueTerms(turns: TurnClock(time: WallTime(5), at: WallTime(9)), draw: draw))
+            terms: QueueTerms(turnClock: TurnClock(time: WallTime(5), at: WallTime(9)), draw: draw))
     }
     var beacon = DrawBeacon(chain: "dice", round: 7)
     let named = row(2, EntryDraw(beacon: beacon))

@@ -27,7 +27,7 @@ final class SoleNode: NodeInterface {
             var configuration = configuration
             let index = inventory.largestAppliedIndex
             configuration.bootstrapIndex = index
-            configuration.past.cachedBytesMax = 0
+            configuration.coldOrders.cachedBytesMax = 0
             shelves = inventory.shards.map { RowTables($0, emptyDigest: 0) }
             let end = LogPosition(term: index > .zero ? Term(1) : .zero, index: index)
             core = NodeCore(
@@ -75,15 +75,17 @@ final class SoleNode: NodeInterface {
         state.deltas += effects.deltas
         state.inputs += effects.writes.map { .durable(DurabilityReport(syncedUpTo: $0.id)) }
         state.inputs += effects.flushMarks.map { .flushed($0) }
-        for delta in effects.deltas where delta.changes.past.count > 0 {
+        for delta in effects.deltas where delta.changes.coldOrders.count > 0 {
             state.shelves[Int(delta.shard.rawValue)].applyDelta(delta)
-            if delta.changes.past.shelves { state.inputs.append(.shelved(delta.shard)) }
+            if delta.changes.coldOrders.addsColdOrders {
+                state.inputs.append(.coldOrdersWritten(delta.shard))
+            }
         }
-        if !effects.pastQueries.isEmpty {
-            let answers = effects.pastQueries.map {
+        if !effects.coldOrderQueries.isEmpty {
+            let answers = effects.coldOrderQueries.map {
                 state.shelves[Int($0.shard.rawValue)].answer($0)
             }
-            state.inputs.append(.past(answers, failed: []))
+            state.inputs.append(.coldOrdersLoaded(answers, failed: []))
         }
         for call in effects.providerCalls {
             let result = state.provider.perform(call, at: loop.now.nanoseconds)
@@ -100,7 +102,7 @@ final class SoleNode: NodeInterface {
         invariantFailure("a node alone sends a request on to \(leader)")
     }
 
-    func backUp(_ order: BackupOrder) { order.refuse(.unavailable) }
+    func backUp(_ order: BackupRequest) { order.refuse(.unavailable) }
 
     func handlerDrained() {}
 }

@@ -9,8 +9,8 @@ enum SeatingPlanProperties {
         do {
             file = try PlanFile(input)
         } catch {
-            try require(!error.faults.isEmpty, "a refusal has a reason")
-            try requireCanBeShown(error.faults.map(\.description))
+            try require(!error.errors.isEmpty, "a refusal has a reason")
+            try requireCanBeShown(error.errors.map(\.description))
             return .refused
         }
         try requireCanBeShown(file.notes)

@@ -73,11 +73,11 @@ enum TextProperties {
         guard let text = String(validating: input, as: UTF8.self) else { return false }
         guard let tag = EntityTag(text) else {
             // Input that is not a tag may be a list of tags.
-            if let other = EntityTag("x") { _ = other.isNamed(ifNoneMatch: [input[...]]) }
+            if let other = EntityTag("x") { _ = other.matches(ifNoneMatch: [input[...]]) }
             return false
         }
         let value = Array("\"other\", \"\(text)\"".utf8)
-        try require(tag.isNamed(ifNoneMatch: [value[...]]), "a tag is found in a list of tags")
+        try require(tag.matches(ifNoneMatch: [value[...]]), "a tag is found in a list of tags")
         return false
     }
 

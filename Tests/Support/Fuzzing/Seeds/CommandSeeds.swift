@@ -128,7 +128,7 @@ enum CommandSeeds {
         .trackPayment(TrackPayment(payment: id(10), reference: "p", actionTimeout: .zero)),
         .settlePayment(SettlePayment(payment: id(10), isPaid: true, reference: "r")),
         .cancelSeats(CancelSeats(order: id(11), seats: seats, refund: id(13))),
-        .observeRefund(ObserveRefund(refund: id(13), reference: "r", word: .failed)),
+        .observeRefund(ObserveRefund(refund: id(13), reference: "r", status: .failed)),
         .expireDue(ExpireDue(limit: 9, feedSeconds: 60)),
     ]
 }

@@ -125,8 +125,8 @@ struct CrowdTests {
         let crowd = joined(8)
         crowd.draw(try draw)
         var options = CrowdOptions()
-        (options.people, options.stay, options.listeners) = (8, 6, 0)
-        options.lookInterval = Milliseconds(20)
+        (options.people, options.stayingCount, options.listeners) = (8, 6, 0)
+        options.pollInterval = Milliseconds(20)
         let line = WaitingLine(
             loop: loop, edges: ClusterNodes([node.address]), crowd: crowd, options: options,
             eventID: "evt_1")
@@ -139,7 +139,7 @@ struct CrowdTests {
                 while let visitor = line.next() { visitors.append(visitor) }
             }
         }
-        iterate { visitors.count == 3 && line.figures.looks > 12 }
+        iterate { visitors.count == 3 && line.figures.pollCount > 12 }
         #expect(Set(visitors.map(\.ticket)) == Set([3, 2, 7].map(ticket)))
         #expect(line.waitingCount == 3 && line.users.count == 3)
         line.leave(visitors[0], with: nil)
@@ -156,7 +156,7 @@ struct CrowdTests {
             "--listeners", "7", "--admit", "30", "--buyers", "9", "--watch", "5", "--small",
         ]).0
         #expect(options.edges == [.ipv4(0x7F00_0001, port: 4)] && options.people == 5_000)
-        #expect(options.joinSeconds == 2 && options.stay == 400 && options.listeners == 7)
+        #expect(options.joinSeconds == 2 && options.stayingCount == 400 && options.listeners == 7)
         #expect(options.admittedPerSecond == 30 && options.sale.buyers == 9)
         #expect(options.sale.stadium == .small && options.watched == [ProcessNumber(5)])
         #expect(throws: BenchError.usage("--stay must not exceed --people, 200")) {

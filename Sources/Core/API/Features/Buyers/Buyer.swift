@@ -19,7 +19,7 @@ final class Buyer: Sendable {
 extension BodyReader {
     /// Visits `user_id`. It is required, unless the request has a token. It then stays empty if it
     /// is omitted.
-    @inline(__always) mutating func user(_ value: inout SharedText) {
+    @inline(__always) mutating func userID(_ value: inout SharedText) {
         guard hasBuyer else { return required("user_id", &value, SharedIDKind()) }
         var named = value.utf8.isEmpty ? nil : value
         nullable("user_id", &named, SharedIDKind())
@@ -88,7 +88,8 @@ extension RouteGroup {
                 guard request.configuration.openSales else {
                     throw Problem(.forbidden, "Sessions require the setting open_sales.")
                 }
-                return .respond(request.incoming.report(.session, Session.token(random), .created))
+                return .respond(
+                    request.incoming.uncachedJSON(.session, Session.token(random), .created))
             }
         ], documents: [.session])
 }

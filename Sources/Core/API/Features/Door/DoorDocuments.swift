@@ -7,7 +7,7 @@ import Primitives
 // admission.
 
 extension Schema {
-    static let ticketCode = Schema.word.such(as: "7G2KQ9XA41MZC8RT5VW0")
+    static let ticketCode = Schema.string.withExample("7G2KQ9XA41MZC8RT5VW0")
 }
 
 extension NamedSchema {
@@ -34,12 +34,13 @@ extension NamedSchema {
             $0.nullable("gate", guest?.checkIn.gate)
         }
         let conflicts = scans?.filter { $0.verdict.refusal != nil } ?? []
-        fields.maybe("admitted", scans.map { $0.count - conflicts.count })
+        fields.optional("admitted", scans.map { $0.count - conflicts.count })
         fields.when(scans != nil) { $0.list("conflicts", conflicts, .scanConflict) }
     }
 
     /// The ticket's holder, with only a name, because the door needs no email address.
-    private static let guest = ResponseBody<String> { name, fields in fields.maybe("name", name) }
+    private static let guest = ResponseBody<String> { name, fields in fields.optional("name", name)
+    }
 
     static let scanConflict = ResponseBody<(code: String, verdict: ScanVerdict)>(
         "AdmissionConflict"
@@ -114,7 +115,7 @@ extension NamedSchema {
         fields.always("event_id", view?.content.event.event)
         fields.always("name", view?.content.event.name.visible)
         fields.always("starts_at", view?.content.event.startsAt)
-        fields.nullable("time_zone", view?.place?.timeZone)
+        fields.nullable("time_zone", view?.venueLocation?.timeZone)
     }
 }
 
@@ -165,6 +166,6 @@ extension Rendering {
         }
         return uncached(
             incoming.endpoint == .searchTickets ? .foundTicketPage : .ticketDigestPage,
-            (tickets, page.next.map(EventOrderCursor.text)))
+            (tickets, page.next.map(OffsetCursor.text)))
     }
 }

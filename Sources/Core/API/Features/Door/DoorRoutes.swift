@@ -10,7 +10,7 @@ extension RouteGroup {
         routes: [
             Route(
                 .admitGuests, .post, "/events/{id}/admissions", for: .door,
-                "Admit a guest, or report those admitted without a network", [.long],
+                "Admit a guest, or report those admitted without a network", [.largeResponse],
                 headers: [.idempotencyKey], body: .json(.scans), answers: [.json(.ok, .admission)],
                 refusals: [.alreadyAdmitted, .ticketCancelled, .eventArchived, .limitExceeded]
             ) { request, _ throws(Problem) in
@@ -34,28 +34,28 @@ extension RouteGroup {
             },
             Route(
                 .readAttendance, .get, "/events/{id}/admissions", for: .door,
-                "Count the guests who are inside", [.read, .long],
+                "Count the guests who are inside", [.read, .largeResponse],
                 answers: [.json(.ok, .attendance)], refusals: [.eventArchived]
             ) { request, _ throws(Problem) in
                 try request.read(
-                    .feature(.door(try request.id(.event), .attendance)), normally: .linearizable)
+                    .feature(.door(try request.id(.event), .attendance)), byDefault: .linearizable)
             },
             Route(
                 .listTickets, .get, "/events/{id}/admissions/list", for: .door,
-                "List the digests of an event's valid tickets", [.read, .long],
+                "List the digests of an event's valid tickets", [.read, .largeResponse],
                 query: [.limit(ticketCounts), .cursor], answers: [.json(.ok, .ticketDigestPage)],
                 refusals: [.eventArchived]
             ) { request, _ throws(Problem) in
                 let query = try request.query()
                 let page = DoorRead.tickets(
-                    fromSeat: try query.cursor(EventOrderCursor.skipped) ?? 0,
+                    fromSeat: try query.cursor(OffsetCursor.skipped) ?? 0,
                     limit: try query.limit(ticketCounts) ?? ticketCounts.upperBound)
                 return try request.read(
-                    .feature(.door(try request.id(.event), page)), query, normally: .linearizable)
+                    .feature(.door(try request.id(.event), page)), query, byDefault: .linearizable)
             },
             Route(
                 .searchTickets, .get, "/events/{id}/admissions/search", for: .door,
-                "Find a guest's tickets by name", [.read, .long],
+                "Find a guest's tickets by name", [.read, .largeResponse],
                 query: [
                     DescribedParameter(
                         "q", .text(bytesMin: 0, bytesMax: QueryParameters.searchBytesMax)), .cursor,
@@ -68,12 +68,12 @@ extension RouteGroup {
                 }
                 let query = try request.query()
                 let search = try query.search()
-                let skipped = try query.cursor(EventOrderCursor.skipped) ?? 0
+                let skipped = try query.cursor(OffsetCursor.skipped) ?? 0
                 // A text without words finds nobody, so all results are skipped.
                 let page = DoorRead.search(
                     OrderSearch(search.text), skipped: search.words.isEmpty ? .max : skipped)
                 return try request.read(
-                    .feature(.door(try request.id(.event), page)), query, normally: .linearizable)
+                    .feature(.door(try request.id(.event), page)), query, byDefault: .linearizable)
             },
             Route(
                 .readTicketEvent, .get, "/events/{id}/admissions/{code}",
@@ -83,7 +83,7 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in
                 let (event, code) = try request.incoming.eventAndName()
                 return try request.read(
-                    .feature(.door(event, .event(ofCode: code.asCode))), normally: .linearizable)
+                    .feature(.door(event, .event(ofCode: code.asCode))), byDefault: .linearizable)
             },
         ],
         documents: [

@@ -98,9 +98,9 @@ private struct ShapeFields: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("points", &points, PointsKind(counts: Self.pointCounts))
-        fields.nullable("text", &text, .word)
-        fields.nullable("color", &color, .text(.word.such(as: "#cdd3df")))
-        fields.nullable("section", &section, .word)
+        fields.nullable("text", &text, .string)
+        fields.nullable("color", &color, .text(.string.withExample("#cdd3df")))
+        fields.nullable("section", &section, .string)
     }
 
     func check(as field: String) throws(Problem) {
@@ -151,8 +151,8 @@ private struct PointKind: FieldKind {
         let point = try body.json.value()
         let isValid = point[2] == nil && point[0]?.coordinate != nil && point[1]?.coordinate != nil
         // Finding the path reads the body again, so only the first invalid point does it.
-        if !isValid, body.fault == nil {
-            body.note(
+        if !isValid, body.firstProblem == nil {
+            body.reject(
                 .unprocessable(body.json.path, "must be two numbers from -1000000 to 1000000"))
         }
         return point

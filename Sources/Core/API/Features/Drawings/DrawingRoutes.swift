@@ -9,8 +9,8 @@ extension RouteGroup {
         routes: [
             Route(
                 .setDrawing, .put, "/venues/{id}/drawing", [.id(VenueID.self)], for: .organizer,
-                "Replace a venue's drawing", [.long, .tagged],
-                headers: [DescribedParameter("If-Match", .word)], body: .json(.drawing),
+                "Replace a venue's drawing", [.largeResponse, .hasETag],
+                headers: [DescribedParameter("If-Match", .string)], body: .json(.drawing),
                 answers: [.json(.ok, .drawing)],
                 refusals: [.revisionMismatch, .limitExceeded, .idempotencyInProgress]
             ) { request, _ throws(Problem) in
@@ -23,7 +23,7 @@ extension RouteGroup {
             Route(
                 .readDrawing, .get, "/venues/{id}/drawing", [.id(VenueID.self)], for: .buyer,
                 also: [.otherEvents, .openReads], "Read where a venue's seats are",
-                [.read, .long, .tagged],
+                [.read, .largeResponse, .hasETag],
                 answers: [.json(.ok, .drawing)]
             ) { request, _ throws(Problem) in
                 try request.read(.feature(.drawing(try request.id(.venue))))

@@ -51,7 +51,7 @@ private struct BeaconFields: RequestBody {
 private struct BeaconValueKind: FieldKind {
     var schema: Schema {
         Schema("string").with("pattern", .string("^[0-9A-Fa-f]{64}$"))
-            .such(as: "9f02c1d5e8a34b7690fe12ab34cd56ef7890a1b2c3d4e5f60718293a4b5c6d7e")
+            .withExample("9f02c1d5e8a34b7690fe12ab34cd56ef7890a1b2c3d4e5f60718293a4b5c6d7e")
     }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> Digest256 {
@@ -59,7 +59,7 @@ private struct BeaconValueKind: FieldKind {
         if let value = Hex.decode(text.lowercased().utf8).flatMap({ Digest256($0) }) {
             return value
         }
-        body.note(.invalid("beacon.value", "must be 64 hexadecimal digits"))
+        body.reject(.invalid("beacon.value", "must be 64 hexadecimal digits"))
         return .zero
     }
 }

@@ -23,11 +23,11 @@ extension RouteGroup {
 extension NamedSchema {
     static let draw = ResponseBody<DrawView>("Draw") { draw, fields in
         fields.always("commitment", draw?.commitment)
-        fields.maybe("secret", draw?.secret)
-        fields.maybe("beacon", draw?.beacon, .beacon)
-        fields.maybe("entries", draw?.entries?.count)
-        fields.maybe("entries_digest", draw?.entries?.digest)
-        fields.maybe("closed_at", draw?.entries?.closedAt)
+        fields.optional("secret", draw?.secret)
+        fields.optional("beacon", draw?.beacon, .beacon)
+        fields.optional("entries", draw?.entries?.count)
+        fields.optional("entries_digest", draw?.entries?.digest)
+        fields.optional("closed_at", draw?.entries?.closedAt)
         fields.when(draw?.entries != nil && draw?.secret != nil) {
             let source = draw?.beacon?.value == nil ? "secret" : "beacon"
             $0.always("rests_on", source, as: .oneOf(["beacon", "secret"]))
@@ -37,7 +37,7 @@ extension NamedSchema {
     static let beacon = ResponseBody<DrawBeacon>("Beacon") { beacon, fields in
         fields.always("chain", beacon?.chain, as: .text())
         fields.always("round", beacon?.round, as: .integer(1...Int64.max))
-        fields.maybe("value", beacon?.value)
+        fields.optional("value", beacon?.value)
     }
 }
 
@@ -51,7 +51,7 @@ extension Incoming {
     }
 }
 
-extension DrawFault {
+extension DrawError {
     fileprivate var problem: Problem {
         switch self {
         case .drawFixed:

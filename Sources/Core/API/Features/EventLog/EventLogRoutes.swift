@@ -10,28 +10,28 @@ extension RouteGroup {
         routes: [
             Route(
                 .readEventLog, .get, "/events/{id}/log", for: .organizer,
-                "Read who changed an event and its orders", [.read, .long],
+                "Read who changed an event and its orders", [.read, .largeResponse],
                 query: [.limit(QueryParameters.orderCounts), .cursor],
                 answers: [.json(.ok, .logPage)]
             ) { request, _ throws(Problem) in
                 let query = try request.query()
                 let page = FeatureRead.eventLog(
-                    try request.id(.event), after: try query.cursor(CursorForm.logEntry) ?? 0,
+                    try request.id(.event), after: try query.cursor(CursorFormat.logEntry) ?? 0,
                     limit: try query.limit(QueryParameters.orderCounts) ?? 100)
-                return try request.read(.feature(page), query, normally: .linearizable)
+                return try request.read(.feature(page), query, byDefault: .linearizable)
             }
         ],
         documents: [.logEntry, .logPage],
         response: { answer, rendering in
             guard case .feature(.eventLog(let page)) = answer else { return nil }
             let last = page.hasMore ? page.rows.last : nil
-            let next = last.map { row in CursorForm.log.text { $0.u64(row.number) } }
+            let next = last.map { row in CursorFormat.log.text { $0.u64(row.number) } }
             return rendering.uncached(.logPage, (page.rows.map { ($0, page.layout) }, next))
         })
 }
 
-extension CursorForm {
-    fileprivate static let log = CursorForm(number: 11)
+extension CursorFormat {
+    fileprivate static let log = CursorFormat(number: 11)
 
     fileprivate static func logEntry(_ text: String) -> UInt64? {
         log.position(text) { reader throws(ByteReaderError) in try reader.u64() }
@@ -61,16 +61,16 @@ extension NamedSchema {
         fields.always("type", row?.action.rawValue, as: .oneOf(LoggedAction.self))
         fields.nullable("key_name", key?.name)
         fields.nullable("organization", key?.organization)
-        fields.maybe(
+        fields.optional(
             "changes", changes.map(JSONValue.object),
             as: .map(to: .any))
-        fields.maybe("order_id", row?.order)
-        fields.maybe("seat_ids", row?.seats == [] ? nil : SeatNames(row?.seats, layout))
-        fields.maybe("user_id", user)
-        fields.maybe("moved_to", successor, as: .id(OrderID.self))
-        fields.maybe("refund_id", refund, as: .id(RefundID.self))
-        fields.maybe("payment_id", payment, as: .id(PaymentID.self))
-        fields.maybe("amount", amount.map { Int64($0) ?? 0 })
+        fields.optional("order_id", row?.order)
+        fields.optional("seat_ids", row?.seats == [] ? nil : SeatNames(row?.seats, layout))
+        fields.optional("user_id", user)
+        fields.optional("moved_to", successor, as: .id(OrderID.self))
+        fields.optional("refund_id", refund, as: .id(RefundID.self))
+        fields.optional("payment_id", payment, as: .id(PaymentID.self))
+        fields.optional("amount", amount.map { Int64($0) ?? 0 })
     }
 
     fileprivate static let logPage = logEntry.page("LogPage")

@@ -6,7 +6,7 @@ import Primitives
 /// fields, and collects those with a name as JSON. So a field that is added to a command is shown
 /// without a change here.
 struct LoggedFields: CommandVisitor {
-    typealias Fault = Never
+    typealias Failure = Never
 
     private(set) var members: [JSONValue.Member] = []
     private let layout: Layout
@@ -44,7 +44,7 @@ struct LoggedFields: CommandVisitor {
         }
         guard let index = members.firstIndex(where: { $0.key == "paused" }) else { return }
         let status: EventStatus = members[index].value == .boolean(true) ? .paused : .onSale
-        members[index] = JSONValue.Member("status", .string(status.word))
+        members[index] = JSONValue.Member("status", .string(status.apiName))
     }
 
     private mutating func add(_ name: StaticString, _ value: JSONValue) {
@@ -76,8 +76,9 @@ struct LoggedFields: CommandVisitor {
         add(name, .array(value.map { .string(layout.seatName($0)) }))
     }
 
-    mutating func word<Word: RawRepresentable<UInt8>>(_ name: StaticString, _ value: inout Word) {
-        add(name, .string((value as? EventStatus)?.word ?? "\(value)"))
+    mutating func enumCase<Word: RawRepresentable<UInt8>>(_ name: StaticString, _ value: inout Word)
+    {
+        add(name, .string((value as? EventStatus)?.apiName ?? "\(value)"))
     }
 
     mutating func optional<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {

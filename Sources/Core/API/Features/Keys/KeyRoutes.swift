@@ -17,15 +17,15 @@ extension RouteGroup {
                 return .write(.keys(.issue(key)))
             },
             Route(
-                .listKeys, .get, "/keys", for: .admin, "List API keys", [.read, .long],
+                .listKeys, .get, "/keys", for: .admin, "List API keys", [.read, .largeResponse],
                 query: [.limit(QueryParameters.orderCounts), .cursor],
                 answers: [.json(.ok, .keyPage)]
             ) { request, _ throws(Problem) in
                 let query = try request.query()
                 let page = KeyRead.list(
-                    after: try query.cursor { CursorForm.keys.place($0) },
+                    after: try query.cursor { CursorFormat.keys.timeAndID($0) },
                     limit: try query.limit(QueryParameters.orderCounts) ?? 1_000)
-                return try request.read(.feature(.keys(page)), query, normally: .linearizable)
+                return try request.read(.feature(.keys(page)), query, byDefault: .linearizable)
             },
             Route(
                 .revokeKey, .delete, "/keys/{id}", [.id(KeyID.self)], for: .admin,
@@ -51,15 +51,15 @@ extension RouteGroup {
             case .outcome(.feature(.key(let key))): return rendering.issued(key)
             case .feature(.keys(let keys, let hasMore)):
                 let last = hasMore ? keys.last?.position : nil
-                let next = last.map { CursorForm.keys.text($0.time, $0.id) }
+                let next = last.map { CursorFormat.keys.text($0.time, $0.id) }
                 return rendering.uncached(.keyPage, (keys.map { rendering.shown($0) }, next))
             default: return nil
             }
         })
 }
 
-extension CursorForm {
-    fileprivate static let keys = CursorForm(number: 10)
+extension CursorFormat {
+    fileprivate static let keys = CursorFormat(number: 10)
 }
 
 /// `POST /keys`
@@ -91,7 +91,7 @@ private struct KeyBody: RequestBody {
     /// Remembers an unknown field that looks like a restriction, so that `check` rejects it. If it
     /// were ignored, the key would allow more than its creator thinks, and what is done or read
     /// with the key can't be undone.
-    mutating func notice(_ field: IgnoredField) throws(JSONError) {
+    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
         guard
             FieldName(field.name).has(anyOf: Self.restrictionWords)
                 || similarName(to: field.name, among: ["organization", "expires_at"]) != nil,
@@ -168,7 +168,7 @@ extension NamedSchema {
         fields.always("created_at", key?.row.createdAt)
         fields.always("created_by", key?.row.content.issuer)
         fields.when(key?.row.content.isForRepair) { $0.always("repair", true) }
-        fields.maybe("key", key?.secret)
+        fields.optional("key", key?.secret)
     }
 
     fileprivate static let keyPage = key.page("KeyPage")

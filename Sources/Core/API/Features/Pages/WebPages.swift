@@ -134,7 +134,7 @@ package struct WebPages: Sendable {
             return incoming.problemResponse(Problem(.notFound, "There is nothing at this path."))
         }
         let isUnchanged =
-            page.tag?.isNamed(ifNoneMatch: incoming.head.fields.values("if-none-match")) ?? false
+            page.tag?.matches(ifNoneMatch: incoming.head.fields.values("if-none-match")) ?? false
         return incoming.response(isUnchanged ? .notModified : .ok, isUnchanged ? [] : page.bytes) {
             headers in
             if !isUnchanged { headers.add("Content-Type", page.type) }
@@ -235,24 +235,24 @@ extension RouteGroup {
         routes: [
             Route(
                 .readBuyerPage, .get, "/", for: .open, "Load the page for buyers",
-                [.long, .tagged], answers: [.other("text/html")]
+                [.largeResponse, .hasETag], answers: [.other("text/html")]
             ) { _, _ in .page },
             Route(
                 .readOperatorPage, .get, "/operate", for: .open, "Load the page for operators",
-                [.tagged], answers: [.other("text/html")]
+                [.hasETag], answers: [.other("text/html")]
             ) { _, _ in .page },
             Route(
                 .readOrganizerPage, .get, "/organize", for: .open, "Load the page for organizers",
-                [.tagged], answers: [.other("text/html")]
+                [.hasETag], answers: [.other("text/html")]
             ) { _, _ in .page },
             Route(
                 .readDoorPage, .get, "/door", for: .open, "Load the page that scans tickets",
-                [.tagged], answers: [.other("text/html")]
+                [.hasETag], answers: [.other("text/html")]
             ) { _, _ in .page },
             Route(
                 .readPageFile, .get, "/pages/{folder}/{file}",
-                [.text().such(as: "buyer"), .text().such(as: "app.js")], for: .open,
-                "Load a part of these pages", [.long, .tagged],
+                [.text().withExample("buyer"), .text().withExample("app.js")], for: .open,
+                "Load a part of these pages", [.largeResponse, .hasETag],
                 answers: [.other("text/javascript").or("text/css")]
             ) { _, _ in .page },
             // The posted body is ignored: the buyer's page remembers its purchase, and the provider

@@ -20,7 +20,7 @@ extension RouteGroup {
             },
             Route(
                 .readShop, .get, "/shop", for: .buyer, also: [.otherEvents, .openReads],
-                "Read the seller's name, terms and contact", [.read, .tagged],
+                "Read the seller's name, terms and contact", [.read, .hasETag],
                 query: [DescribedParameter("event_id", .id(EventID.self))],
                 answers: [.json(.ok, .shop)], refusals: [.notFound]
             ) { request, _ throws(Problem) in
@@ -64,7 +64,9 @@ private struct ShopBody: RequestBody {
         fields.nullable("logo_url", &shop.logoURL, .link)
         fields.nullable("color", &shop.color, .color)
         fields.nullable("email_required", &requiresEmail, .flag)
-        fields.added { $0.settable("language", &language, LanguageKind(name: "language")) }
+        fields.ignoringIfInvalid {
+            $0.removable("language", &language, LanguageKind(name: "language"))
+        }
     }
 }
 
@@ -85,6 +87,6 @@ extension NamedSchema {
         fields.nullable("logo_url", shop?.logoURL)
         fields.nullable("color", shop?.color)
         fields.always("email_required", shop?.requiresEmail)
-        fields.maybe("language", shop?.language)
+        fields.optional("language", shop?.language)
     }
 }

@@ -8,12 +8,12 @@ struct ShownText: FieldKind {
     let rule: String
     let example: String
     let isValid: @Sendable (String) -> Bool
-    var schema: Schema { .text(bytesMax: bytesMax).such(as: example) }
+    var schema: Schema { .text(bytesMax: bytesMax).withExample(example) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
         let text = try body.json.string()
-        if body.fault == nil, !(1...bytesMax ~= text.utf8.count && isValid(text)) {
-            body.note(.invalid(body.json.path, rule))
+        if body.firstProblem == nil, !(1...bytesMax ~= text.utf8.count && isValid(text)) {
+            body.reject(.invalid(body.json.path, rule))
         }
         return text
     }

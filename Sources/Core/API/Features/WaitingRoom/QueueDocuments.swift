@@ -9,7 +9,7 @@ import Primitives
 extension NamedSchema {
     static let queue = ResponseBody<(view: QueueView, hasSettings: Bool)>("Queue") {
         queue, fields in
-        fields.include(queue?.view, .queueNews)
+        fields.include(queue?.view, .queueStatus)
         fields.list("prices", queue?.view.prices, .priceCount)
         fields.when(queue?.hasSettings) {
             $0.nullable("active_max", queue?.view.activeMax == 0 ? nil : queue?.view.activeMax)
@@ -20,14 +20,14 @@ extension NamedSchema {
 
     /// The waiting room's status in an event's stream. It leaves out the prices, because streams
     /// repeat it several times a second.
-    static let queueNews = ResponseBody<QueueView> { queue, fields in
-        fields.always("state", queue?.word, as: .oneOf(queueStates))
+    static let queueStatus = ResponseBody<QueueView> { queue, fields in
+        fields.always("state", queue?.apiState, as: .oneOf(queueStates))
         fields.always("serving", queue?.serving)
         fields.always("joined", queue?.joined)
         fields.always("rate_per_second", queue?.ratePerSecond)
         fields.always("remaining", queue?.remaining)
         fields.always("rejoin", queue?.allowsRejoin)
-        fields.maybe("draw", queue?.draw, .draw)
+        fields.optional("draw", queue?.draw, .draw)
     }
 
     static let priceCount = ResponseBody<PriceCount>("PriceCount") { price, fields in
@@ -53,7 +53,7 @@ extension NamedSchema {
         fields.nullable("ahead", ahead)
         fields.nullable("wait_seconds", seconds, as: .list(of: .count, 2...2))
         fields.nullable("admitted_until", until)
-        fields.always("queue_state", ticket?.queue.word, as: .oneOf(queueStates))
+        fields.always("queue_state", ticket?.queue.apiState, as: .oneOf(queueStates))
     }
 
     private static let queueStates = ["open", "paused", "off", "sold_out"]
@@ -87,7 +87,7 @@ extension Rendering {
 extension QueueView {
     /// The state in the API. An open or paused room shows `sold_out` if there is nothing left to
     /// wait for.
-    var word: String {
+    var apiState: String {
         switch state {
         case .off: "off"
         case .open, .paused: isSoldOut ? "sold_out" : state == .open ? "open" : "paused"

@@ -19,11 +19,11 @@ struct QueueSettings: RequestBody {
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("state", &state, .state)
         fields.optional("rate_per_second", &ratePerSecond, IntegerKind(SetQueue.ratesPerSecond))
-        fields.settable(
+        fields.removable(
             "active_max", &activeMax, IntegerKind(1...SetQueue.activeCounts.upperBound))
         fields.optional("session_seconds", &sessionSeconds, IntegerKind(SetQueue.sessionLengths))
         fields.optional("draw", &hasDraw, .flag)
-        fields.added {
+        fields.ignoringIfInvalid {
             $0.optional("rejoin", &allowsRejoin, .flag)
             beacon.visit(&$0)
         }

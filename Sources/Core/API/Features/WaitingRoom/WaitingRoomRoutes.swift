@@ -10,7 +10,8 @@ extension RouteGroup {
         routes: [
             Route(
                 .setQueue, .put, "/events/{id}/queue", for: .organizerOrOperator,
-                "Open, pause or close a waiting room", [.long], body: .json(.queueSettings),
+                "Open, pause or close a waiting room", [.largeResponse],
+                body: .json(.queueSettings),
                 answers: [.json(.ok, .queue)], refusals: [.eventArchived]
             ) { request, random throws(Problem) in
                 let event: EventID = try request.id(.event)
@@ -20,7 +21,8 @@ extension RouteGroup {
             },
             Route(
                 .readQueue, .get, "/events/{id}/queue", for: .open, also: .otherEvents,
-                limit: .queue, "Read a waiting room's status", [.read, .long, .forBuyersPages],
+                limit: .queue, "Read a waiting room's status",
+                [.read, .largeResponse, .forBuyersPages],
                 answers: [.json(.ok, .queue)]
             ) { request, _ throws(Problem) in
                 try request.read(.queue(try request.id(.event)))
@@ -47,7 +49,7 @@ extension RouteGroup {
             },
             Route(
                 .listDrawEntries, .get, "/events/{id}/queue/entries", for: .open,
-                also: .otherEvents, limit: .queue, "List the entries in a draw", [.long],
+                also: .otherEvents, limit: .queue, "List the entries in a draw", [.largeResponse],
                 answers: [.other("text/plain")],
                 refusals: [.eventArchived, .notOnSale]
             ) { request, _ throws(Problem) in
@@ -75,13 +77,13 @@ extension RouteGroup {
             case .ticket(let ticket, let replay): rendering.ticket(ticket, replay)
             }
         },
-        news: { before, now in
+        streamMessages: { before, now in
             let position = now.features.queue.map(QueuePosition.init)
             guard before == nil || before?.features.queue.map(QueuePosition.init) != position else {
                 return nil
             }
             guard let queue = now.features.queue else { return [] }
-            let data = [UInt8].json(.queueNews, queue)
+            let data = [UInt8].json(.queueStatus, queue)
             return Array("event: queue\ndata: ".utf8) + data + [0x0A, 0x0A]
         })
 }
@@ -94,7 +96,7 @@ private struct QueuePosition: Equatable {
     let isDrawn: Bool
 
     init(_ queue: QueueView) {
-        state = queue.word
+        state = queue.apiState
         serving = queue.serving
         isDrawn = queue.draw?.secret != nil
     }
@@ -102,7 +104,7 @@ private struct QueuePosition: Equatable {
 
 // MARK: refusals
 
-extension AdmissionFault {
+extension AdmissionError {
     fileprivate var message: String {
         switch self {
         case .noTicket:
@@ -119,7 +121,7 @@ extension Problem {
     fileprivate static let noTicket = Problem(.notFound, "There is no ticket with this id.")
 }
 
-extension QueueFault {
+extension QueueError {
     fileprivate var problem: Problem {
         switch self {
         case .outOfRange: Problem(.invalidField, "A setting of the waiting room is out of range.")

@@ -51,11 +51,11 @@ struct WishBody: RequestBody {
     init(seatsMax: Int) { pick = PickBody(seatsMax: seatsMax) }
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        fields.user(&_user)
+        fields.userID(&_user)
         let blank = PickBody(seatsMax: pick.seatsMax)
         fields.required("pick", &pick, .object(blank, .pick))
         fields.nullable("valid_until", &validUntil, .time)
-        fields.added { annotations.visitHolder(&$0) }
+        fields.ignoringIfInvalid { annotations.visitHolder(&$0) }
     }
 
     func check() throws(Problem) {
@@ -66,7 +66,7 @@ struct WishBody: RequestBody {
 
     func command(at event: EventID, bits: UInt128) -> MakeWish {
         var wish = MakeWish(
-            event: event, user: user, pick: pick.pick, validUntil: validUntil, bits: bits)
+            event: event, user: user, pick: pick.pick, validUntil: validUntil, randomBits: bits)
         wish.sectionNames = pick.sections ?? []
         wish.holder = annotations.additions?.holder
         return wish

@@ -14,9 +14,9 @@ extension NamedSchema {
         fields.always("offer_seconds", list?.offerSeconds)
         fields.always("wishes", list?.count)
         fields.always("waiting", list?.waitingCount)
-        fields.maybe("draw", list?.draw, .draw)
-        fields.maybe("hall_digest", list?.hallDigest)
-        fields.maybe("ballot", list?.ballot, .ballotProgress)
+        fields.optional("draw", list?.draw, .draw)
+        fields.optional("hall_digest", list?.hallDigest)
+        fields.optional("ballot", list?.ballot, .ballotProgress)
     }
 
     static let ballotProgress = ResponseBody<WishListView.Progress>("BallotProgress") {
@@ -40,14 +40,14 @@ extension NamedSchema {
         fields.always("pick", wish, .wishedPick)
         fields.nullable("valid_until", wish?.validUntil)
         fields.always("state", state, as: .oneOf(["waiting", "offered", "served", "over"]))
-        fields.maybe("hold_id", offer?.hold)
-        fields.maybe("seat_ids", SeatNames(offer?.seats, wish?.event.layout))
-        fields.maybe("expires_at", order == nil ? offer?.expiresAt : nil)
-        fields.maybe("order_id", order)
-        fields.maybe("reason", ending?.rawValue, as: .oneOf(WishView.Ending.self))
+        fields.optional("hold_id", offer?.hold)
+        fields.optional("seat_ids", SeatNames(offer?.seats, wish?.event.layout))
+        fields.optional("expires_at", order == nil ? offer?.expiresAt : nil)
+        fields.optional("order_id", order)
+        fields.optional("reason", ending?.rawValue, as: .oneOf(WishView.Ending.self))
         fields.nullable("position", position)
         fields.nullable("number", wish?.number)
-        fields.maybe("holder", wish?.holder, .shownHolder)
+        fields.optional("holder", wish?.holder, .shownHolder)
     }
 
     static let wishPage = wish.page("WishPage")
@@ -56,10 +56,10 @@ extension NamedSchema {
         let (pick, all) = (wish?.pick, wish?.event.layout.sections ?? [])
         let sections = pick?.sections.map { all[Int($0)].id }
         fields.always("quantity", pick?.quantity)
-        fields.maybe("sections", sections == [] ? nil : sections)
-        fields.maybe("price_max", pick?.priceMax)
+        fields.optional("sections", sections == [] ? nil : sections)
+        fields.optional("price_max", pick?.priceMax)
         fields.always("together", pick?.isTogether)
-        fields.maybe("accessible", pick?.accessibleCount)
+        fields.optional("accessible", pick?.accessibleCount)
         if pick?.accessibleCount == nil { fields.ifTrue("accessible", pick?.isAccessible) }
     }
 
@@ -71,7 +71,7 @@ extension NamedSchema {
         fields.always("hold_id", change?.offer.hold)
         fields.always("seat_ids", SeatNames(change?.offer.seats, layout))
         fields.always("expires_at", change?.offer.expiresAt)
-        fields.maybe("holder", change?.holder, .shownHolder)
+        fields.optional("holder", change?.holder, .shownHolder)
     }
 
     /// The free seats and the prices when a ballot's lobby closed, so that anybody can recompute

@@ -56,20 +56,21 @@ extension RouteGroup {
             },
             publicRead(
                 .listBallotEntries, "/events/{id}/wishes/entries", "List the entries in a ballot",
-                .lines(.entries, from: 0), [.long], .other("text/plain")),
+                .lines(.entries, from: 0), [.largeResponse], .other("text/plain")),
             publicRead(
                 .listBallotResults, "/events/{id}/wishes/results", "List the results of a ballot",
-                .lines(.results, from: 0), [.long], .other("text/plain")),
+                .lines(.results, from: 0), [.largeResponse], .other("text/plain")),
             publicRead(
                 .readBallotHall, "/events/{id}/wishes/hall", "Read what a ballot had to give",
                 .hall,
-                [.read, .long], .json(.ok, .ballotHall)),
+                [.read, .largeResponse], .json(.ok, .ballotHall)),
             Route(
                 .listOpenWishes, .get, "/events/{id}/wishes/open", for: .organizer,
-                "List the wishes that wait or have an offer", [.read, .long], query: [.cursor],
+                "List the wishes that wait or have an offer", [.read, .largeResponse],
+                query: [.cursor],
                 answers: [.json(.ok, .wishPage)], refusals: [.eventArchived]
             ) { request, _ throws(Problem) in
-                let skipped = try request.query().cursor(EventOrderCursor.skipped) ?? 0
+                let skipped = try request.query().cursor(OffsetCursor.skipped) ?? 0
                 let event: EventID = try request.id(.event)
                 return try request.read(.feature(.wishes(event, .openWishes(skipped: skipped))))
             },
@@ -88,7 +89,7 @@ extension RouteGroup {
                 rendering.wish(wish, replay)
             case .feature(.ballotHall(let hall)): rendering.uncached(.ballotHall, hall)
             case .feature(.openWishes(let wishes, let next)):
-                rendering.uncached(.wishPage, (wishes, next.map(EventOrderCursor.text)))
+                rendering.uncached(.wishPage, (wishes, next.map(OffsetCursor.text)))
             default: nil
             }
         })

@@ -10,10 +10,10 @@ struct BodyReader {
     var json: JSONReader
     /// The problem with the first value that has the right JSON type but isn't allowed. It is
     /// reported only if the whole body can be read, because syntax and type errors come first.
-    private(set) var fault: Problem?
+    private(set) var firstProblem: Problem?
     /// Like `firstProblem`, but it rejects the request even inside `ignoringIfInvalid`, because
     /// ignoring the value would do harm.
-    var harm: Problem?
+    var unignorableProblem: Problem?
     var ignored: IgnoredFields
     /// Whether an unknown name that resembles a known one is an error.
     private var refusesMisspellings: Bool
@@ -115,7 +115,9 @@ struct BodyReader {
     ) throws(JSONError) {
         let name = key.text
         let field = IgnoredField(
-            name: name, misfit: progress.isInvalid ? ignored.misfit(name) : nil, reader: json)
+            name: name,
+            invalidValueProblem: progress.isInvalid ? ignored.invalidValueProblem(name) : nil,
+            reader: json)
         if progress.isInvalid {
             progress.isInvalid = false
             try json.skipValue()
@@ -126,7 +128,7 @@ struct BodyReader {
             try json.skipValue(of: key, besides: isInAnswer ? [] : names.spellChecked)
             ignored.addUnknown(name, of: Body.self, known: names.all)
         }
-        try body.notice(field)
+        try body.inspectIgnored(field)
     }
 
     private mutating func names(of body: inout some RequestBody) -> KnownNames {
@@ -145,7 +147,7 @@ struct BodyReader {
     }
 
     /// Rejects the value that was read last. Reading continues, and only the first problem is kept.
-    mutating func note(_ problem: Problem) { fault = fault ?? problem }
+    mutating func reject(_ problem: Problem) { firstProblem = firstProblem ?? problem }
 
     // MARK: fields
 
@@ -167,7 +169,7 @@ struct BodyReader {
     @inline(__always) mutating func optional<Kind: FieldKind>(
         _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind
     ) {
-        if described != nil { return describe(name, kind(), as: Schema.Field.maybe) }
+        if described != nil { return describe(name, kind(), as: Schema.Field.optional) }
         guard progress.claims(name) else { return }
         if let new = read(kind(), isFirst: value == nil) { value = new }
     }
@@ -176,7 +178,7 @@ struct BodyReader {
     @inline(__always) mutating func nullable<Kind: FieldKind>(
         _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind
     ) {
-        if described != nil { return describe(name, kind()) { .maybe($0, $1.orNull) } }
+        if described != nil { return describe(name, kind()) { .optional($0, $1.orNull) } }
         guard progress.claims(name), !takesNull() else { return }
         if let new = read(kind(), isFirst: value == nil) { value = new }
     }
@@ -184,7 +186,7 @@ struct BodyReader {
     /// Visits optional fields whose invalid values are ignored with a warning. Use it for every
     /// field that is added to a released route, because a shop may already send a field of its own
     /// under that name, and its requests must keep working.
-    @inline(__always) mutating func added(_ visit: (inout Self) -> Void) {
+    @inline(__always) mutating func ignoringIfInvalid(_ visit: (inout Self) -> Void) {
         progress.isLenient = true
         visit(&self)
         progress.isLenient = false
@@ -211,13 +213,13 @@ struct BodyReader {
     /// then skipped like the value of an unknown field.
     private mutating func readIfValid<Kind: FieldKind>(_ kind: Kind) -> Kind.Value? {
         let name = progress.key?.text ?? ""
-        if ignored.misfit(name) == nil {
+        if ignored.invalidValueProblem(name) == nil {
             var trial = self
-            (trial.fault, trial.refusesMisspellings) = (nil, false)
-            defer { harm = trial.harm }
+            (trial.firstProblem, trial.refusesMisspellings) = (nil, false)
+            defer { unignorableProblem = trial.unignorableProblem }
             do {
                 let value = try kind.read(&trial)
-                guard let problem = trial.fault else {
+                guard let problem = trial.firstProblem else {
                     (json, ignored, hasValue) = (trial.json, trial.ignored, true)
                     return value
                 }

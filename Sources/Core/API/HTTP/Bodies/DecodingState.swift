@@ -11,7 +11,7 @@ package import NodeCore
 /// For example, `POST /orders/{id}/cancel` arrives with the unknown field `"amount": 500`. The
 /// first decoding only reads the order. The second finds the order in `lookup`, sees that it costs
 /// 9000, and rejects the request, because ignoring the field would refund too much.
-struct BodyNotes: Sendable {
+struct DecodingState: Sendable {
     /// The read of an order or hold that the decoder needs before it can ignore a field.
     enum Lookup {
         case unneeded
@@ -33,8 +33,8 @@ struct BodyNotes: Sendable {
 extension Request {
     /// Asks the core for an order or a hold. When it arrives, the request is decoded again, and
     /// finds the result in `decoding.lookup`.
-    mutating func lookUp(_ read: ReadOperation) -> Decision {
-        incoming.notes.lookup = .awaited
+    mutating func readThenDecodeAgain(_ read: ReadOperation) -> Decision {
+        incoming.decoding.lookup = .awaited
         return .submit(.read(read, .linearizable))
     }
 }
@@ -45,27 +45,30 @@ extension Incoming {
     /// - Returns: false if the caller has to reject the request instead, because the client has
     ///   sent `Prefer: handling=strict`, or the field was already ignored once.
     mutating func ignore(_ name: String, for problem: Problem) -> Bool {
-        guard !head.fields.prefersStrictHandling, notes.ignored.misfit(name) == nil else {
+        guard !head.fields.prefersStrictHandling, decoding.ignored.invalidValueProblem(name) == nil
+        else {
             return false
         }
-        notes.ignored.addInvalid(name, problem)
+        decoding.ignored.addInvalid(name, problem)
         return true
     }
 
     /// Returns the request to decode again, if the core's answer decides whether a field is
     /// ignored. Such an answer has changed no state. Returns nil if the answer goes to the client.
-    package func reconsidered(after answer: Answer) -> Incoming? {
+    package func requestToDecodeAgain(after answer: Answer) -> Incoming? {
         guard var incoming = revised(after: answer) else { return nil }
-        if answer.isFinal { incoming.notes.round += 1 }
+        if answer.isFinal { incoming.decoding.round += 1 }
         return incoming
     }
 
     private func revised(after answer: Answer) -> Incoming? {
-        if case .pending(let number)? = notes.comparison { return comparing(number, with: answer) }
-        if case .awaited = notes.lookup, case .outcome(let outcome) = answer {
+        if case .pending(let number)? = decoding.comparison {
+            return comparing(number, with: answer)
+        }
+        if case .awaited = decoding.lookup, case .outcome(let outcome) = answer {
             if case .refused = outcome { return nil }
             var incoming = self
-            incoming.notes.lookup = .found(outcome)
+            incoming.decoding.lookup = .found(outcome)
             return incoming
         }
         switch answer {
@@ -82,8 +85,8 @@ extension Incoming {
         // or reject it in strict handling.
         case .unavailable(.membersAreOlder):
             var incoming = self
-            guard let name = incoming.notes.newField.take() else { return nil }
-            incoming.notes.ignored.addInvalid(
+            guard let name = incoming.decoding.newField.take() else { return nil }
+            incoming.decoding.ignored.addInvalid(
                 name, .invalid(name, "works only after all nodes are upgraded"))
             return incoming
         default: return nil

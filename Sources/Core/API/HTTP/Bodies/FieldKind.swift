@@ -28,9 +28,9 @@ struct IDKind: FieldKind {
         let text = isNormalized ? sent.normalized : sent
         // Only the first problem is reported, so skip the check if there already is one: finding a
         // value's path reads the whole body again.
-        guard !mayBeEmpty || !text.isEmpty, body.fault == nil else { return text }
+        guard !mayBeEmpty || !text.isEmpty, body.firstProblem == nil else { return text }
         do throws(Problem) { try FieldRule.requireID(text, body.json.path) } catch {
-            body.note(error)
+            body.reject(error)
         }
         return text
     }
@@ -48,8 +48,10 @@ struct SharedIDKind: FieldKind {
 
     func read(_ body: inout BodyReader) throws(JSONError) -> SharedText {
         let text = try body.json.sharedText()
-        guard body.fault == nil, !text.utf8.withUnsafeBufferPointer(\.isID) else { return text }
-        body.note(.invalidID(text.wrappedValue, body.json.path))
+        guard body.firstProblem == nil, !text.utf8.withUnsafeBufferPointer(\.isID) else {
+            return text
+        }
+        body.reject(.invalidID(text.wrappedValue, body.json.path))
         return text
     }
 }
@@ -62,7 +64,7 @@ struct TextKind: FieldKind {
 }
 
 extension FieldKind where Self == TextKind {
-    static var word: Self { text(.word) }
+    static var string: Self { text(.string) }
     static func text(_ schema: Schema) -> Self { TextKind(schema: schema) }
 }
 
@@ -76,7 +78,7 @@ struct CurrencyKind: FieldKind {
         let sent = try body.json.string()
         let currency = isNormalized ? sent.normalized : sent
         do throws(Problem) { try FieldRule.requireCurrency(currency, body.json.path) } catch {
-            body.note(error)
+            body.reject(error)
         }
         return currency
     }
@@ -112,12 +114,12 @@ struct TimeKind: FieldKind {
     func read(_ body: inout BodyReader) throws(JSONError) -> WallTime {
         let text = try body.json.string().normalized.utf8
         if let time = WallTime(rfc3339: text) { return time }
-        guard body.fault == nil else { return .zero }
+        guard body.firstProblem == nil else { return .zero }
         let rule =
             WallTime(bound: text) == nil
             ? "must be an RFC 3339 time, such as 2026-11-22T10:15:30Z or 2026-11-22T11:15:30+01:00"
             : "must be from 1970 to 9999"
-        body.note(.invalid(body.json.path, rule))
+        body.reject(.invalid(body.json.path, rule))
         return .zero
     }
 }
@@ -136,7 +138,7 @@ struct ChoiceKind<Value>: FieldKind {
     func read(_ body: inout BodyReader) throws(JSONError) -> Value {
         let name = try body.json.string()
         if let choice = choices.first(where: { $0.name == name }) { return choice.value }
-        body.note(.invalid(body.json.path, rule))
+        body.reject(.invalid(body.json.path, rule))
         return choices[0].value
     }
 }
@@ -159,7 +161,7 @@ struct InlineSeatsKind: FieldKind {
     func read(_ body: inout BodyReader) throws(JSONError) -> InlineTexts {
         let seats = try body.json.texts(countMax: countMax)
         do throws(Problem) { try FieldRule.requireSeats(seats, body.json.path) } catch {
-            body.note(error)
+            body.reject(error)
         }
         return seats
     }
@@ -190,7 +192,7 @@ struct ObjectKind<Value: RequestBody>: FieldKind {
     func read(_ body: inout BodyReader) throws(JSONError) -> Value {
         var object = empty
         try body.readObject(into: &object)
-        do throws(Problem) { try object.check() } catch { body.note(error) }
+        do throws(Problem) { try object.check() } catch { body.reject(error) }
         return object
     }
 }

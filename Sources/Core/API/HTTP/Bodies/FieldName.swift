@@ -39,7 +39,7 @@ struct FieldName {
     func has(only others: Set<String>) -> Bool { words.allSatisfy(others.contains) }
 
     /// The known name that this one misspells or shortens, such as `ttl_seconds` for `ttl`.
-    func meant(among known: [StaticString]) -> StaticString? {
+    func intendedName(among known: [StaticString]) -> StaticString? {
         similarName(to: text, among: known)
             ?? known.first { name in
                 let own = FieldName("\(name)").words

@@ -28,7 +28,7 @@ extension Problem {
 
     /// Returns the problem for a body that isn't JSON, with the position and the name of the
     /// invalid character in its detail.
-    func placed(in body: [UInt8]) -> Problem {
+    func withErrorPosition(in body: [UInt8]) -> Problem {
         var problem = self
         do {
             var reader = JSONReader(body)

@@ -27,7 +27,7 @@ struct IgnoredFields: Sendable {
         /// elements of a list have is reported only once.
         case unknown(object: ObjectIdentifier, meant: StaticString?)
         /// The field is known, but its value is invalid.
-        case misfit(Problem)
+        case invalid(Problem)
         /// The value is invalid, but an earlier version accepted it, so even strict handling only
         /// warns.
         case formerlyAccepted(Problem)
@@ -51,7 +51,7 @@ struct IgnoredFields: Sendable {
         }
         hasMore = count >= Self.countMax
         guard !hasMore else { return }
-        let meant = FieldName(name).meant(among: known)
+        let meant = FieldName(name).intendedName(among: known)
         fields.append(Field(name: name, reason: .unknown(object: object, meant: meant)))
     }
 
@@ -61,7 +61,7 @@ struct IgnoredFields: Sendable {
         }
         hasMore = hasMore || count >= Self.countMax
         guard !hasMore else { return }
-        let meant = FieldName(name).meant(among: known)
+        let meant = FieldName(name).intendedName(among: known)
         fields.append(Field(name: name, reason: .parameter(meant: meant)))
     }
 
@@ -75,14 +75,14 @@ struct IgnoredFields: Sendable {
     /// - Parameter wasAccepted: whether an earlier version accepted this value.
     mutating func addInvalid(_ name: String, _ problem: Problem, wasAccepted: Bool = false) {
         fields.append(
-            Field(name: name, reason: wasAccepted ? .formerlyAccepted(problem) : .misfit(problem)))
+            Field(name: name, reason: wasAccepted ? .formerlyAccepted(problem) : .invalid(problem)))
     }
 
     /// Returns the problem for which a field of the current object was ignored, or nil.
     /// - Parameter name: the field's name, or nil for the first invalid field.
-    func misfit(_ name: String? = nil) -> Problem? {
+    func invalidValueProblem(_ name: String? = nil) -> Problem? {
         for field in fields where field.parent.isEmpty && field.name == name ?? field.name {
-            if case .misfit(let problem) = field.reason { return problem }
+            if case .invalid(let problem) = field.reason { return problem }
         }
         return nil
     }
@@ -104,7 +104,7 @@ struct IgnoredFields: Sendable {
             case .unknown(_, let meant):
                 let problem = Problem.unknownField(field.path, use: meant)
                 if unknown == nil { unknown = problem } else { unknown?.errors += problem.errors }
-            case .misfit(let problem): invalid = invalid ?? problem
+            case .invalid(let problem): invalid = invalid ?? problem
             case .formerlyAccepted, .parameter, .recorded: break
             }
         }
@@ -123,7 +123,7 @@ struct IgnoredFields: Sendable {
                 case .recorded(let reference):
                     "ignored field \"\(name)\"; the recorded reference is "
                         + "\"\(reference.escaped(bytesMax: Self.warningBytesMax / 2))\""
-                case .misfit(let problem), .formerlyAccepted(let problem):
+                case .invalid(let problem), .formerlyAccepted(let problem):
                     "ignored field \"\(name)\"; "
                         + problem.firstError.escaped(bytesMax: Self.reasonBytesMax)
                 }
@@ -144,7 +144,7 @@ struct IgnoredFields: Sendable {
 struct IgnoredField {
     let name: String
     /// Why the value is invalid. Nil if the field is unknown.
-    let misfit: Problem?
+    let invalidValueProblem: Problem?
     /// A reader that is positioned just before the field's value.
     let reader: JSONReader
 
@@ -154,7 +154,9 @@ struct IgnoredField {
     }
 
     /// The answer if the field can't be ignored, because it probably means `known`.
-    func refusal(use known: StaticString) -> Problem { misfit ?? .unknownField(name, use: known) }
+    func refusal(use known: StaticString) -> Problem {
+        invalidValueProblem ?? .unknownField(name, use: known)
+    }
 }
 
 extension Problem {

@@ -107,17 +107,17 @@ extension Request {
         case nil: return nil
         case .exact(let amount)?:
             guard applies else { return nil }
-            incoming.notes.newField = "expected_amount"
+            incoming.decoding.newField = "expected_amount"
             return amount
         case .loose(let number, let problem)?:
-            if incoming.notes.comparison == nil {
-                incoming.notes.comparison = applies ? .pending(number) : .done(nil)
-                incoming.notes.ignored.addInvalid("expected_amount", problem, wasAccepted: true)
+            if incoming.decoding.comparison == nil {
+                incoming.decoding.comparison = applies ? .pending(number) : .done(nil)
+                incoming.decoding.ignored.addInvalid("expected_amount", problem, wasAccepted: true)
             }
             let isStrict = incoming.head.fields.prefersStrictHandling
             // Strict handling rejects the request in any case. So the command expects an impossible
             // amount, which makes sure that it changes nothing.
-            guard case .done(let amount)? = incoming.notes.comparison else {
+            guard case .done(let amount)? = incoming.decoding.comparison else {
                 return isStrict ? -Int64.max : number
             }
             if isStrict { throw problem }
@@ -131,12 +131,12 @@ extension Incoming {
     /// the answer goes to the client.
     func comparing(_ number: Int64, with answer: Answer) -> Incoming? {
         var incoming = self
-        incoming.notes.comparison = .done(nil)
+        incoming.decoding.comparison = .done(nil)
         if case .unavailable(.membersAreOlder) = answer { return incoming }
         guard case .outcome(.refused(.amountChanged(let amount, let currency))) = answer else {
             return answer.isFinal && head.fields.prefersStrictHandling ? incoming : nil
         }
-        incoming.notes.comparison = .done(amount)
+        incoming.decoding.comparison = .done(amount)
         // An exchange for cheaper seats has a negative amount, and nothing to pay.
         return number == max(0, amount) || LooseAmount(whole: number).matches(amount, currency)
             ? incoming : nil

@@ -15,7 +15,7 @@ protocol RequestBody {
 
     /// Called for each field that is unknown or invalid, before it is ignored. If ignoring the
     /// field would do harm, remember it here and throw in `check`.
-    mutating func notice(_ field: IgnoredField) throws(JSONError)
+    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError)
 
     /// Checks rules that involve several fields.
     mutating func check() throws(Problem)
@@ -24,7 +24,7 @@ protocol RequestBody {
 extension RequestBody {
     static var answerFields: [StaticString] { [] }
 
-    func notice(_ field: IgnoredField) throws(JSONError) {}
+    func inspectIgnored(_ field: IgnoredField) throws(JSONError) {}
 
     func check() throws(Problem) {}
 
@@ -42,10 +42,10 @@ extension RequestBody {
         if !reader.ignored.isEmpty, isStrict(), let refusal = reader.ignored.refusal {
             throw refusal
         }
-        if let problem = reader.fault ?? reader.harm { throw problem }
+        if let problem = reader.firstProblem ?? reader.unignorableProblem { throw problem }
         do { try check() } catch {
             // If the only field that was sent is invalid, report that, not that a field is missing.
-            throw reader.hasValue ? error : reader.ignored.misfit() ?? error
+            throw reader.hasValue ? error : reader.ignored.invalidValueProblem() ?? error
         }
     }
 
@@ -72,14 +72,14 @@ struct UserBody: RequestBody {
     init() {}
 
     mutating func visitFields(_ fields: inout BodyReader) {
-        fields.user(&_user)
+        fields.userID(&_user)
     }
 }
 
 extension BodyReader {
     /// Visits a field that changes a stored value. If the field is omitted, `value` stays nil and
     /// the stored value doesn't change. `null` gives `.some(nil)`, which removes the stored value.
-    mutating func settable<Kind: FieldKind>(
+    mutating func removable<Kind: FieldKind>(
         _ name: StaticString, _ value: inout Kind.Value??, _ kind: @autoclosure () -> Kind
     ) {
         optional(name, &value, OrNull(kind: kind()))

@@ -18,7 +18,7 @@ package struct APIDescription: Sendable {
     /// The description, or 304 if the client already has it.
     package func response(to incoming: Incoming) -> HTTPResponse {
         let isUnchanged =
-            tag?.isNamed(ifNoneMatch: incoming.head.fields.values("if-none-match")) ?? false
+            tag?.matches(ifNoneMatch: incoming.head.fields.values("if-none-match")) ?? false
         return incoming.response(isUnchanged ? .notModified : .ok, isUnchanged ? [] : bytes) {
             headers in
             if !isUnchanged { headers.add("Content-Type", "application/json") }
@@ -79,13 +79,13 @@ extension APIDescription {
     /// The messages that `holdfast webhooks` and `holdfast check-shop` post to a shop, by type.
     private static func webhooks(_ texts: Descriptions) -> JSONValue {
         let headers = ["webhook-id", "webhook-timestamp", "webhook-signature"].map {
-            JSONValue.parameter("header", $0, .word, isRequired: true)
+            JSONValue.parameter("header", $0, .string, isRequired: true)
                 .described(as: texts["webhook-delivery.\($0)"])
         }
         let responses = ["2XX", "410", "default"].map {
             ($0, JSONValue.object([]).described(as: texts["webhook-delivery.\($0)"]))
         }
-        let webhooks = (FeedKind.words + NamedSchema.noticeTypes).map { type in
+        let webhooks = (FeedKind.apiNames + NamedSchema.noticeTypes).map { type in
             let message: NamedSchema =
                 NamedSchema.noticeTypes.contains(type) ? .webhookNotice : .webhookMessage
             let parts = type.split { $0 == "." || $0 == "_" }
@@ -109,10 +109,10 @@ extension NamedSchema {
     /// The types of webhooks that report no change.
     fileprivate static let noticeTypes = ["cluster.restored", "webhooks.checked"]
 
-    static let webhookMessage = webhook("WebhookMessage", FeedKind.words, data: .named(.change))
+    static let webhookMessage = webhook("WebhookMessage", FeedKind.apiNames, data: .named(.change))
     static let webhookNotice = webhook(
         "WebhookNotice", noticeTypes,
-        data: .object([.always("cursor", .word), .always("at", .time), .always("type", .word)]))
+        data: .object([.always("cursor", .string), .always("at", .time), .always("type", .string)]))
 
     private static func webhook(_ name: String, _ types: [String], data: Schema) -> NamedSchema {
         NamedSchema(

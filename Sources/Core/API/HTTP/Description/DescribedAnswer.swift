@@ -17,14 +17,14 @@ struct DescribedAnswer: Hashable, Sendable {
             status: status, contents: [Content(type: "application/json", schema: .named(name))])
     }
 
-    static func other(_ type: String, _ schema: Schema = .word) -> DescribedAnswer {
+    static func other(_ type: String, _ schema: Schema = .string) -> DescribedAnswer {
         DescribedAnswer(status: .ok, contents: [Content(type: type, schema: schema)])
     }
 
     static let empty = DescribedAnswer(status: .noContent, contents: [])
 
     /// The same answer, also available in another format.
-    func or(_ type: String, _ schema: Schema = .word) -> DescribedAnswer {
+    func or(_ type: String, _ schema: Schema = .string) -> DescribedAnswer {
         DescribedAnswer(
             status: status, contents: contents + [Content(type: type, schema: schema)])
     }
@@ -43,14 +43,14 @@ struct DescribedParameter: Sendable {
     }
 
     static let consistency = DescribedParameter("consistency", .oneOf(["local", "linearizable"]))
-    static let cursor = DescribedParameter("cursor", .word)
+    static let cursor = DescribedParameter("cursor", .string)
 
     static func limit(_ counts: ClosedRange<Int>) -> DescribedParameter {
         DescribedParameter("limit", .integer(counts))
     }
 
     static let idempotencyKey = DescribedParameter("Idempotency-Key", .text())
-    static let prefer = DescribedParameter("Prefer", .word.such(as: "handling=strict"))
+    static let prefer = DescribedParameter("Prefer", .string.withExample("handling=strict"))
 
     /// The same parameter, but required.
     var required: DescribedParameter {

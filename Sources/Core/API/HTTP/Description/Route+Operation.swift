@@ -67,7 +67,7 @@ extension Route {
             JSONValue.parameter(
                 "path", String(variable.dropFirst().dropLast()), schema, isRequired: true)
         }
-        let tag = [DescribedParameter("If-None-Match", .word)]
+        let tag = [DescribedParameter("If-None-Match", .string)]
         return inPath
             + query.map {
                 .parameter("query", "\($0.name)", $0.schema, isRequired: $0.isRequired)
@@ -132,7 +132,7 @@ extension Route {
     }
 
     /// Whether the route answers 304 if the client already has the current body.
-    private var supportsNotModified: Bool { method == .get && traits.contains(.tagged) }
+    private var supportsNotModified: Bool { method == .get && traits.contains(.hasETag) }
 
     /// Every error that the route can answer with. For each status, a code occurs only once.
     func problems(_ configuration: APIConfiguration) -> [(status: HTTPStatus, code: ProblemCode)] {
@@ -142,7 +142,7 @@ extension Route {
             codes.append(.unauthenticated)
         }
         if configuration.needsKey(for: self) { codes.append(.forbidden) }
-        if "\(path)".contains("{"), !traits.contains(.anyName) { codes.append(.notFound) }
+        if "\(path)".contains("{"), !traits.contains(.anyPathValue) { codes.append(.notFound) }
         if configuration.groupCount > 1 { codes.append(.wrongGroup) }
         if takesBody { codes += [.contentTooLarge, .unsupportedMediaType] }
         if limit != nil { codes.append(.rateLimited) }
@@ -150,7 +150,7 @@ extension Route {
         if method != .get {
             codes += [.noLeader, .notReady, .overloaded, .storageFull, .outcomeUnknown]
         }
-        if isRead && traits.contains(.long) || method != .get { codes.append(.memoryFull) }
+        if isRead && traits.contains(.largeResponse) || method != .get { codes.append(.memoryFull) }
         if isScheduled, !isRead { codes.append(.overloaded) }
         codes += refusals.filter { !codes.contains($0) }
         var problems = codes.map { (status: $0.status, code: $0) }
@@ -179,7 +179,7 @@ extension Route {
         if [.created, .accepted, .seeOther].contains(answer.status), hasLocation {
             names.append("Location")
         }
-        if traits.contains(.tagged) { names.append("ETag") }
+        if traits.contains(.hasETag) { names.append("ETag") }
         if answer.status == .accepted, endpoint == .purchase { names.append("Retry-After") }
         if isRead { names.append("Holdfast-Staleness-Ms") }
         if method != .get, limit != nil, !answer.contents.isEmpty {
@@ -195,7 +195,7 @@ extension DescribedAnswer {
     fileprivate func response(
         _ text: String?, _ headerNames: [String], _ texts: Descriptions
     ) -> JSONValue.Member {
-        let header = JSONValue.members([("schema", Schema.word.value)])
+        let header = JSONValue.members([("schema", Schema.string.value)])
         let headers = headerNames.map { ($0, header.described(as: texts["headers.\($0)"])) }
         var members: [(String, JSONValue)] = [("headers", .members(headers))]
         if !contents.isEmpty {

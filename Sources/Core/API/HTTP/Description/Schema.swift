@@ -30,7 +30,7 @@ struct Schema: Hashable, Sendable {
     }
 
     /// Adds an example value.
-    func such(as example: String) -> Schema { with("examples", .array([.string(example)])) }
+    func withExample(_ example: String) -> Schema { with("examples", .array([.string(example)])) }
 
     /// The same, or `null`.
     var orNull: Schema {
@@ -57,7 +57,7 @@ extension Schema {
     }
 
     /// Any string, without limits.
-    static let word = Schema("string")
+    static let string = Schema("string")
 
     /// A value that matches exactly one of them.
     static func either(_ choices: [Schema]) -> Schema {
@@ -87,21 +87,21 @@ extension Schema {
     static let count = integer().with("minimum", .integer(0))
 
     static let time = Schema("string").with("format", .string("date-time"))
-        .such(as: "2026-11-22T19:30:00Z")
+        .withExample("2026-11-22T19:30:00Z")
 
-    static let currency = Schema("string").with("pattern", .string("^[A-Z]{3}$")).such(as: "EUR")
+    static let currency = Schema("string").with("pattern", .string("^[A-Z]{3}$")).withExample("EUR")
 
     static let price = integer(0...SectionPrice.amountMax)
 
     /// A node's id.
     static let nodeID = Schema("string").with("pattern", .string("^[1-9][0-9]{0,4}$"))
-        .such(as: "4")
+        .withExample("4")
 
     static func id<Kind>(_: ResourceID<Kind>.Type) -> Schema {
         let digits = ResourceID<Kind>.textLength - Kind.prefix.utf8CodeUnitCount
         let example = "\(Kind.prefix)" + String(repeating: "0", count: digits)
         return Schema("string")
-            .with("pattern", .string("^\(Kind.prefix)[0-9a-z]{\(digits)}$")).such(as: example)
+            .with("pattern", .string("^\(Kind.prefix)[0-9a-z]{\(digits)}$")).withExample(example)
     }
 
     static func list(of element: Schema, _ counts: ClosedRange<Int>? = nil) -> Schema {
@@ -146,7 +146,7 @@ extension Schema {
 
     /// Requires the first of these members unless the second is a string. Both are allowed.
     func requiring(_ first: String, orText second: String) -> Schema {
-        let text = JSONValue.object([JSONValue.Member(second, Schema.word.value)])
+        let text = JSONValue.object([JSONValue.Member(second, Schema.string.value)])
         return with("if", Self.having(first))
             .with("else", Self.having(second, JSONValue.Member("properties", text)))
     }
@@ -166,7 +166,7 @@ extension Schema {
         }
 
         /// A member that may be missing.
-        static func maybe(_ name: String, _ schema: Schema) -> Field {
+        static func optional(_ name: String, _ schema: Schema) -> Field {
             Field(name: name, schema: schema, isRequired: false)
         }
     }

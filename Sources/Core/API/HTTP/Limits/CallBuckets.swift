@@ -63,7 +63,7 @@ package struct CallBuckets: Sendable {
     }
 
     /// Returns the hash that identifies a caller's quota under the limit with this index.
-    func code(of caller: some Sequence<UInt8>, _ limitIndex: Int) -> UInt64 {
+    func quotaID(of caller: some Sequence<UInt8>, _ limitIndex: Int) -> UInt64 {
         var hash = SipHash(key: key)
         hash.update(UInt64(limitIndex))
         return Array(caller).withUnsafeBytes { UInt64(truncatingIfNeeded: hash.finish($0)) }

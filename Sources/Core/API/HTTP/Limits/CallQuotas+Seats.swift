@@ -16,7 +16,7 @@ package import Primitives
 /// before the core decides, because otherwise simultaneous requests would all find seats left in
 /// the quota.
 package final class SeatCharge: Sendable {
-    fileprivate typealias Fact = (hold: HoldID, subject: HoldNotes.Subject, value: UInt64)
+    fileprivate typealias Fact = (hold: HoldID, subject: HoldFacts.Subject, value: UInt64)
 
     fileprivate let charges: [CallQuotas.Charge]
     fileprivate let count: Int
@@ -69,24 +69,28 @@ extension CallQuotas {
         if case .write(.hold(let new)) = operation {
             hold = HoldID(beside: new.event, bits: new.holdBits)
             count = new.options?.pick.map { Int($0.quantity) } ?? new.seats.count
-            let request = buckets.code(of: "\(new.user)\n\(new.key)".utf8, count)
+            let request = buckets.quotaID(of: "\(new.user)\n\(new.key)".utf8, count)
             let name = HoldID(beside: new.event, bits: new.event.bits ^ UInt128(request))
-            if let time = notes?[name, .creation],
+            if let time = holdFacts?[name, .creation],
                 now.nanoseconds < time + Self.freeRetryNanoseconds
             {
                 return nil
             }
             retryPass = (name, .creation, now.nanoseconds)
             // Record the user again, because a request that has waited for a leader gets a new id.
-            noteUser(new.user, of: hold, incoming)
+            recordUser(new.user, of: hold, incoming)
         } else if case .write(.amendHold(let change)) = operation {
             (hold, count) = (change.hold, change.addSeats.count)
             let seats = change.addSeats + change.releaseSeats
-            retryPass = (hold, .change, buckets.code(of: seats.joined(separator: "\n").utf8, count))
-            if seats.isEmpty || notes?[hold, .change] == retryPass.value { return nil }
+            retryPass = (
+                hold, .change, buckets.quotaID(of: seats.joined(separator: "\n").utf8, count)
+            )
+            if seats.isEmpty || holdFacts?[hold, .change] == retryPass.value { return nil }
         } else if case .write(.feature(.wishes(.make(let wish)))) = operation {
-            let (hold, count) = (HoldID(beside: wish.event, bits: wish.bits), wish.pick.quantity)
-            noteUser(wish.user, of: hold, incoming)
+            let (hold, count) = (
+                HoldID(beside: wish.event, bits: wish.randomBits), wish.pick.quantity
+            )
+            recordUser(wish.user, of: hold, incoming)
             let charges = charges(.unpaidSeats, for: hold, of: incoming, from: peer)
             let refusal = take(charges, count: Int(count), at: now)
             return SeatCharge(
@@ -112,20 +116,21 @@ extension CallQuotas {
         } else {
             return giveBack(charge.charges, count: charge.count)
         }
-        let count = (notes?[hold, .seats] ?? 0) + UInt64(charge.count)
-        notes?[hold, .seats] = count
+        let count = (holdFacts?[hold, .seats] ?? 0) + UInt64(charge.count)
+        holdFacts?[hold, .seats] = count
         if let retryPass = charge.retryPass {
-            notes?[retryPass.hold, retryPass.subject] = retryPass.value
+            holdFacts?[retryPass.hold, retryPass.subject] = retryPass.value
         }
-        for (limit, quota) in charge.charges where notes?[hold, .charge(limit: limit)] == nil {
-            notes?[hold, .charge(limit: limit)] = quota
+        for (limit, quota) in charge.charges where holdFacts?[hold, .charge(limit: limit)] == nil {
+            holdFacts?[hold, .charge(limit: limit)] = quota
         }
     }
 
     /// Gives a paid order's seats back to the quotas. Does nothing if the order is unpaid or free,
     /// or if its seats were already given back.
     package mutating func giveBackSeats(of order: OrderView) {
-        guard order.status == .confirmed, order.amount > 0, let count = notes?[order.hold, .seats]
+        guard order.status == .confirmed, order.amount > 0,
+            let count = holdFacts?[order.hold, .seats]
         else { return }
         giveBack(.unpaidSeats, count: min(Int(count), order.seats.count), of: order.hold)
     }

@@ -17,7 +17,7 @@ package struct CallQuotas: Sendable {
     let rules: CallRules
     var buckets: CallBuckets
     /// Nil unless commits, payments or seats are limited.
-    var notes: HoldNotes?
+    var holdFacts: HoldFacts?
 
     /// Nil if there are no limits.
     /// - Parameter key: at least 16 random bytes.
@@ -26,7 +26,7 @@ package struct CallQuotas: Sendable {
         self.rules = rules.limitingDoor()
         buckets = CallBuckets(key: SipHash.Key(key))
         if [.commits, .payments, .unpaidSeats].contains(where: isLimited) {
-            notes = HoldNotes(key: SipHash.Key(key))
+            holdFacts = HoldFacts(key: SipHash.Key(key))
         }
     }
 
@@ -38,14 +38,14 @@ package struct CallQuotas: Sendable {
     package mutating func take(
         _ incoming: Incoming, from peer: IPAddress?, at now: MonotonicTime
     ) -> Problem? {
-        guard var calls = incoming.endpoint.callClass, !incoming.endpoint.isReport else {
+        guard var calls = incoming.endpoint.callClass, !incoming.endpoint.reportsMoney else {
             return nil
         }
         // A buyer who lists their own orders with a token counts as a reader, not as back office.
         if incoming.buyer != nil, calls == .backOffice { calls = .reads }
         // A buyer repeats a commit to learn what their bank has decided, so that counts as a read.
         if calls == .payments, isLimited(.commits), let hold = HoldID(incoming.parameter),
-            notes?[hold, .waiting] != nil
+            holdFacts?[hold, .waiting] != nil
         {
             calls = .reads
         }
@@ -57,7 +57,9 @@ package struct CallQuotas: Sendable {
     /// settles a payment or a refund is never limited, because the money has already moved. Only
     /// the core's answer tells the two apart.
     /// - Returns: the refusal that replaces its answer, or nil.
-    package mutating func take(idleReport incoming: Incoming, at now: MonotonicTime) -> Problem? {
+    package mutating func take(reportWithoutEffect incoming: Incoming, at now: MonotonicTime)
+        -> Problem?
+    {
         take(charges(.backOffice, of: incoming, from: nil), at: now)
     }
 
@@ -77,12 +79,12 @@ package struct CallQuotas: Sendable {
             let user = incoming.name(ofUser: hold.user)
             // A till may name the same user for all its buyers, so a seller's hold doesn't record
             // its user. Later calls then count against the hold itself.
-            if !incoming.isBySeller, notes != nil {
-                noteUser(hold.user, of: HoldID(beside: hold.event, bits: hold.holdBits), incoming)
+            if !incoming.isBySeller, holdFacts != nil {
+                recordUser(hold.user, of: HoldID(beside: hold.event, bits: hold.holdBits), incoming)
             }
             return take(charges(calls, by: .user, user), at: now)
         }
-        if case .purchase(let payment) = write, case .token = payment.form, notes != nil {
+        if case .purchase(let payment) = write, case .token = payment.form, holdFacts != nil {
             return take(payment, of: incoming, from: peer, at: now)
         }
         guard case .feature(let command) = write, let name = command.traits.user else { return nil }
@@ -91,17 +93,17 @@ package struct CallQuotas: Sendable {
         return take(own + charges(calls.broad, by: .user, user), at: now)
     }
 
-    mutating func noteUser(_ user: String, of hold: HoldID, _ incoming: Incoming) {
-        let code = buckets.code(of: incoming.name(ofUser: user), 0)
-        notes?[hold, .user] = code
+    mutating func recordUser(_ user: String, of hold: HoldID, _ incoming: Incoming) {
+        let code = buckets.quotaID(of: incoming.name(ofUser: user), 0)
+        holdFacts?[hold, .user] = code
     }
 
     /// Records the response to a commit. A successful payment attempt is given back, because the
     /// limit is only there to stop people from testing cards.
-    package mutating func note(_ status: HTTPStatus, ofCommit incoming: Incoming) {
+    package mutating func record(_ status: HTTPStatus, ofCommit incoming: Incoming) {
         guard let hold = HoldID(incoming.parameter) else { return }
-        if status == .accepted { notes?[hold, .waiting] = 1 }
-        if status == .paymentRequired || status == .gone { notes?[hold, .waiting] = nil }
+        if status == .accepted { holdFacts?[hold, .waiting] = 1 }
+        if status == .paymentRequired || status == .gone { holdFacts?[hold, .waiting] = nil }
         if status == .ok { giveBack(.payments, count: 1, of: hold) }
     }
 
@@ -111,11 +113,11 @@ package struct CallQuotas: Sendable {
         _ payment: NewPayment, of incoming: Incoming, from peer: IPAddress?, at now: MonotonicTime
     ) -> Problem? {
         let hold = payment.hold
-        guard notes?[hold, .attempt(key: payment.key)] == nil else { return nil }
+        guard holdFacts?[hold, .attempt(key: payment.key)] == nil else { return nil }
         let charges = charges(.payments, for: hold, of: incoming, from: peer)
         if let problem = take(charges, at: now) { return problem }
-        notes?[hold, .attempt(key: payment.key)] = 1
-        for charge in charges { notes?[hold, .charge(limit: charge.limit)] = charge.quota }
+        holdFacts?[hold, .attempt(key: payment.key)] = 1
+        for charge in charges { holdFacts?[hold, .charge(limit: charge.limit)] = charge.quota }
         return nil
     }
 
@@ -141,8 +143,8 @@ package struct CallQuotas: Sendable {
     /// Gives back to the quotas that were recorded for the hold. A second call does nothing.
     mutating func giveBack(_ calls: CallClass, count: Int, of hold: HoldID) {
         for (index, limit) in rules.limits.enumerated() where limit.calls == calls {
-            guard let quota = notes?[hold, .charge(limit: index)] else { continue }
-            notes?[hold, .charge(limit: index)] = nil
+            guard let quota = holdFacts?[hold, .charge(limit: index)] else { continue }
+            holdFacts?[hold, .charge(limit: index)] = nil
             buckets.giveBack(limit, count: count, to: quota)
         }
     }
@@ -152,7 +154,7 @@ package struct CallQuotas: Sendable {
     func charges(
         _ calls: CallClass, for hold: HoldID, of incoming: Incoming, from peer: IPAddress?
     ) -> [Charge] {
-        let user = notes?[hold, .user].map { UInt128($0) } ?? hold.bits
+        let user = holdFacts?[hold, .user].map { UInt128($0) } ?? hold.bits
         return charges(calls, by: .user, withUnsafeBytes(of: user) { Array($0) })
             + charges(calls, of: incoming, from: peer)
     }
@@ -168,7 +170,7 @@ package struct CallQuotas: Sendable {
             guard rules.limits[index].calls == calls, rules.limits[index].caller == kind else {
                 return nil
             }
-            return (index, buckets.code(of: caller, index))
+            return (index, buckets.quotaID(of: caller, index))
         }
     }
 
@@ -195,12 +197,12 @@ package struct CallQuotas: Sendable {
 
 extension Endpoint {
     /// Whether the call reports money that a seller has taken or paid out.
-    package var isReport: Bool { self == .settlePayment || self == .payOutRefund }
+    package var reportsMoney: Bool { self == .settlePayment || self == .payOutRefund }
 }
 
 extension Answer {
     /// Whether the leader has answered a report of a payment or payout without changing anything.
-    package var isOfIdleReport: Bool {
+    package var isForReportWithoutEffect: Bool {
         switch self {
         case .outcome(.refused), .outcome(.paidOut(_, .replayed)): true
         // A late payment for an exchange into another event is booked in steps that run before the

@@ -6,7 +6,7 @@ import Primitives
 ///
 /// The table has a fixed size of 4 MiB, and a new fact replaces the oldest in its set of four
 /// slots. So any fact may be missing, and all are missing after a restart.
-struct HoldNotes: Sendable {
+struct HoldFacts: Sendable {
     /// What a stored value means.
     enum Subject {
         /// A hash of the hold's user.

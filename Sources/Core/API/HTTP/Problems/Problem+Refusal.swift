@@ -197,7 +197,7 @@ extension DeclineCause {
     }
 }
 
-extension HoldOptionFault {
+extension HoldOptionError {
     fileprivate var problem: Problem? {
         switch self {
         case .unknownSection(let position):
@@ -228,7 +228,7 @@ extension HoldOptionFault {
     }
 }
 
-extension EventFault {
+extension EventChangeError {
     fileprivate var problem: Problem {
         switch self {
         case .changedSince:
@@ -282,7 +282,7 @@ extension Limit {
     }
 }
 
-extension PriceFault {
+extension PriceError {
     fileprivate func problem(in field: String) -> Problem {
         switch self {
         case .missing(let section):

@@ -21,7 +21,7 @@ extension NamedSchema {
     fileprivate static let conflict = ResponseBody<Problem.Conflict>("Conflict") {
         conflict, fields in
         fields.always("seat_id", conflict?.seat)
-        fields.always("state", conflict?.state.word, as: .oneOf(["held", "booked", "blocked"]))
+        fields.always("state", conflict?.state.apiName, as: .oneOf(["held", "booked", "blocked"]))
     }
 }
 
@@ -34,20 +34,21 @@ extension Problem {
         fields.always("title", code.title)
         fields.always("status", status.rawValue)
         fields.always("detail", detail)
-        fields.maybe("instance", instance)
+        fields.optional("instance", instance)
         fields.always("code", code.rawValue, as: .oneOf(ProblemCode.self))
         fields.always("request_id", request)
         // `available` is described with the members below, because `optional` would cost every
         // other problem a function call.
         if let available { fields.always("available", available) }
-        fields.maybe("reason", reason, as: .oneOf(DeclineCause.self))
+        fields.optional("reason", reason, as: .oneOf(DeclineCause.self))
         fields.members(
             members,
             as: [
-                .maybe("seat_id", .word), .maybe("admitted_at", .time),
-                .maybe("gate", .word.orNull), .maybe("group", .count), .maybe("moved_to", .word),
-                .maybe("amount", .integer()), .maybe("currency", .currency),
-                .maybe("available", .count), .maybe("wish_id", .word),
+                .optional("seat_id", .string), .optional("admitted_at", .time),
+                .optional("gate", .string.orNull), .optional("group", .count),
+                .optional("moved_to", .string),
+                .optional("amount", .integer()), .optional("currency", .currency),
+                .optional("available", .count), .optional("wish_id", .string),
             ])
         fields.when(!errors.isEmpty) { $0.list("errors", errors, .fieldError) }
         fields.when(!conflicts.isEmpty) {
@@ -87,7 +88,7 @@ extension Problem {
 }
 
 extension SeatConflict.State {
-    var word: String {
+    var apiName: String {
         switch self {
         case .held: "held"
         case .booked: "booked"
@@ -105,7 +106,7 @@ extension CallLimit {
 
 /// The URI of a problem's type. It needs no escapes.
 private struct ProblemType: EncodedValue {
-    static var schema: Schema { .word }
+    static var schema: Schema { .string }
     let code: ProblemCode
 
     func appendJSON(to bytes: inout [UInt8]) {

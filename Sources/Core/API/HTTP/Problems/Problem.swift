@@ -165,7 +165,7 @@ extension Problem {
         case .noSuccessor:
             self.init(
                 .noQuorum, "The node can't be removed until another node becomes the leader.")
-        case .underWay:
+        case .changeInProgress:
             self.init(.idempotencyInProgress, "Another membership change is in progress.")
             hint = .retryAfter(seconds: 1)
         case .notAMember(let id): self.init(.notFound, "Node \(id) is not a member.")

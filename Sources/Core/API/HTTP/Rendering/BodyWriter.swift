@@ -42,15 +42,15 @@ struct BodyWriter {
     }
 
     /// A field that is left out if it has no value.
-    @inline(__always) mutating func maybe<Value: ResponseValue>(
+    @inline(__always) mutating func optional<Value: ResponseValue>(
         _ name: StaticString, _ value: Value?, as schema: @autoclosure () -> Schema? = nil
     ) {
-        add(name, value, .maybe, described == nil ? nil : schema())
+        add(name, value, .optional, described == nil ? nil : schema())
     }
 
     /// A flag that is left out unless it is true.
     mutating func ifTrue(_ name: StaticString, _ flag: Bool?) {
-        maybe(name, flag == true ? flag : nil)
+        optional(name, flag == true ? flag : nil)
     }
 
     /// Fields that a response has only if `condition` is true. Use this instead of an `if`, which
@@ -71,8 +71,8 @@ struct BodyWriter {
         if begin(name, part != nil, .nullable, body) { object { body.visitFields(part, &$0) } }
     }
 
-    mutating func maybe<Part>(_ name: StaticString, _ part: Part?, _ body: ResponseBody<Part>) {
-        if begin(name, part != nil, .maybe, body) { object { body.visitFields(part, &$0) } }
+    mutating func optional<Part>(_ name: StaticString, _ part: Part?, _ body: ResponseBody<Part>) {
+        if begin(name, part != nil, .optional, body) { object { body.visitFields(part, &$0) } }
     }
 
     mutating func list<Part>(_ name: StaticString, _ parts: [Part]?, _ body: ResponseBody<Part>) {
@@ -113,7 +113,7 @@ struct BodyWriter {
 
     // MARK: shared steps, which aren't inlined because hundreds of copies would slow the build
 
-    private enum Form { case always, nullable, maybe, list }
+    private enum Form { case always, nullable, optional, list }
 
     @inline(never) private mutating func add<Value: ResponseValue>(
         _ name: StaticString, _ value: Value?, _ form: Form, _ schema: Schema?
@@ -152,13 +152,13 @@ struct BodyWriter {
     @inline(never) private mutating func addComma() { bytes.append(UInt8(ascii: ",")) }
 
     private mutating func addMissing(_ name: StaticString, _ form: Form) {
-        if form != .maybe { bytes.appendField(name, literal: "null") }
+        if form != .optional { bytes.appendField(name, literal: "null") }
     }
 
     @inline(never)
     private mutating func describe(_ name: StaticString, _ schema: Schema, _ form: Form) {
         let schema = form == .nullable ? schema.orNull : schema
-        described?.append(.init(name: "\(name)", schema: schema, isRequired: form != .maybe))
+        described?.append(.init(name: "\(name)", schema: schema, isRequired: form != .optional))
     }
 
     @inline(never) private mutating func makeOptional(from start: Int) {

@@ -48,17 +48,17 @@ extension EventView {
         // After a purge, another event may have the same id.
         hash.combine(UInt64(bitPattern: content.createdAt.rawValue))
         hash.combine(needsTicket ? 1 : 0 as UInt64)
-        hash.combine(place?.timeZone ?? "")
-        hash.combine(place?.address ?? "")
+        hash.combine(venueLocation?.timeZone ?? "")
+        hash.combine(venueLocation?.address ?? "")
         hash.combine(UInt64(refunds.due))
         hash.combine(UInt64(refunds.done))
-        hash.combine(DocumentForm.number)
+        hash.combine(SchemaFingerprint.number)
     }
 }
 
 /// A hash of the schemas of the documents that have an `ETag`. It is part of their tags, so that
 /// clients aren't told that a document is unchanged after an upgrade has added fields to it.
-enum DocumentForm {
+enum SchemaFingerprint {
     static let number: UInt64 = {
         var bytes: [UInt8] = []
         for document in RouteGroup.catalog.documents + RouteGroup.seatMaps.documents {

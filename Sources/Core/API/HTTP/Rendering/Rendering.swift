@@ -35,8 +35,8 @@ struct Rendering {
     func response(_ answer: Answer) -> HTTPResponse {
         switch answer {
         case .outcome(let outcome): response(outcome)
-        case .paymentUnderWay(let order): underWay(order)
-        case .paymentAwaits(let order, let step): underWay(order, step)
+        case .paymentPending(let order): pendingPayment(order)
+        case .paymentAwaits(let order, let step): pendingPayment(order, step)
         case .tokenMissing: tokenMissing
         case .eventOrders(let page): eventOrders(page)
         case .changes(let page): changes(page)
@@ -66,7 +66,7 @@ struct Rendering {
     private func response(_ outcome: Outcome) -> HTTPResponse {
         // Providers repeat a webhook if the answer is an error. This one has arrived, whatever the
         // rules decide.
-        if incoming.endpoint == .webhook { return incoming.receipt }
+        if incoming.endpoint == .webhook { return incoming.webhookReceipt }
         switch outcome {
         case .done, .refundsDue: return done
         case .event(let event, let replay): return self.event(event, replay)

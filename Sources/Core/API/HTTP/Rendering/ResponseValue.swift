@@ -35,7 +35,7 @@ extension Bool: ResponseValue {
 }
 
 extension String: ResponseValue {
-    static var schema: Schema { .word }
+    static var schema: Schema { .string }
 
     func append(as name: StaticString, to bytes: inout [UInt8]) {
         var text = self
@@ -63,7 +63,7 @@ extension WallTime: ResponseValue {
 }
 
 extension Digest256: ResponseValue {
-    static var schema: Schema { .word }
+    static var schema: Schema { .string }
 
     func append(as name: StaticString, to json: inout [UInt8]) {
         Hex.encode(bytes).append(as: name, to: &json)

@@ -7,7 +7,7 @@ import Primitives
 
 /// The names of seats, in the given order.
 struct SeatNames: EncodedValue {
-    static var schema: Schema { .list(of: .word) }
+    static var schema: Schema { .list(of: .string) }
     let seats: [SeatIndex]
     let layout: Layout
 
@@ -28,7 +28,7 @@ struct SeatNames: EncodedValue {
 
 /// A seat's name, written without creating a `String`.
 package struct SeatName: EncodedValue, Hashable, Sendable {
-    static var schema: Schema { .word }
+    static var schema: Schema { .string }
     let seat: SeatIndex
     let layout: Layout
 

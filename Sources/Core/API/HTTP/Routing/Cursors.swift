@@ -7,7 +7,7 @@ import Primitives
 
 /// Writes and reads the cursors of one list. A cursor's first byte is `number`, so that one list
 /// rejects another's cursors, and so that the encoding can change later.
-struct CursorForm {
+struct CursorFormat {
     let number: UInt8
 
     func text(_ write: (inout ByteWriter) -> Void) -> String {
@@ -40,7 +40,7 @@ struct CursorForm {
     }
 
     /// Reads a cursor that `text(_:_:)` has written.
-    func place<Kind>(_ text: String) -> (time: WallTime, id: ResourceID<Kind>)? {
+    func timeAndID<Kind>(_ text: String) -> (time: WallTime, id: ResourceID<Kind>)? {
         position(text) { reader throws(ByteReaderError) in
             let time = WallTime(try reader.i64())
             let (group, shard) = (GroupID(try reader.u8()), ShardID(try reader.u8()))
@@ -50,32 +50,32 @@ struct CursorForm {
 }
 
 enum EventCursor {
-    private static let form = CursorForm(number: 1)
+    private static let form = CursorFormat(number: 1)
 
     static func text(_ position: EventPosition) -> String {
         form.text(position.startsAt, position.event)
     }
 
     static func position(_ text: String) -> EventPosition? {
-        form.place(text).map { EventPosition(startsAt: $0.time, event: $0.id) }
+        form.timeAndID(text).map { EventPosition(startsAt: $0.time, event: $0.id) }
     }
 }
 
 enum OrderCursor {
-    private static let form = CursorForm(number: 2)
+    private static let form = CursorFormat(number: 2)
 
     static func text(_ position: OrderPosition) -> String {
         form.text(position.createdAt, position.order)
     }
 
     static func position(_ text: String) -> OrderPosition? {
-        form.place(text).map { OrderPosition(createdAt: $0.time, order: $0.id) }
+        form.timeAndID(text).map { OrderPosition(createdAt: $0.time, order: $0.id) }
     }
 }
 
 /// A position in an event's live holds, which is a hold's number.
 enum HoldCursor {
-    private static let form = CursorForm(number: 14)
+    private static let form = CursorFormat(number: 14)
 
     static func text(_ number: UInt64) -> String { form.text { $0.u64(number) } }
 
@@ -85,8 +85,8 @@ enum HoldCursor {
 }
 
 /// A position as one number, usually how many elements to skip. Several lists use it.
-enum EventOrderCursor {
-    private static let form = CursorForm(number: 3)
+enum OffsetCursor {
+    private static let form = CursorFormat(number: 3)
 
     static func text(skipped: Int) -> String { form.text { $0.i64(Int64(skipped)) } }
 
@@ -100,9 +100,9 @@ enum EventOrderCursor {
 /// but the first appends its number, because a group would skip changes if it took another group's
 /// cursor for its own.
 enum FeedCursor {
-    private static let form = CursorForm(number: 4)
+    private static let form = CursorFormat(number: 4)
 
-    static func text(_ cursor: FeedPlace, in group: GroupID) -> String {
+    static func text(_ cursor: FeedReaderPosition, in group: GroupID) -> String {
         form.text { writer in
             writer.u32(cursor.history.rawValue)
             writer.u64(cursor.position.index.rawValue)
@@ -112,14 +112,14 @@ enum FeedCursor {
         }
     }
 
-    static func place(_ text: String, in group: GroupID) -> FeedPlace? {
-        let cursor = form.position(text) { reader throws(ByteReaderError) -> FeedPlace? in
+    static func position(_ text: String, in group: GroupID) -> FeedReaderPosition? {
+        let cursor = form.position(text) { reader throws(ByteReaderError) -> FeedReaderPosition? in
             let history = HistoryID(try reader.u32())
             let position = FeedPosition(
                 index: LogIndex(try reader.u64()), shard: ShardID(try reader.u8()),
                 step: try reader.u32())
             if group != .first, try reader.u8() != group.rawValue { return nil }
-            return FeedPlace(history: history, position: position)
+            return FeedReaderPosition(history: history, position: position)
         }.flatMap(\.self)
         // Reject an index that no log reaches, because the feed adds 1 to it, which could overflow.
         return cursor.flatMap { $0.position.index.rawValue <= Int64.max ? $0 : nil }

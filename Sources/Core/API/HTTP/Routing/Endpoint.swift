@@ -43,13 +43,13 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     /// The method. HEAD is answered wherever GET is.
     package var method: HTTPMethod { route.method }
     /// Whether an answer may have megabytes. A connection gets only one of these at a time.
-    package var mayHaveLargeResponse: Bool { route.traits.contains(.long) }
+    package var mayHaveLargeResponse: Bool { route.traits.contains(.largeResponse) }
     /// Whether its requests can take long, so that a thread runs them in turns between other work.
     package var isScheduled: Bool { route.isScheduled }
     /// How many scheduled requests of this route a thread works on at once, if they are cheap.
     package var readsAtOnceMax: Int { route.isList ? 8 : 64 }
     /// Whether even a short request, or its answer, may name a million seats.
-    package var takesHall: Bool {
+    package var mayCoverWholeVenue: Bool {
         self == .createVenue || self == .readSeatingPlan || self == .setDrawing
             || self == .amendVenue
     }

@@ -48,10 +48,10 @@ extension Request {
         guard incoming.route.access != .open else { return }
         let unknown = unknownParameters
         guard !unknown.isEmpty else { return }
-        var decoding = incoming.notes
+        var decoding = incoming.decoding
         for (name, _) in unknown {
             decoding.ignored.addParameter(name, known: incoming.route.queryNames)
         }
-        incoming.notes = decoding
+        incoming.decoding = decoding
     }
 }

@@ -77,7 +77,7 @@ struct IdempotencyKey {
     }
 
     /// Whether a key in the body is the same.
-    func names(_ key: String) -> Bool {
+    func matches(_ key: String) -> Bool {
         [text, quoted].contains { $0?.utf8.elementsEqual(key.utf8) == true }
     }
 

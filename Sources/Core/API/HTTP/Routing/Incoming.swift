@@ -17,14 +17,14 @@ package struct Incoming: Sendable {
         let secret: String?
         let parameter: SharedText
         let sharing: OriginSharing?
-        let notes: BodyNotes
+        let decoding: DecodingState
         /// Only the request's handler changes this, and never while another thread has the request.
         @exclusivity(unchecked) nonisolated(unsafe) var timing = RequestTiming()
 
         init(
             _ route: Route, _ head: RequestHead, _ requestID: RequestTag, _ credential: Credential,
             _ parameter: SharedText, _ sharing: OriginSharing?, secret: String? = nil,
-            notes: BodyNotes = BodyNotes()
+            decoding: DecodingState = DecodingState()
         ) {
             self.route = route
             self.head = head
@@ -33,7 +33,7 @@ package struct Incoming: Sendable {
             self.secret = secret
             self.parameter = parameter
             self.sharing = sharing
-            self.notes = notes
+            self.decoding = decoding
         }
     }
 
@@ -94,18 +94,18 @@ package struct Incoming: Sendable {
     }
 
     /// Keeps a secret for the answer, so that the core never sees it.
-    mutating func keep(secret: String) { replaceCall(secret: secret, notes: notes) }
+    mutating func keep(secret: String) { replaceCall(secret: secret, decoding: decoding) }
 
-    var notes: BodyNotes {
-        get { call.notes }
-        set { replaceCall(secret: secret, notes: newValue) }
+    var decoding: DecodingState {
+        get { call.decoding }
+        set { replaceCall(secret: secret, decoding: newValue) }
     }
 
-    private mutating func replaceCall(secret: String?, notes: BodyNotes) {
+    private mutating func replaceCall(secret: String?, decoding: DecodingState) {
         let timing = call.timing
         call = Call(
             route, head, requestID, call.credential, call.parameter, call.sharing, secret: secret,
-            notes: notes)
+            decoding: decoding)
         call.timing = timing
     }
 
@@ -116,7 +116,9 @@ package struct Incoming: Sendable {
 
     private func addCommonHeaders(to headers: inout HeaderBlock) {
         call.sharing?.addSharingHeaders(to: &headers)
-        if !call.notes.ignored.isEmpty { headers.add("Holdfast-Warning", notes.ignored.warning) }
+        if !call.decoding.ignored.isEmpty {
+            headers.add("Holdfast-Warning", decoding.ignored.warning)
+        }
     }
 
     /// The answer to a failed request, as a problem document.
@@ -190,7 +192,7 @@ extension Incoming {
         else { return nil }
         // The round is part of the id, because a request that is decoded again must not get the
         // answer that the leader remembers for its first decoding.
-        var hash = StableHash(seed: UInt64(endpoint.rawValue) | UInt64(notes.round) << 32)
+        var hash = StableHash(seed: UInt64(endpoint.rawValue) | UInt64(decoding.round) << 32)
         id.withUnsafeBytes { hash.combine($0) }
         let high = hash.value
         head.pathAndQuery.withUnsafeBytes { hash.combine($0) }
@@ -208,7 +210,7 @@ extension Incoming {
     }
 
     /// The answer to an attempt whose caller has closed the connection.
-    package var withdrawn: HTTPResponse {
+    package var withdrawnResponse: HTTPResponse {
         problemResponse(
             Problem(
                 .requestTimeout,

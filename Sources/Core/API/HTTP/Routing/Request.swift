@@ -52,9 +52,9 @@ struct Request {
         var body = consume empty
         var reader = BodyReader(
             bytes, refusesMisspellings: incoming.endpoint.refusesMisspellings,
-            ignored: incoming.notes.ignored)
+            ignored: incoming.decoding.ignored)
         reader.hasBuyer = incoming.buyer != nil
-        defer { if !reader.ignored.isEmpty { incoming.notes.ignored = reader.ignored } }
+        defer { if !reader.ignored.isEmpty { incoming.decoding.ignored = reader.ignored } }
         try body.read(with: &reader, isStrict: incoming.head.fields.prefersStrictHandling)
         return consume body
     }
@@ -67,7 +67,7 @@ struct Request {
     ///   - consistency: the default, if the query has no `consistency`.
     mutating func read(
         _ operation: ReadOperation, _ query: QueryParameters? = nil,
-        normally consistency: Consistency = .local
+        byDefault consistency: Consistency = .local
     ) throws(Problem) -> Decision {
         let query = if let query { query } else { try self.query() }
         incoming.consistency = try query.consistency(default: consistency)
@@ -117,7 +117,7 @@ extension RequestDecoder {
             if let normalized = normalizedJSON(body) {
                 return decode(&incoming, body: normalized, at: now, random: random)
             }
-            return .respond(incoming.problemResponse(error.placed(in: body)))
+            return .respond(incoming.problemResponse(error.withErrorPosition(in: body)))
         } catch {
             request.warnOfParameters()
             return .respond(request.incoming.problemResponse(error))

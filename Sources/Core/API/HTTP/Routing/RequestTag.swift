@@ -50,7 +50,7 @@ package struct RequestTag: Hashable, Sendable {
 
     /// Calls `use` with the id if this node generated it. It isn't called for a client's own id,
     /// which is already in the request's head.
-    package func withDrawnText(_ use: (UnsafeBufferPointer<UInt8>) -> Void) {
+    package func withGeneratedText(_ use: (UnsafeBufferPointer<UInt8>) -> Void) {
         guard case .generated(let bits) = value else { return }
         withUnsafeTemporaryAllocation(of: UInt8.self, capacity: Self.generatedLength) { space in
             let text = space.extracting(0..<Self.generatedLength)

@@ -44,13 +44,13 @@ final class Route: Sendable {
         /// Reads the replicated state, which may be stale.
         static let read = Traits(rawValue: 1)
         /// Answers may have megabytes.
-        static let long = Traits(rawValue: 2)
+        static let largeResponse = Traits(rawValue: 2)
         /// Answers have an `ETag`, so that `If-None-Match` can save a read's bytes.
-        static let tagged = Traits(rawValue: 4)
+        static let hasETag = Traits(rawValue: 4)
         /// A write that every node handles itself or forwards. Clients are never redirected.
         static let anyNode = Traits(rawValue: 8)
         /// The path's variable is a free name, such as a user's id, so no value of it gives 404.
-        static let anyName = Traits(rawValue: 16)
+        static let anyPathValue = Traits(rawValue: 16)
         /// Web pages of the configured origins may call it, as they may call all routes for buyers.
         static let forBuyersPages = Traits(rawValue: 32)
         /// The operator's web page calls it on every node, so the other nodes' origins are allowed.
@@ -85,7 +85,7 @@ final class Route: Sendable {
         self.traits = traits
         hasID =
             "\(path)".split(separator: "/").dropFirst().first == "{id}"
-            && !traits.contains(.anyName)
+            && !traits.contains(.anyPathValue)
         self.summary = summary
         self.query = query + (traits.contains(.read) ? [.consistency] : [])
         queryNames = query.map(\.name) + [DescribedParameter.consistency.name]
@@ -102,7 +102,7 @@ extension Route {
 
     /// Whether the call may keep a thread busy for milliseconds, without changing anything.
     var isScheduled: Bool {
-        traits.contains(.long) && method == .get
+        traits.contains(.largeResponse) && method == .get
             && (isRead || limit != nil || access == .monitoring)
     }
 

@@ -16,7 +16,9 @@ struct RouteGroup: Sendable {
     /// The Server-Sent Events that this feature adds to an event's stream when the event changes
     /// from `before` to `now`. If `before` is nil, they give the whole state. Nil if nothing has
     /// changed.
-    var news: @Sendable (_ before: SeatMapView?, _ now: SeatMapView) -> [UInt8]? = { _, _ in nil }
+    var streamMessages: @Sendable (_ before: SeatMapView?, _ now: SeatMapView) -> [UInt8]? = {
+        _, _ in nil
+    }
 
     static let all: [RouteGroup] = [
         .catalog, .seatMaps,

@@ -19,9 +19,9 @@ extension NamedSchema {
         let standing = section?.rows.first.flatMap { $0.isStanding ? $0.seats.count : nil }
         fields.always("id", section?.id)
         fields.always("name", section?.name.visible)
-        fields.maybe("color", section?.color)
+        fields.optional("color", section?.color)
         fields.when(standing == nil) { $0.list("rows", section?.rows, .row) }
-        fields.maybe("standing", standing, as: .count)
+        fields.optional("standing", standing, as: .count)
     }
 
     static let row = ResponseBody<LayoutRow>("Row") { row, fields in
@@ -35,7 +35,7 @@ extension NamedSchema {
     }
 
     static let event = ResponseBody<EventView>("Event") { view, fields in
-        let (content, location) = (view?.content, view?.place)
+        let (content, location) = (view?.content, view?.venueLocation)
         fields.always("event_id", content?.event.event)
         fields.always("name", content?.event.name.visible)
         fields.always("venue_id", content?.event.venue)
@@ -47,9 +47,11 @@ extension NamedSchema {
         fields.always("hold_ttl_seconds", content?.event.ttl, .holdSeconds)
         fields.nullable("max_seats_per_user", content?.event.maxSeatsPerUser)
         fields.nullable("off_sale_at", content?.offSaleAt)
-        fields.always("status", content?.status.word, as: .oneOf(EventStatus.allCases.map(\.word)))
+        fields.always(
+            "status", content?.status.apiName, as: .oneOf(EventStatus.allCases.map(\.apiName)))
         fields.always("listed", content?.isListed)
-        fields.maybe("refunds", content?.status == .cancelled ? view?.refunds : nil, .refundCounts)
+        fields.optional(
+            "refunds", content?.status == .cancelled ? view?.refunds : nil, .refundCounts)
         fields.always("revision", view?.revision.rawValue)
         fields.always("waiting_room", view?.needsTicket)
         fields.nullable("ends_at", content?.event.endsAt)
@@ -78,7 +80,7 @@ extension NamedSchema {
         let type = subject?.0
         fields.always("id", type?.id)
         fields.always("name", type?.name)
-        fields.maybe("prices", type?.prices.isEmpty == false ? Prices(list: type?.prices) : nil)
+        fields.optional("prices", type?.prices.isEmpty == false ? Prices(list: type?.prices) : nil)
         fields.ifTrue("sellers_only", subject?.isForSellers)
     }
 
@@ -120,7 +122,7 @@ extension Schema {
 }
 
 extension EventStatus {
-    var word: String {
+    var apiName: String {
         switch self {
         case .onSale: "on_sale"
         case .paused: "paused"

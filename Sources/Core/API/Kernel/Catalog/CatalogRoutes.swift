@@ -19,14 +19,14 @@ extension RouteGroup {
             Route(
                 .readVenue, .get, "/venues/{id}", [.id(VenueID.self)], for: .buyer,
                 also: [.doorKeys, .otherEvents, .openReads], "Read a venue",
-                [.read, .long, .tagged], answers: [.json(.ok, .venue)]
+                [.read, .largeResponse, .hasETag], answers: [.json(.ok, .venue)]
             ) { request, _ throws(Problem) in
                 try request.read(.venue(try request.id(.venue)))
             },
             Route(
                 .readLayout, .get, "/layouts/{hash}", [.layoutHash], for: .buyer,
                 also: [.otherEvents, .openReads], "Read a layout by its hash",
-                [.read, .long, .tagged],
+                [.read, .largeResponse, .hasETag],
                 answers: [.json(.ok, .layout)]
             ) { request, _ throws(Problem) in
                 guard let hash = Layout.hash(ofText: request.incoming.parameter) else {
@@ -45,7 +45,7 @@ extension RouteGroup {
             Route(
                 .listEvents, .get, "/events", for: .buyer,
                 also: [.doorKeys, .otherEvents, .openReads], "List events by start time",
-                [.read, .long, .tagged],
+                [.read, .largeResponse, .hasETag],
                 query: [
                     DescribedParameter("from", .time),
                     DescribedParameter("to", .time),
@@ -74,7 +74,7 @@ extension RouteGroup {
             },
             Route(
                 .readEvent, .get, "/events/{id}", for: .buyer, also: [.doorKeys, .openReads],
-                "Read an event", [.read, .long, .tagged],
+                "Read an event", [.read, .largeResponse, .hasETag],
                 query: [DescribedParameter("cached", .oneOf(["true"]))],
                 answers: [.json(.ok, .event)]
             ) { request, _ throws(Problem) in
@@ -85,8 +85,8 @@ extension RouteGroup {
             },
             Route(
                 .amendEvent, .patch, "/events/{id}", for: .organizer,
-                "Change, pause, end or cancel an event", [.tagged],
-                headers: [DescribedParameter("If-Match", .word)],
+                "Change, pause, end or cancel an event", [.hasETag],
+                headers: [DescribedParameter("If-Match", .string)],
                 body: .json(.eventChange), answers: [.json(.ok, .event)],
                 refusals: [.revisionMismatch, .notOnSale, .eventArchived, .ttlOutOfRange]
             ) { request, _ throws(Problem) in .write(try request.eventChange()) },
@@ -131,5 +131,5 @@ extension QueryParameters {
 
 extension Schema {
     fileprivate static let layoutHash = Schema("string")
-        .with("pattern", .string("^[0-9a-f]{32}$")).such(as: "48fc7bfb98341a5a479474763242616b")
+        .with("pattern", .string("^[0-9a-f]{32}$")).withExample("48fc7bfb98341a5a479474763242616b")
 }

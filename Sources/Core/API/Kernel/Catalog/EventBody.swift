@@ -34,7 +34,7 @@ struct EventBody: RequestBody {
         fields.required("prices", &prices, .prices)
         fields.nullable("hold_ttl_seconds", &ttl, .object(TTLBody(bounds: bounds)))
         fields.nullable("max_seats_per_user", &maxSeatsPerUser, IntegerKind(1...UInt32.max))
-        fields.added {
+        fields.ignoringIfInvalid {
             $0.nullable("off_sale_at", &offSaleAt, .time)
             $0.nullable("ends_at", &endsAt, .time)
             $0.nullable("ticket_types", &ticketTypes, TicketTypesKind())
@@ -47,7 +47,9 @@ struct EventBody: RequestBody {
         }
     }
 
-    mutating func notice(_ field: IgnoredField) throws(JSONError) { try draft.notice(field) }
+    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
+        try draft.inspect(field)
+    }
 
     func check() throws(Problem) {
         if isPaused == nil, let field = draft.pausing { throw field.refusal(use: "status") }
@@ -185,9 +187,9 @@ struct NameKind: FieldKind {
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
         let name = try body.json.string()
-        guard body.fault == nil else { return name }
+        guard body.firstProblem == nil else { return name }
         do throws(Problem) { try FieldRule.requireName(name.visible, body.json.path) } catch {
-            body.note(error)
+            body.reject(error)
         }
         return name
     }
@@ -212,7 +214,7 @@ struct PricesKind: FieldKind {
             prices.append(SectionPrice(section: section.text, amount: amount))
         }
         if prices.isEmpty, !mayBeEmpty {
-            body.note(.invalid(body.json.path, "must have a price for at least one section"))
+            body.reject(.invalid(body.json.path, "must have a price for at least one section"))
         }
         return prices
     }
@@ -250,7 +252,7 @@ struct DraftIndicators {
         "draft", "paused", "cancelled", "onsale", "active", "status", "state",
     ]
 
-    mutating func notice(_ field: IgnoredField) throws(JSONError) {
+    mutating func inspect(_ field: IgnoredField) throws(JSONError) {
         let sent = FieldName(field.name).words.filter { $0 != "event" }.joined()
         // Correct misspellings only of the API's own fields. `stage` and `craft` resemble `state`
         // and `draft`, but are probably a shop's own fields.

@@ -24,7 +24,7 @@ extension Rendering {
     func venue(_ venue: VenueView, _ document: () -> [UInt8]) -> HTTPResponse {
         let tag = EntityTag(
             "\(Layout.text(ofHash: venue.content.bodyHash ^ UInt128(venue.detailsDigest)))-"
-                + DocumentForm.text)
+                + SchemaFingerprint.text)
         return conditional(
             tag, revision: nil, cacheControl: configuration.cacheControl("max-age=30"),
             document)
@@ -63,7 +63,7 @@ extension Rendering {
     /// - Parameter document: called only if the client doesn't have the current bytes.
     func layout(_ layout: Layout, _ document: () -> [UInt8]) -> HTTPResponse {
         conditional(
-            EntityTag("\(layout.hashText)-\(DocumentForm.text)"), revision: nil,
+            EntityTag("\(layout.hashText)-\(SchemaFingerprint.text)"), revision: nil,
             cacheControl: configuration.cacheControl("max-age=31536000, immutable"), document)
     }
 
@@ -74,7 +74,7 @@ extension Rendering {
         contentType: HTTPHeaderValue = "application/json", _ body: () -> [UInt8]
     ) -> HTTPResponse {
         let isUnchanged =
-            tag?.isNamed(ifNoneMatch: incoming.head.fields.values("if-none-match")) ?? false
+            tag?.matches(ifNoneMatch: incoming.head.fields.values("if-none-match")) ?? false
         return incoming.response(isUnchanged ? .notModified : .ok, isUnchanged ? [] : body()) {
             headers in
             if !isUnchanged { headers.add("Content-Type", contentType) }
@@ -140,7 +140,7 @@ extension EventPage {
 
     private func hash(seed: UInt64) -> UInt64 {
         var hash = StableHash(seed: seed)
-        hash.combine(DocumentForm.number)
+        hash.combine(SchemaFingerprint.number)
         for event in events { event.combine(into: &hash) }
         hash.combine(next == nil ? 0 : 1 as UInt64)
         return hash.value

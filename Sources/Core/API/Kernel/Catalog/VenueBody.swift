@@ -83,7 +83,7 @@ struct VenueBody {
             }
             for (position, row) in section.rows.enumerated() where row.id.isEmpty {
                 throw Problem(
-                    LayoutFault(field: "sections[\(index)].rows[\(position)].id", kind: .text))
+                    LayoutError(field: "sections[\(index)].rows[\(position)].id", kind: .text))
             }
         }
     }
@@ -125,8 +125,8 @@ private struct VenueFields: RequestBody {
         fields.required(
             "sections", &sections,
             .objects(SectionFields(), .newSection, 1...Layout.sectionCountMax))
-        fields.added { $0.nullable("time_zone", &timeZone, TimeZoneKind()) }
-        fields.added { $0.nullable("address", &address, .address) }
+        fields.ignoringIfInvalid { $0.nullable("time_zone", &timeZone, TimeZoneKind()) }
+        fields.ignoringIfInvalid { $0.nullable("address", &address, .address) }
     }
 }
 
@@ -209,7 +209,7 @@ extension NamedSchema {
         "SeatRange",
         [.always("from", .integer(0...UInt32.max)), .always("to", .integer(0...UInt32.max))])
     static let namedSeat = NamedSchema(
-        "NamedSeat", [.always("id", .text()), .maybe("accessible", .flag)])
+        "NamedSeat", [.always("id", .text()), .optional("accessible", .flag)])
 }
 
 extension Request {
@@ -302,7 +302,7 @@ extension LayoutRow {
 }
 
 extension Problem {
-    fileprivate init(_ error: LayoutFault) {
+    fileprivate init(_ error: LayoutError) {
         switch error.kind {
         case .text:
             self = .invalid(

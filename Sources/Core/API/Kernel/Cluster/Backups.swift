@@ -39,7 +39,7 @@ package struct LogQuery: Sendable {
     package var tail: (first: LogIndex, checksum: UInt32)?
 
     package static let tailEntriesMax = 16
-    static let words = 0...Int(UInt32.max)
+    static let uint32Values = 0...Int(UInt32.max)
 
     /// The allowed log indexes. JSON numbers are exact only up to 2^53 - 1.
     static let indexes = 0...(1 << 53 - 1)
@@ -47,8 +47,8 @@ package struct LogQuery: Sendable {
     init(_ query: QueryParameters) throws(Problem) {
         after = try query.integer("after", Self.indexes).map { LogIndex(UInt64($0)) }
         saved = try query.integer("saved", Self.indexes).map { LogIndex(UInt64($0)) }
-        history = try query.integer("history", Self.words).map { UInt32($0) }
-        guard let checksum = try query.integer("checksum", Self.words) else { return }
+        history = try query.integer("history", Self.uint32Values).map { UInt32($0) }
+        guard let checksum = try query.integer("checksum", Self.uint32Values) else { return }
         let count = UInt64(try query.integer("entries", 1...Self.tailEntriesMax) ?? 1)
         guard let after, after.rawValue >= count else {
             throw .invalid("after", "must be the last of the entries in the checksum")

@@ -10,7 +10,8 @@ extension RouteGroup {
         routes: [
             Route(
                 .clusterStatus, .get, "/cluster/status", for: .monitoring,
-                "Read the cluster's status as this node sees it", [.long, .forOperatorsPage],
+                "Read the cluster's status as this node sees it",
+                [.largeResponse, .forOperatorsPage],
                 answers: [.json(.ok, .clusterStatus)]
             ) { _, _ in .submit(.administer(.status)) },
             Route(
@@ -49,18 +50,19 @@ extension RouteGroup {
             ) { _, _ in .submit(.administer(.snapshot)) },
             Route(
                 .backup, .get, "/cluster/backup", for: .operator,
-                "Download a backup of the whole cluster as a tar archive", [.long],
+                "Download a backup of the whole cluster as a tar archive", [.largeResponse],
                 answers: [.other("application/x-tar", .bytes)],
                 refusals: [.notReady, .overloaded, .storageFull, .memoryFull]
             ) { _, _ in .backup(nil) },
             Route(
                 .readLog, .get, "/cluster/log", for: .operator,
-                "Read committed entries of the log, for `holdfast backup --follow`", [.long],
+                "Read committed entries of the log, for `holdfast backup --follow`",
+                [.largeResponse],
                 query: [
                     DescribedParameter("after", .integer(LogQuery.indexes)),
                     DescribedParameter("saved", .integer(LogQuery.indexes)),
-                    DescribedParameter("history", .integer(LogQuery.words)),
-                    DescribedParameter("checksum", .integer(LogQuery.words)),
+                    DescribedParameter("history", .integer(LogQuery.uint32Values)),
+                    DescribedParameter("checksum", .integer(LogQuery.uint32Values)),
                     DescribedParameter("entries", .integer(1...LogQuery.tailEntriesMax)),
                 ],
                 answers: [.other("application/octet-stream", .bytes)],

@@ -17,8 +17,8 @@ struct MemberBody: RequestBody {
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("node_id", &id, .nodeID)
         fields.required("incarnation", &incarnation, IncarnationKind())
-        fields.required("raft_address", &raftAddress, .text(.word.such(as: "10.0.0.4:9100")))
-        fields.required("http_url", &httpURL, .text(.word.such(as: "http://10.0.0.4:8100")))
+        fields.required("raft_address", &raftAddress, .text(.string.withExample("10.0.0.4:9100")))
+        fields.required("http_url", &httpURL, .text(.string.withExample("http://10.0.0.4:8100")))
         fields.nullable("replaces", &replaced, .nodeID)
     }
 
@@ -36,7 +36,7 @@ struct MemberBody: RequestBody {
         Member(
             id: id, incarnation: incarnation,
             contact: Contact(raftAddress: raftAddress, httpURL: httpURL),
-            prospect: replaced.map { .successor(of: $0) } ?? .voter)
+            pendingPromotion: replaced.map { .successor(of: $0) } ?? .voter)
     }
 }
 
@@ -55,7 +55,7 @@ struct TransferBody: RequestBody {
 private struct IncarnationKind: FieldKind {
     var schema: Schema {
         Schema("string").with("pattern", .string("^[0-9A-Fa-f]{16}$"))
-            .such(as: "5d0c8e31a7b2f946")
+            .withExample("5d0c8e31a7b2f946")
     }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> Incarnation {
@@ -63,7 +63,7 @@ private struct IncarnationKind: FieldKind {
         if text.utf8.count == 16, let number = UInt64(text, radix: 16) {
             return Incarnation(number)
         }
-        body.note(.invalid(body.json.path, "must be 16 hexadecimal digits"))
+        body.reject(.invalid(body.json.path, "must be 16 hexadecimal digits"))
         return .zero
     }
 }
@@ -73,7 +73,7 @@ private struct NodeIDKind: FieldKind {
 
     func read(_ body: inout BodyReader) throws(JSONError) -> NodeID {
         if let id = NodeID(text: try body.json.string()) { return id }
-        body.note(
+        body.reject(
             .unprocessable(body.json.path, "must be a node id, a string from \"1\" to \"65535\""))
         return NodeID(1)
     }

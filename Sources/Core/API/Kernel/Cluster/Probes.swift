@@ -10,7 +10,7 @@ extension RouteGroup {
                 .health, .get, "/healthz", for: .open, "Check whether the node is running",
                 answers: [.json(.ok, .probe)]
             ) { request, _ in
-                .respond(request.incoming.report(.probe, ("alive", [])))
+                .respond(request.incoming.uncachedJSON(.probe, ("alive", [])))
             },
             Route(
                 .readiness, .get, "/readyz", for: .open,
@@ -23,16 +23,16 @@ extension RouteGroup {
             ) { _, _ in .submit(.administer(.status)) },
             Route(
                 .metrics, .get, "/metrics", for: .monitoring, "Read metrics for Prometheus",
-                [.long, .forOperatorsPage], answers: [.other("text/plain")]
+                [.largeResponse, .forOperatorsPage], answers: [.other("text/plain")]
             ) { _, _ in .metrics },
             Route(
                 .readLastDay, .get, "/metrics/day", for: .monitoring,
                 "Read what this node saw in each minute of the last day",
-                [.long, .forOperatorsPage], answers: [.json(.ok, .lastDay)]
+                [.largeResponse, .forOperatorsPage], answers: [.json(.ok, .lastDay)]
             ) { _, _ in .metrics },
             Route(
                 .readDescription, .get, "/openapi.json", for: .open, "Read this description",
-                [.long, .tagged], answers: [.other("application/json", Schema("object"))]
+                [.largeResponse, .hasETag], answers: [.other("application/json", Schema("object"))]
             ) { _, _ in .description },
         ],
         documents: [.probe, .impairment, .lastDay, .minute])
@@ -74,7 +74,7 @@ extension Rendering {
             // Require current data too, because a leader that was suspended may not know yet that
             // another node leads.
             return status.role == .leader && isReady(status)
-                ? incoming.report(.probe, ("leader", status.impairments))
+                ? incoming.uncachedJSON(.probe, ("leader", status.impairments))
                 : incoming.problemResponse(Problem(.notLeader, "This node is not the leader."))
         }
         if incoming.endpoint == .readiness {
@@ -83,10 +83,10 @@ extension Rendering {
                 ? "This node was removed from the cluster." : "This node is still catching up."
             let reasons = [reason] + status.impairments.map(\.detail)
             return isReady(status)
-                ? incoming.report(.probe, ("ready", status.impairments))
+                ? incoming.uncachedJSON(.probe, ("ready", status.impairments))
                 : incoming.problemResponse(Problem(.notReady, reasons.joined(separator: " ")))
         }
-        return incoming.report(.clusterStatus, (status, configuration))
+        return incoming.uncachedJSON(.clusterStatus, (status, configuration))
     }
 
     /// Whether the node has caught up and is connected to a leader.
@@ -98,7 +98,7 @@ extension Rendering {
 
 extension Incoming {
     /// The answer to `GET /readyz` while the node is shutting down.
-    package var leaving: HTTPResponse {
+    package var shuttingDownResponse: HTTPResponse {
         problemResponse(Problem(.notReady, "This node is shutting down."))
     }
 
@@ -111,10 +111,12 @@ extension Incoming {
     }
 
     /// `GET /metrics/day`
-    package func lastDay(_ json: [UInt8]) -> HTTPResponse { report(.lastDay, JSONFragment(json)) }
+    package func lastDay(_ json: [UInt8]) -> HTTPResponse {
+        uncachedJSON(.lastDay, JSONFragment(json))
+    }
 
     /// A JSON response that no cache may keep.
-    func report<Subject>(
+    func uncachedJSON<Subject>(
         _ body: ResponseBody<Subject>, _ subject: Subject, _ status: HTTPStatus = .ok
     ) -> HTTPResponse {
         json(status, body, subject) { $0.add("Cache-Control", "no-store") }

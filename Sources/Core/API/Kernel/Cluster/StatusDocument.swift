@@ -16,7 +16,7 @@ extension NamedSchema {
         }
         fields.always("cluster_id", configuration?.clusterID)
         fields.always("node_id", status?.id.description, as: .nodeID)
-        fields.always("role", status?.role.word, as: roles)
+        fields.always("role", status?.role.apiName, as: roles)
         fields.always("term", status?.term.rawValue)
         fields.nullable("leader_id", status?.leader?.description, as: .nodeID)
         fields.nullable("leader_url", status?.leader.flatMap(contact)?.httpURL)
@@ -34,8 +34,8 @@ extension NamedSchema {
         fields.always("removed", status?.isRemoved)
         fields.ifTrue("may_be_killed", configuration?.mayBeKilled)
         fields.list("impairments", status?.impairments, .impairment)
-        fields.maybe("payment_provider", configuration?.paymentProvider)
-        fields.maybe("program", configuration?.program, .program)
+        fields.optional("payment_provider", configuration?.paymentProvider)
+        fields.optional("program", configuration?.program, .program)
     }
 
     private static let stateDigest = ResponseBody<StatusView> { status, fields in
@@ -54,7 +54,7 @@ extension NamedSchema {
     static let member = ResponseBody<(MemberStatus, Contact?)>("Member") { subject, fields in
         let (member, contact) = (subject?.0, subject?.1)
         fields.always("node_id", member?.id.description, as: .nodeID)
-        fields.always("role", member?.role.word, as: roles)
+        fields.always("role", member?.role.apiName, as: roles)
         fields.nullable("http_url", contact?.httpURL)
         fields.nullable("raft_address", contact?.raftAddress)
         fields.nullable("match_index", member?.matchIndex?.rawValue)
@@ -62,7 +62,7 @@ extension NamedSchema {
     }
 
     private static let roles = Schema.oneOf(
-        [RoleName.leader, .follower, .candidate, .learner].map(\.word))
+        [RoleName.leader, .follower, .candidate, .learner].map(\.apiName))
 }
 
 extension StatusView {
@@ -76,7 +76,7 @@ extension StatusView {
 }
 
 extension RoleName {
-    var word: String {
+    var apiName: String {
         switch self {
         case .leader: "leader"
         case .follower: "follower"

@@ -17,7 +17,9 @@ extension RouteGroup {
                 let order: OrderID = try request.id(.order)
                 let key = try request.incoming.requiredIdempotencyKey()
                 let body = request.bytes.isEmpty ? ReissueBody() : try request.body(ReissueBody())
-                if let orderRead = try request.require(body.seats, of: order, for: body.user) {
+                if let orderRead = try request.checkOrReadOrder(
+                    body.seats, of: order, for: body.user)
+                {
                     return orderRead
                 }
                 let reissue = Reissue(
@@ -48,14 +50,16 @@ extension RouteGroup {
 private struct ReissueBody: RequestBody {
     var user: String?
     var annotations = AnnotationFields()
-    var seats = AllSeats()
+    var seats = WholeOrderCheck()
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("user_id", &user, .id)
         annotations.visitHolder(&fields, isChange: true)
     }
 
-    mutating func notice(_ field: IgnoredField) throws(JSONError) { try seats.notice(field) }
+    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
+        try seats.inspect(field)
+    }
 }
 
 /// `POST /orders/{id}/refunds`

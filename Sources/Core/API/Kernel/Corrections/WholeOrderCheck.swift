@@ -8,22 +8,22 @@ import NodeCore
 ///
 /// For example, an order has, and a reissue has `"seat_ids": ["A-1"]`. That request is
 /// rejected. With both seats in the list, it is accepted.
-struct AllSeats {
+struct WholeOrderCheck {
     /// The elements of `seat_ids` or `seat_id`, if the request has such a field.
     fileprivate var named: [JSONValue]?
     /// Seats that other unknown fields mention.
     fileprivate var mentions = SeatMentions()
 
-    mutating func notice(_ field: IgnoredField) throws(JSONError) {
+    mutating func inspect(_ field: IgnoredField) throws(JSONError) {
         guard field.name == "seat_ids" || field.name == "seat_id" else {
-            return notice(field.name, (try? field.value()) ?? .null)
+            return inspect(field.name, (try? field.value()) ?? .null)
         }
         let value = try field.value()
         if case .array(let list) = value { named = list } else if value != .null { named = [value] }
     }
 
-    fileprivate mutating func notice(_ name: String, _ value: JSONValue) {
-        mentions.notice(name, value, refusal: Self.refusal(name))
+    fileprivate mutating func inspect(_ name: String, _ value: JSONValue) {
+        mentions.inspect(name, value, refusal: Self.refusal(name))
     }
 
     fileprivate static func refusal(_ name: String) -> Problem {
@@ -38,14 +38,14 @@ extension Request {
     /// - Parameter user: the user who gets the order. If the order stays with its user, only
     ///   `seat_ids` and `seat_id` are checked, not other mentions of seats.
     /// - Returns: the read of the order, which the route must submit first. Nil if it can go on.
-    mutating func require(
-        _ seats: AllSeats, of id: OrderID, for user: String?
+    mutating func checkOrReadOrder(
+        _ seats: WholeOrderCheck, of id: OrderID, for user: String?
     ) throws(Problem) -> Decision? {
         var seats = seats
-        for field in parameterFields { seats.notice(field.key, field.value) }
+        for field in parameterFields { seats.inspect(field.key, field.value) }
         guard seats.named != nil || user != nil && !seats.mentions.isEmpty else { return nil }
-        guard case .found(.order(let order, _)) = incoming.notes.lookup else {
-            return lookUp(.order(id))
+        guard case .found(.order(let order, _)) = incoming.decoding.lookup else {
+            return readThenDecodeAgain(.order(id))
         }
         guard order.status == .confirmed else { return nil }
         if let user, user != order.user {
@@ -54,6 +54,6 @@ extension Request {
         let layout = order.event.content.layout
         let wanted = seats.named?.map { $0.text.flatMap { layout.index(ofSeat: $0) } }
         guard let wanted, Set(wanted) != Set(order.seats) else { return nil }
-        throw AllSeats.refusal("seat_ids")
+        throw WholeOrderCheck.refusal("seat_ids")
     }
 }

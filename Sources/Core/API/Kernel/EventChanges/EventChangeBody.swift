@@ -22,23 +22,23 @@ struct EventChangeBody: RequestBody {
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("name", &change.name, .name)
         fields.optional("starts_at", &change.startsAt, .time)
-        fields.added { $0.settable("ends_at", &change.endsAt, .time) }
-        fields.settable("on_sale_at", &change.onSaleAt, .time)
-        fields.settable("off_sale_at", &change.offSaleAt, .time)
+        fields.ignoringIfInvalid { $0.removable("ends_at", &change.endsAt, .time) }
+        fields.removable("on_sale_at", &change.onSaleAt, .time)
+        fields.removable("off_sale_at", &change.offSaleAt, .time)
         fields.optional("prices", &change.prices, .prices)
-        fields.added { $0.settable("ticket_types", &ticketTypes, TicketTypesKind()) }
+        fields.ignoringIfInvalid { $0.removable("ticket_types", &ticketTypes, TicketTypesKind()) }
         fields.nullable("hold_ttl_seconds", &ttl, .object(TTLBody(bounds: bounds)))
-        fields.settable("max_seats_per_user", &change.maxSeatsPerUser, IntegerKind(1...UInt32.max))
+        fields.removable("max_seats_per_user", &change.maxSeatsPerUser, IntegerKind(1...UInt32.max))
         fields.optional("listed", &change.isListed, .flag)
         fields.optional("status", &change.status, .status)
-        fields.added {
-            $0.settable("cancel_at", &change.cancelAt, .time)
-            $0.settable("description", &change.description, .description)
-            $0.settable("image_url", &change.imageURL, .link)
+        fields.ignoringIfInvalid {
+            $0.removable("cancel_at", &change.cancelAt, .time)
+            $0.removable("description", &change.description, .description)
+            $0.removable("image_url", &change.imageURL, .link)
         }
     }
 
-    mutating func notice(_ field: IgnoredField) {
+    mutating func inspectIgnored(_ field: IgnoredField) {
         let name = FieldName(field.name)
         // A shop may send its own record of the event, with a `refund_policy` or a count of
         // `refunds`. Neither asks to keep money.
@@ -77,7 +77,7 @@ struct EventChangeBody: RequestBody {
 
 extension FieldKind where Self == ChoiceKind<EventStatus> {
     fileprivate static var status: Self {
-        let names = EventStatus.allCases.map(\.word)
+        let names = EventStatus.allCases.map(\.apiName)
         return .choice(
             Array(zip(names, EventStatus.allCases)),
             "must be one of \(names.joined(separator: ", "))")
@@ -108,7 +108,7 @@ extension Request {
         _ = try incoming.idempotencyKey()
         // Set if the core has rejected `cancel_at`, and the request is now decoded again without
         // it. If that leaves nothing to change, the client gets the error after all.
-        let refusal = incoming.notes.ignored.misfit("cancel_at")
+        let refusal = incoming.decoding.ignored.invalidValueProblem("cancel_at")
         let change = try body(EventChangeBody(of: event, bounds: configuration.holdTTL))
         if let refusal, change.command(seen: nil) == AmendEvent(event: event) { throw refusal }
         if change.change.status == .cancelled, case .some(.some) = change.change.cancelAt {

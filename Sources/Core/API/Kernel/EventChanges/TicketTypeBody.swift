@@ -20,10 +20,10 @@ private struct TicketTypeBody: RequestBody {
         fields.required("id", &id, .text(.text(bytesMax: Self.idBytesMax)))
         fields.required("name", &name, .name)
         fields.nullable("prices", &prices, PricesKind(mayBeEmpty: true))
-        fields.added { $0.settable("sellers_only", &isForSellers, .flag) }
+        fields.ignoringIfInvalid { $0.removable("sellers_only", &isForSellers, .flag) }
     }
 
-    mutating func notice(_ field: IgnoredField) throws(JSONError) {
+    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
         let meant: [JSONValue] =
             switch field.name {
             case "sellers_only": [.string("true"), .string("yes"), .integer(1)]
@@ -57,20 +57,20 @@ struct TicketTypesKind: FieldKind {
             empty: TicketTypeBody(), name: .ticketType, counts: 0...TicketType.countMax
         ).read(&body)
         guard sent.count <= TicketType.countMax else {
-            body.note(.unprocessable(field, "must have at most \(TicketType.countMax) types"))
+            body.reject(.unprocessable(field, "must have at most \(TicketType.countMax) types"))
             return TicketTypeList()
         }
         for (index, type) in sent.enumerated() {
-            if let name = type.mistypedSellersOnly, body.harm == nil {
-                body.harm = .invalid(
+            if let name = type.mistypedSellersOnly, body.unignorableProblem == nil {
+                body.unignorableProblem = .invalid(
                     "\(field)[\(index)].\(name)",
                     "would leave the type on public sale; send \"sellers_only\": true")
             }
             if !type.hasValidID {
                 let rule = "must be 1 to \(TicketTypeBody.idBytesMax) of A-Z, a-z, 0-9, _, - and ."
-                body.note(.invalid("\(field)[\(index)].id", rule))
+                body.reject(.invalid("\(field)[\(index)].id", rule))
             } else if sent[..<index].contains(where: { $0.id == type.id }) {
-                body.note(.unprocessable("\(field)[\(index)].id", "repeats an earlier id"))
+                body.reject(.unprocessable("\(field)[\(index)].id", "repeats an earlier id"))
             }
         }
         func ids(forSellers isForSellers: Bool) -> [String]? {

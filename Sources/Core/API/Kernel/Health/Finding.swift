@@ -9,12 +9,12 @@ package struct Finding: Sendable {
     fileprivate let detail: String
     /// Identifies the finding, together with its code, while its detail changes.
     fileprivate let subject: String
-    fileprivate let patience: Milliseconds
+    fileprivate let gracePeriod: Milliseconds
     fileprivate let since: WallTime?
 
     /// The grace period for things that also happen briefly during a rush, an election or a
     /// restart.
-    package static let moment = Milliseconds.seconds(20)
+    package static let shortGracePeriod = Milliseconds.seconds(20)
 
     /// - Parameters:
     ///   - subject: needed if the detail may change while the finding lasts.
@@ -22,10 +22,10 @@ package struct Finding: Sendable {
     ///   - since: when it began, if the log says so.
     package init(
         code: String, organization: String? = nil, detail: String, subject: String? = nil,
-        patience: Milliseconds = .zero, since: WallTime? = nil
+        gracePeriod: Milliseconds = .zero, since: WallTime? = nil
     ) {
         (self.code, self.organization, self.detail) = (code, organization, detail)
-        (self.subject, self.patience, self.since) = (subject ?? detail, patience, since)
+        (self.subject, self.gracePeriod, self.since) = (subject ?? detail, gracePeriod, since)
     }
 }
 
@@ -45,7 +45,7 @@ package struct FindingTimes: Sendable {
             let key = [finding.code, finding.organization, finding.subject]
             let start = before[key] ?? now
             foundAt[key] = start
-            guard now.monotonic >= start.monotonic + finding.patience else { return nil }
+            guard now.monotonic >= start.monotonic + finding.gracePeriod else { return nil }
             return Incident(
                 code: finding.code, organization: finding.organization, detail: finding.detail,
                 since: finding.since ?? start.wall)

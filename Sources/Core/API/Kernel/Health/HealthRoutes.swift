@@ -40,7 +40,7 @@ private struct ReportBody: RequestBody {
         let rule = "must be backup, mail, webhooks or offsite"
         fields.required("program", &program, .choice(programs, rule))
         fields.required("name", &name, .id)
-        fields.nullable("problem", &incident, .word)
+        fields.nullable("problem", &incident, .string)
         fields.optional("oldest_change_at", &oldestChange, .time)
         fields.optional("standby", &standby, .object(StandbyBody()))
     }
@@ -118,8 +118,8 @@ extension NamedSchema {
         fields.always("receiver", report?.receiver)
         fields.always("state", report?.state.rawValue, as: .oneOf(StandbyReport.State.self))
         fields.always("age_ms", report?.age.rawValue)
-        fields.maybe("cursor", report?.cursor)
-        fields.maybe("start", report?.start)
+        fields.optional("cursor", report?.cursor)
+        fields.optional("start", report?.start)
     }
 
     fileprivate static let healthIncident = ResponseBody<Incident>("HealthProblem") {
@@ -136,7 +136,7 @@ extension NamedSchema {
 
 extension Incoming {
     /// The response to `POST /health/reports`.
-    package var reportTaken: HTTPResponse { response(.noContent) { _ in } }
+    package var reportAcceptedResponse: HTTPResponse { response(.noContent) { _ in } }
 
     /// The answer to `GET /health`.
     package func health(_ board: HealthBoard, at now: MonotonicTime) -> HTTPResponse {
@@ -145,6 +145,6 @@ extension Incoming {
                 organization == nil || $0.organization == organization
             }, showsIncidents: isByOrganizer || role?.permits(.monitoring) == true,
             standbys: caller == .anonymous ? [] : board.standbys(of: caller, at: now))
-        return report(.health, view, view.incidents.isEmpty ? .ok : .serviceUnavailable)
+        return uncachedJSON(.health, view, view.incidents.isEmpty ? .ok : .serviceUnavailable)
     }
 }

@@ -103,7 +103,7 @@ extension Finding {
         }
         return Finding(
             code: HealthCode.memberDown.rawValue, detail: detail, subject: "\(node)",
-            patience: restartMax - silenceMin)
+            gracePeriod: restartMax - silenceMin)
     }
 
     /// Returns a finding if the members' digests of this setting differ. `index` is its position in
@@ -129,6 +129,6 @@ extension Finding {
                 + (setting.decidesDeletion ? "The longest one counts. " : "")
                 + "Use the same value on all nodes, and restart those that you change.",
             subject: setting.rawValue,
-            patience: setting.decidesDeletion ? restartMax : rollingChangeMax)
+            gracePeriod: setting.decidesDeletion ? restartMax : rollingChangeMax)
     }
 }

@@ -29,15 +29,15 @@ struct HoldBody: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("client_reservation_id", &key, SharedIDKind())
-        fields.user(&user)
+        fields.userID(&user)
         fields.optional("seat_ids", &seats, InlineSeatsKind(countMax: seatsMax))
         fields.optional("pick", &pick, .object(PickBody(seatsMax: seatsMax), .pick))
         fields.optional("exchange", &exchange, .object(ExchangeBody(seatsMax: seatsMax), .exchange))
         fields.nullable("ttl_seconds", &ttlSeconds, IntegerKind(1...UInt32.max))
         fields.nullable("amounts", &amounts, AmountsKind())
         allotment.visit(&fields)
-        fields.nullable("queue_ticket", &ticket, .word)
-        fields.added { $0.nullable("tickets", &tickets, TicketsKind()) }
+        fields.nullable("queue_ticket", &ticket, .string)
+        fields.ignoringIfInvalid { $0.nullable("tickets", &tickets, TicketsKind()) }
         annotations.visit(&fields)
     }
 
@@ -45,7 +45,7 @@ struct HoldBody: RequestBody {
 
     /// An `amount` that is a number was copied from a response, where it is the hold's total, and
     /// is ignored. An object was meant to be `amounts`, so `check` rejects it.
-    mutating func notice(_ field: IgnoredField) throws(JSONError) {
+    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
         if field.name == "amount", case .object = try field.value() { hasMisspeltAmounts = true }
     }
 
@@ -216,7 +216,7 @@ extension QueryParameters {
 }
 
 extension DescribedParameter {
-    static let queueTicket = DescribedParameter("Queue-Ticket", .word)
+    static let queueTicket = DescribedParameter("Queue-Ticket", .string)
 }
 
 extension Incoming {

@@ -17,7 +17,7 @@ extension NamedSchema {
         // Anyone who knows an order's id can read the order, so a buyer sees the id only if the
         // exchanged order was their own.
         let isShown = fields.isForSeller || (exchange?.changesHands ?? move?.changesHands) == false
-        fields.maybe("order_id", isShown ? exchange?.order ?? move?.order : nil)
+        fields.optional("order_id", isShown ? exchange?.order ?? move?.order : nil)
         fields.always("seat_ids", seats ?? move?.seats)
         fields.ifTrue("reissued", subject?.terms.isReissue)
     }
@@ -34,7 +34,7 @@ extension BodyWriter {
         always("hold_id", hold?.id)
         always("event_id", content?.event.event)
         // Write these two from the hold's own bytes, because a `String` for each would allocate.
-        custom([.always("user_id", .word), .always("client_reservation_id", .word)]) { json in
+        custom([.always("user_id", .string), .always("client_reservation_id", .string)]) { json in
             hold?.withStrings { user, key in
                 user.withMemoryRebound(to: UInt8.self) { json.appendField("user_id", utf8: $0) }
                 key.withMemoryRebound(to: UInt8.self) {
@@ -45,20 +45,20 @@ extension BodyWriter {
         custom(PricedSeats.fields) { json in
             guard let content, let number = hold?.number else { return }
             hold?.withSeats {
-                PricedSeats(seats: $0, event: content, hold: number, own: fares ?? [])
+                PricedSeats(seats: $0, event: content, hold: number, ownFares: fares ?? [])
                     .appendFields(to: &json)
             }
         }
-        always("status", hold?.status.word, as: .oneOf(HoldStatus.all.map(\.word)))
+        always("status", hold?.status.apiName, as: .oneOf(HoldStatus.all.map(\.apiName)))
         always("created_at", hold?.createdAt)
         always("expires_at", hold?.shownExpiry)
         always("ttl_seconds", hold.map { ($0.shownExpiry - $0.createdAt).rawValue / 1_000 })
         always("amount", hold?.amount, as: .integer())
         always("currency", content?.event.currency, as: .currency)
         always("revision", hold?.event.revision.rawValue)
-        when(hold?.status == .booked) { $0.maybe("order_id", hold?.order) }
+        when(hold?.status == .booked) { $0.optional("order_id", hold?.order) }
         when(fares != nil) {
-            $0.maybe("allotment", hold?.terms?.allotment)
+            $0.optional("allotment", hold?.terms?.allotment)
             $0.terms(hold?.terms, content?.layout)
         }
     }
@@ -68,9 +68,9 @@ extension BodyWriter {
         when(terms?.exchange != nil || terms?.move != nil) {
             $0.always("exchange", both(terms, layout), .exchangedSeats)
         }
-        maybe("reference", terms?.annotations.reference)
-        maybe("metadata", isForSeller ? terms?.annotations.metadata.map(Metadata.init) : nil)
-        maybe("holder", terms?.annotations.holder, .shownHolder)
+        optional("reference", terms?.annotations.reference)
+        optional("metadata", isForSeller ? terms?.annotations.metadata.map(Metadata.init) : nil)
+        optional("holder", terms?.annotations.holder, .shownHolder)
     }
 }
 
@@ -79,7 +79,7 @@ extension HoldStatus {
         .held, .paymentPending, .booked, .released, .expired,
     ]
 
-    var word: String {
+    var apiName: String {
         switch self {
         case .held: "held"
         case .paymentPending: "payment_pending"

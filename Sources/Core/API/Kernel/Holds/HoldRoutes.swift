@@ -20,7 +20,7 @@ extension RouteGroup {
             ) { request, random throws(Problem) in .write(try request.newHold(random)) },
             Route(
                 .listUserHolds, .get, "/events/{id}/reservations", for: .keyedBuyer, also: .ownUser,
-                "List a user's live holds, or everybody's", [.read, .long],
+                "List a user's live holds, or everybody's", [.read, .largeResponse],
                 query: [
                     DescribedParameter("user_id", .text()), .limit(QueryParameters.orderCounts),
                     .cursor,
@@ -31,7 +31,7 @@ extension RouteGroup {
                 .readHold, .get, "/reservations/{id}", [.id(HoldID.self)], for: .buyer,
                 "Read a hold", [.read], answers: [.json(.ok, .hold)], refusals: [.eventArchived]
             ) { request, _ throws(Problem) in
-                try request.read(.hold(try request.id(.hold)), normally: .linearizable)
+                try request.read(.hold(try request.id(.hold)), byDefault: .linearizable)
             },
             Route(
                 .amendHold, .patch, "/reservations/{id}", [.id(HoldID.self)], for: .buyer,
@@ -71,14 +71,14 @@ private struct HoldChangeBody: RequestBody {
         fields.nullable("extend_seconds", &extendSeconds, IntegerKind(1...UInt32.max))
         fields.optional("release_seat_ids", &releaseSeats, .seats(max: seatsMax))
         fields.optional("add_seat_ids", &addSeats, .seats(max: seatsMax))
-        fields.added {
+        fields.ignoringIfInvalid {
             $0.nullable("tickets", &tickets, TicketsKind())
             $0.nullable("amounts", &amounts, AmountsKind())
         }
         annotations.visit(&fields, isChange: true)
     }
 
-    mutating func notice(_ field: IgnoredField) {
+    mutating func inspectIgnored(_ field: IgnoredField) {
         guard field.name == "amounts", case .object(let members)? = try? field.value() else {
             return
         }
@@ -120,14 +120,14 @@ extension Request {
         if let userID = try query.text("user_id") ?? incoming.buyer?.user {
             try FieldRule.requireID(userID, "user_id")
             let user = try incoming.user(named: userID)
-            return try read(.userHolds(user: user, of: event), query, normally: .linearizable)
+            return try read(.userHolds(user: user, of: event), query, byDefault: .linearizable)
         }
         guard incoming.isByOrganizer else { throw .invalid("user_id", "is missing") }
         let counts = QueryParameters.orderCounts
         let page = ReadOperation.liveHolds(
             of: event, after: try query.cursor(HoldCursor.number) ?? 0,
             limit: try query.limit(counts) ?? counts.upperBound)
-        return try read(page, query, normally: .linearizable)
+        return try read(page, query, byDefault: .linearizable)
     }
 
     /// Decodes `DELETE /reservations/{id}`, which releases all seats. If the query or the body
@@ -140,11 +140,11 @@ extension Request {
         }
         let rule = "names only some of the seats; send release_seat_ids in a PATCH"
         for field in fields {
-            mentions.notice(field.key, field.value, refusal: .invalid(field.key, rule))
+            mentions.inspect(field.key, field.value, refusal: .invalid(field.key, rule))
         }
         if !mentions.isEmpty {
-            guard case .found(.hold(let hold, _)) = incoming.notes.lookup else {
-                return lookUp(.hold(id))
+            guard case .found(.hold(let hold, _)) = incoming.decoding.lookup else {
+                return readThenDecodeAgain(.hold(id))
             }
             if hold.status == .held { try mentions.check(hold.seats, of: hold.event, nil) }
         }
@@ -158,8 +158,8 @@ extension Request {
         let change = try body(HoldChangeBody(seatsMax: seatsMax))
         if change.amounts != nil { try incoming.requireSeller("amounts") }
         if !change.looseAmounts.isEmpty, incoming.isBySeller {
-            guard case .found(.hold(let found, _)) = incoming.notes.lookup else {
-                return lookUp(.hold(hold))
+            guard case .found(.hold(let found, _)) = incoming.decoding.lookup else {
+                return readThenDecodeAgain(.hold(hold))
             }
             try change.checkLooseAmounts(of: found)
         }

@@ -49,7 +49,7 @@ private struct AccessibleKind: FieldKind {
 }
 
 private struct SectionsKind: FieldKind {
-    var schema: Schema { .list(of: .word) }
+    var schema: Schema { .list(of: .string) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> [String] {
         var sections: [String]?

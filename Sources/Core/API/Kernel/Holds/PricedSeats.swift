@@ -18,7 +18,7 @@ struct TicketsKind: FieldKind {
             tickets[seat] = try IDKind(isNormalized: true).read(&body)
         }
         if tickets.count > HoldSeats.seatsMax {
-            body.note(.unprocessable("tickets", "names more seats than a hold can have"))
+            body.reject(.unprocessable("tickets", "names more seats than a hold can have"))
         }
         return tickets
     }
@@ -28,15 +28,15 @@ extension NamedSchema {
     static let pricedSeat = NamedSchema(
         "PricedSeat",
         [
-            .always("seat_id", .word), .always("amount", .count.orNull),
-            .always("ticket_type", .word.orNull), .maybe("refunded", .count),
+            .always("seat_id", .string), .always("amount", .count.orNull),
+            .always("ticket_type", .string.orNull), .optional("refunded", .count),
         ])
 }
 
 /// Writes the fields `seat_ids` and `seats` of a hold or an order.
 struct PricedSeats {
     static let fields: [Schema.Field] = [
-        .always("seat_ids", .list(of: .word)), .always("seats", .list(of: .named(.pricedSeat))),
+        .always("seat_ids", .list(of: .string)), .always("seats", .list(of: .named(.pricedSeat))),
     ]
 
     let seats: UnsafeBufferPointer<SeatIndex>
@@ -45,7 +45,7 @@ struct PricedSeats {
     /// longer known.
     let hold: UInt64?
     /// The seats that have a price or a ticket type of their own.
-    let own: [Fare]
+    let ownFares: [Fare]
     /// What was already refunded for single seats.
     var rebates: [Fare] = []
 
@@ -75,7 +75,7 @@ struct PricedSeats {
     private func append(_ seat: SeatIndex, named name: Range<Int>, to bytes: inout [UInt8]) {
         let before: StaticString = #"{"seat_id":"#
         let gap = bytes.count + before.utf8CodeUnitCount
-        let fare = hold.map { event.fare(of: seat, atHold: $0, own: own) }
+        let fare = hold.map { event.fare(of: seat, atHold: $0, own: ownFares) }
         bytes.appendText(countMax: name.count + 64) { text in
             text.put(before)
             _ = text.next(name.count)
@@ -103,7 +103,7 @@ extension [UInt8] {
     }
 }
 
-extension FareFault {
+extension FareError {
     var problem: Problem {
         switch self {
         case .unknownType(let seat, let known) where known.isEmpty:

@@ -24,7 +24,7 @@ extension NamedSchema {
 
     static let creditor = ResponseBody<Creditor>("Creditor") { creditor, fields in
         fields.always("user_id", creditor?.user)
-        fields.maybe("holder", creditor?.holder, .shownHolder)
+        fields.optional("holder", creditor?.holder, .shownHolder)
         fields.ifTrue("former_holder", creditor?.isFormerHolder)
     }
 
@@ -38,9 +38,9 @@ extension NamedSchema {
             $0.always("refund_id", refund?.id)
             $0.always("provider", refund?.provider)
             $0.nullable("method", refund?.method.nilIfEmpty)
-            $0.maybe("seller", refund?.seller)
-            $0.maybe("user_id", refund?.creditor?.user)
-            $0.maybe("holder", refund?.creditor?.holder, .shownHolder)
+            $0.optional("seller", refund?.seller)
+            $0.optional("user_id", refund?.creditor?.user)
+            $0.optional("holder", refund?.creditor?.holder, .shownHolder)
         }
     }
 
@@ -48,7 +48,7 @@ extension NamedSchema {
         row, fields in
         let (order, content) = (row?.refund.creditor?.order, row?.event)
         fields.include(row?.refund, .openRefund)
-        fields.maybe("payment_id", row?.refund.payment)
+        fields.optional("payment_id", row?.refund.payment)
         fields.always("currency", content?.event.currency, as: .currency)
         fields.always("event_id", content?.event.event)
         fields.always("order_id", order)

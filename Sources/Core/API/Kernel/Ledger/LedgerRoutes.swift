@@ -10,7 +10,7 @@ extension RouteGroup {
         routes: [
             Route(
                 .readLedger, .get, "/ledger", for: .organizer, "List all movements of money",
-                [.read, .long],
+                [.read, .largeResponse],
                 query: [
                     DescribedParameter("from", .time), DescribedParameter("to", .time),
                     .limit(QueryParameters.orderCounts), .cursor,
@@ -22,17 +22,17 @@ extension RouteGroup {
                     from: max(first, try query.cursor(LedgerPosition.init(cursor:)) ?? first),
                     to: try query.time("to"),
                     limit: try query.limit(QueryParameters.orderCounts) ?? 1_000)
-                return try request.read(.feature(.ledger(page)), query, normally: .linearizable)
+                return try request.read(.feature(.ledger(page)), query, byDefault: .linearizable)
             },
             Route(
                 .listOpenRefunds, .get, "/ledger/owed", for: .seller,
-                "List the refunds that haven't reached their buyers", [.read, .long],
+                "List the refunds that haven't reached their buyers", [.read, .largeResponse],
                 query: [.limit(QueryParameters.orderCounts), .cursor],
                 answers: [.json(.ok, .owedRefunds)]
             ) { request, _ throws(Problem) in
                 let query = try request.query()
                 let last = try query.cursor { text in
-                    CursorForm.owed.position(text) { reader throws(ByteReaderError) in
+                    CursorFormat.owed.position(text) { reader throws(ByteReaderError) in
                         (ShardID(try reader.u8()), try reader.u64())
                     }
                 }
@@ -41,7 +41,7 @@ extension RouteGroup {
                     after: last, limit: min(limit, OpenRefundPage.countMax),
                     seller: request.incoming.isByOrganizer ? nil : request.incoming.owner)
                 return try request.read(
-                    .feature(.openRefunds(page)), query, normally: .linearizable)
+                    .feature(.openRefunds(page)), query, byDefault: .linearizable)
             },
         ],
         documents: [
@@ -53,7 +53,7 @@ extension RouteGroup {
             }
             guard case .feature(.openRefunds(let page)) = answer else { return nil }
             let next = page.next.map { last in
-                CursorForm.owed.text { writer in
+                CursorFormat.owed.text { writer in
                     writer.u8(last.shard.rawValue)
                     writer.u64(last.number)
                 }
@@ -62,14 +62,14 @@ extension RouteGroup {
         })
 }
 
-extension CursorForm {
-    fileprivate static let ledger = CursorForm(number: 12)
-    fileprivate static let owed = CursorForm(number: 13)
+extension CursorFormat {
+    fileprivate static let ledger = CursorFormat(number: 12)
+    fileprivate static let owed = CursorFormat(number: 13)
 }
 
 extension LedgerPosition {
     fileprivate var cursor: String {
-        CursorForm.ledger.text { writer in
+        CursorFormat.ledger.text { writer in
             writer.i64(at.rawValue)
             writer.u64(entry)
             writer.u8(shard.rawValue)
@@ -79,7 +79,7 @@ extension LedgerPosition {
     }
 
     fileprivate init?(cursor: String) {
-        let found = CursorForm.ledger.position(cursor) { reader throws(ByteReaderError) in
+        let found = CursorFormat.ledger.position(cursor) { reader throws(ByteReaderError) in
             var position = LedgerPosition(at: WallTime(try reader.i64()))
             (position.entry, position.shard) = (try reader.u64(), ShardID(try reader.u8()))
             (position.payment, position.serial) = (try reader.u64(), try reader.u32())

@@ -20,13 +20,13 @@ struct CancellationBody: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("seat_ids", &seats, .seats(max: seatsMax))
-        fields.added { $0.nullable("refund", &refund, RefundKind()) }
+        fields.ignoringIfInvalid { $0.nullable("refund", &refund, RefundKind()) }
     }
 
-    mutating func notice(_ field: IgnoredField) throws(JSONError) {
+    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
         let value = try field.value()
         if case .array = value, !FieldName(field.name).isRemark { misnamedSeatList = field }
-        limits.notice(field.name, value, refusal: field.refusal)
+        limits.inspect(field.name, value, refusal: field.refusal)
     }
 
     func check() throws(Problem) {
@@ -56,13 +56,13 @@ extension Request {
         _ = try incoming.idempotencyKey()
         let all = CancellationBody(seatsMax: configuration.seatsOfAnyRequestMax)
         var wanted = bytes.isEmpty ? all : try body(all)
-        for field in parameterFields { wanted.limits.notice(parameter: field.key, field.value) }
+        for field in parameterFields { wanted.limits.inspect(parameter: field.key, field.value) }
         // If the request has the proper field, guesses from unknown fields don't matter.
-        if wanted.seats != nil { wanted.limits.onCount = [] }
-        if wanted.refund != nil { wanted.limits.onRefund = [] }
+        if wanted.seats != nil { wanted.limits.seatCounts = [] }
+        if wanted.refund != nil { wanted.limits.refundLimits = [] }
         if !wanted.limits.isEmpty {
-            guard case .found(.order(let order, _)) = incoming.notes.lookup else {
-                return lookUp(.order(id))
+            guard case .found(.order(let order, _)) = incoming.decoding.lookup else {
+                return readThenDecodeAgain(.order(id))
             }
             try wanted.limits.check(cancelling: wanted.seats, of: order)
         }

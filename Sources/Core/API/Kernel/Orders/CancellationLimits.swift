@@ -13,9 +13,9 @@ import Primitives
 struct CancellationLimits {
     private var mentions = SeatMentions()
     /// The fields that may ask for a number of seats, each with the error to give for it.
-    var onCount: [(refusal: Problem, count: Int64)] = []
+    var seatCounts: [(refusal: Problem, count: Int64)] = []
     /// The fields that may ask for a smaller refund, each with the error to give for it.
-    var onRefund: [(refusal: Problem, limit: RefundLimit)] = []
+    var refundLimits: [(refusal: Problem, limit: RefundLimit)] = []
 
     private static let countWords: Set = ["quantity", "qty", "count", "num"]
     private static let seatWords = countWords.union([
@@ -23,18 +23,18 @@ struct CancellationLimits {
         "cancel", "only",
     ])
 
-    var isEmpty: Bool { mentions.isEmpty && onCount.isEmpty && onRefund.isEmpty }
+    var isEmpty: Bool { mentions.isEmpty && seatCounts.isEmpty && refundLimits.isEmpty }
 
     /// Records what an unknown field of the body may ask for.
     /// - Parameter refusal: makes the error, given the name of the field that was probably meant.
-    mutating func notice(_ key: String, _ value: JSONValue, refusal: (StaticString) -> Problem) {
+    mutating func inspect(_ key: String, _ value: JSONValue, refusal: (StaticString) -> Problem) {
         inspectSeats(key, value, refusal)
         inspectRefund(key, value, refusal)
     }
 
     /// The same for a query parameter. Its value has no type, so `1` may be a flag, and `90` may be
     /// in the major or the minor unit.
-    mutating func notice(parameter key: String, _ value: JSONValue) {
+    mutating func inspect(parameter key: String, _ value: JSONValue) {
         func refusal(_ known: StaticString) -> Problem {
             .invalid(key, "is not a query parameter; send \(known) in the body")
         }
@@ -45,7 +45,7 @@ struct CancellationLimits {
                 refusal)
         } else if value.text == nil {
             // One element of a list, such as `seat_ids[0]`, says nothing about the list's length.
-            mentions.notice(key, value, refusal: refusal("seat_ids"))
+            mentions.inspect(key, value, refusal: refusal("seat_ids"))
             inspectRefund(key, value, refusal)
         } else if value.text != "" {
             inspectSeats(key, value, parameter: value.text, refusal)
@@ -73,18 +73,18 @@ struct CancellationLimits {
             case .integer where isCertain && parameter == nil, .object where isAboutSeats: 1
             default: nil
             }
-        if let count { onCount.append((refusal("seat_ids"), count)) }
+        if let count { seatCounts.append((refusal("seat_ids"), count)) }
         let isSeatText = isCertain && !isCount && count == nil
         if let parameter {
             // A query may have `null` or `[]` for an empty list, so only parts with a digit count
             // as seats.
             let parts: [String] = parameter.split(whereSeparator: ",;|".contains).map { String($0) }
             let labels: [String] = parts.filter { part in part.contains { $0.isNumber } }
-            mentions.notice(
+            mentions.inspect(
                 key, value, labels: isSeatText ? labels : [], refusal: refusal("seat_ids"))
         } else {
             let isNamed = isSeatText && value.text.map { $0.lowercased() != "all" } == true
-            mentions.notice(key, value, isCertain: isNamed, refusal: refusal("seat_ids"))
+            mentions.inspect(key, value, isCertain: isNamed, refusal: refusal("seat_ids"))
         }
     }
 
@@ -92,7 +92,7 @@ struct CancellationLimits {
         _ key: String, _ value: JSONValue, _ refusal: (StaticString) -> Problem
     ) {
         let name = FieldName(key)
-        if let limit = RefundLimit(name, value) { onRefund.append((refusal("refund"), limit)) }
+        if let limit = RefundLimit(name, value) { refundLimits.append((refusal("refund"), limit)) }
         // Such as `"refund": {"amount": 500}`.
         guard case .object(let members) = value, name.has(anyOf: ["refund", "amount", "fee"])
         else { return }
@@ -100,7 +100,7 @@ struct CancellationLimits {
         for member in members {
             guard let limit = RefundLimit(FieldName("\(outer)_\(member.key)"), member.value)
             else { continue }
-            onRefund.append((refusal("refund"), limit))
+            refundLimits.append((refusal("refund"), limit))
         }
     }
 
@@ -112,10 +112,12 @@ struct CancellationLimits {
         let layout = order.event.content.layout
         let named = names?.compactMap { layout.index(ofSeat: $0) ?? layout.seat(lookingLike: $0) }
         let seats = order.seats.filter { named?.contains($0) ?? true }
-        for (refusal, count) in onCount where seats.count > max(1, count) { throw refusal }
+        for (refusal, count) in seatCounts where seats.count > max(1, count) { throw refusal }
         try mentions.check(seats, of: order.event, order, areChosen: names != nil)
         let price = names == nil ? order.amount : order.price(of: seats)
-        for (refusal, limit) in onRefund where price > 0 && limit.isBelow(price) { throw refusal }
+        for (refusal, limit) in refundLimits where price > 0 && limit.isBelow(price) {
+            throw refusal
+        }
     }
 }
 

@@ -11,13 +11,13 @@ extension NamedSchema {
         fields.always("refund_id", refund?.id)
         fields.always("payment_id", refund?.payment)
         fields.always("provider", refund?.provider)
-        fields.always("status", refund?.word, as: .oneOf(["due", "succeeded", "failed"]))
+        fields.always("status", refund?.apiStatus, as: .oneOf(["due", "succeeded", "failed"]))
         fields.always("reason", refund?.reason)
         fields.always("amount", refund?.amount)
         fields.nullable("reference", refund?.reference.nilIfEmpty)
         fields.always("created_at", refund?.createdAt)
         fields.nullable("settled_at", refund?.settledAt)
-        fields.maybe("method", refund?.payoutMethod)
+        fields.optional("method", refund?.payoutMethod)
     }
 
     static let ledgerRow = ResponseBody<LedgerRow>("LedgerRow") { row, fields in
@@ -27,12 +27,12 @@ extension NamedSchema {
         fields.always("type", type, as: .oneOf(["payment", "refund"]))
         fields.always("order_id", row?.order.id)
         fields.always("user_id", row?.order.buyer)
-        fields.maybe("refund_id", refund?.id)
+        fields.optional("refund_id", refund?.id)
         fields.always("payment_id", row?.payment.id)
         fields.always("provider", refund?.provider ?? payment?.provider)
         fields.when(refund == nil) { $0.nullable("method", payment?.method.nilIfEmpty) }
-        fields.always("status", refund?.word ?? payment?.status.word)
-        fields.maybe("reason", refund?.reason)
+        fields.always("status", refund?.apiStatus ?? payment?.status.apiName)
+        fields.optional("reason", refund?.reason)
         fields.always("amount", refund?.netAmount ?? payment?.amount)
         fields.nullable("reference", (refund?.reference ?? payment?.reference)?.nilIfEmpty)
         fields.always("created_at", refund?.createdAt ?? payment?.createdAt)
@@ -51,7 +51,7 @@ extension NamedSchema {
 extension RefundView {
     /// The refund's status in the API. `failed` means that the provider couldn't make the refund,
     /// and a person still has to.
-    var word: String {
+    var apiStatus: String {
         switch status {
         case .confirmed: "succeeded"
         case .due: failedAt == nil ? "due" : "failed"
@@ -73,7 +73,7 @@ struct LedgerRow {
         return [
             refund == nil ? "payment" : "refund", order.id.text, order.buyer, payment.id.text,
             refund?.id.text ?? "", payment.provider, payment.method,
-            refund?.word ?? payment.status.word, refund?.reason ?? payment.remark,
+            refund?.apiStatus ?? payment.status.apiName, refund?.reason ?? payment.remark,
             "\(refund?.netAmount ?? payment.amount)", order.event.content.event.currency,
             refund?.reference ?? payment.reference,
             (refund?.createdAt ?? payment.createdAt).text, settledAt?.text ?? "",
@@ -98,7 +98,7 @@ extension OrderMoney {
                         $0.payment == payment.id && $0.refund == refund?.id
                     })
             }
-            return (payment.isMoney ? [row(nil)] : [])
+            return (payment.involvesMoney ? [row(nil)] : [])
                 + refunds.filter { $0.payment == payment.id && !$0.isPassedOn }.map(row)
         }
     }

@@ -29,7 +29,7 @@ extension NamedSchema {
         fields.always("user_id", order?.user)
         fields.custom(PricedSeats.fields) { order?.appendSeats(to: &$0) }
         fields.list("tickets", order?.namedTickets, .seatTicket)
-        fields.always("status", order?.status.word, as: .oneOf(OrderStatus.all.map(\.word)))
+        fields.always("status", order?.status.apiName, as: .oneOf(OrderStatus.all.map(\.apiName)))
         fields.always("amount", order?.amount)
         fields.always("currency", content?.event.currency, as: .currency)
         fields.always("refunded", order?.refunded)
@@ -42,13 +42,13 @@ extension NamedSchema {
         fields.ifTrue("dispute_lost", order?.hasLostDispute)
         fields.when(order?.terms != nil) { $0.terms(order?.terms, content?.layout) }
         let showsSuccessor = fields.isForSeller || successor?.isShownToBuyer == true
-        fields.maybe("moved_to", showsSuccessor ? successor?.order : nil)
+        fields.optional("moved_to", showsSuccessor ? successor?.order : nil)
         fields.when(order?.isReplaced) {
             $0.always("reason", "exchanged", as: .oneOf(["exchanged"]))
         }
         // Orders that cost nothing have no payment.
         fields.when(payment != nil) {
-            $0.nullable("payment", payment?.isMoney == true ? payment : nil, .briefPayment)
+            $0.nullable("payment", payment?.involvesMoney == true ? payment : nil, .briefPayment)
         }
     }
 
@@ -56,9 +56,9 @@ extension NamedSchema {
         let payment = payment ?? .blank
         // Sellers use the reference to find the charge at the provider.
         fields.payment(payment, showsAnyReference: fields.isForSeller)
-        fields.maybe("amount", payment.amount)
-        fields.maybe("created_at", payment.createdAt)
-        fields.maybe("reason", payment.reason, as: .oneOf(DeclineCause.self))
+        fields.optional("amount", payment.amount)
+        fields.optional("created_at", payment.createdAt)
+        fields.optional("reason", payment.reason, as: .oneOf(DeclineCause.self))
         fields.disputes(payment.disputes)
     }
 
@@ -78,10 +78,10 @@ extension BodyWriter {
         let showsReference = showsAnyReference || payment.provider == PaymentRow.external
         always("payment_id", payment.id)
         always("provider", payment.provider)
-        always("status", payment.status.word, as: .oneOf(PaymentStatus.all.map(\.word)))
-        maybe("method", payment.method.nilIfEmpty)
+        always("status", payment.status.apiName, as: .oneOf(PaymentStatus.all.map(\.apiName)))
+        optional("method", payment.method.nilIfEmpty)
         ifTrue("reservation", payment.isPayLater)
-        maybe("reference", showsReference ? payment.reference.nilIfEmpty : nil)
+        optional("reference", showsReference ? payment.reference.nilIfEmpty : nil)
     }
 
     mutating func disputes(_ disputes: [Dispute]?) {
@@ -93,7 +93,7 @@ extension OrderView {
     fileprivate func appendSeats(to bytes: inout [UInt8]) {
         seats.withUnsafeBufferPointer {
             PricedSeats(
-                seats: $0, event: event.content, hold: holdNumber, own: terms?.fares ?? [],
+                seats: $0, event: event.content, hold: holdNumber, ownFares: terms?.fares ?? [],
                 rebates: terms?.rebates ?? []
             ).appendFields(to: &bytes)
         }
@@ -106,7 +106,7 @@ extension OrderView {
     /// The payments that involve money. Usually all do, and then the array isn't copied.
     fileprivate var shownPayments: [PaymentView] {
         let all = formerPayments.isEmpty ? payments : formerPayments + payments
-        return all.allSatisfy(\.isMoney) ? all : all.filter(\.isMoney)
+        return all.allSatisfy(\.involvesMoney) ? all : all.filter(\.involvesMoney)
     }
 
     /// Whether a reissue or an exchange has moved all seats to another order.
@@ -131,13 +131,13 @@ extension PaymentView {
 
     /// Whether the payment involves money. It doesn't if the order was free, or if the money stays
     /// with another event's payment after an exchange.
-    var isMoney: Bool { !provider.isEmpty && provider != PaymentRow.moved }
+    var involvesMoney: Bool { !provider.isEmpty && provider != PaymentRow.moved }
 }
 
 extension OrderStatus {
     static let all: [OrderStatus] = [.pending, .confirmed, .failed, .cancelled]
 
-    var word: String {
+    var apiName: String {
         switch self {
         case .pending: "pending"
         case .confirmed: "confirmed"
@@ -150,7 +150,7 @@ extension OrderStatus {
 extension PaymentStatus {
     fileprivate static let all: [Self] = [.pending, .cancelling, .succeeded, .declined, .cancelled]
 
-    var word: String {
+    var apiName: String {
         switch self {
         case .pending: "pending"
         case .cancelling: "cancelling"
@@ -168,7 +168,7 @@ extension NamedSchema {
         fields.list("removals", history?.removals.map { ($0, layout) }, .seatRemoval)
         fields.list("refunds", history?.refunds, .orderRefund)
         fields.list("payouts", history?.payouts, .refundMovement)
-        fields.maybe("seller", history?.seller.map { Owner($0).name })
+        fields.optional("seller", history?.seller.map { Owner($0).name })
         fields.always("own_sale", history?.isOwnSale)
         fields.always("admitted_seat_ids", SeatNames(history?.admitted, layout))
     }
@@ -178,7 +178,7 @@ extension NamedSchema {
         let removal = subject?.0
         fields.always("at", removal?.at)
         fields.always("seat_ids", SeatNames(removal?.seats, subject?.1))
-        fields.maybe("moved_to", removal?.movedTo)
+        fields.optional("moved_to", removal?.movedTo)
     }
 
     static let orderRefund = ResponseBody<OrderHistory.Refund>("OrderRefund") { refund, fields in
@@ -186,8 +186,8 @@ extension NamedSchema {
         fields.always("at", refund?.at)
         fields.always("amount", refund?.amount)
         fields.always("reason", refund?.reason)
-        fields.maybe("open", refund?.open, .openRefund)
-        fields.maybe("creditor", refund?.creditor, .creditor)
+        fields.optional("open", refund?.open, .openRefund)
+        fields.optional("creditor", refund?.creditor, .creditor)
         fields.ifTrue("renewed", refund?.isRenewal)
         fields.list("movements", refund?.movements, .refundMovement)
     }

@@ -11,11 +11,11 @@ extension RouteGroup {
             Route(
                 .readOrder, .get, "/orders/{id}", [.id(OrderID.self)], for: .buyer,
                 also: .openReads, "Read an order", [.read],
-                query: [DescribedParameter("expand", .word)], answers: [.json(.ok, .order)]
+                query: [DescribedParameter("expand", .string)], answers: [.json(.ok, .order)]
             ) { request, _ throws(Problem) in
                 let (order, query) = (try request.id(.order) as OrderID, try request.query())
                 request.incoming.wantsOrderHistory = (try? query.text("expand")) == "history"
-                return try request.read(.order(order), query, normally: .linearizable)
+                return try request.read(.order(order), query, byDefault: .linearizable)
             },
             Route(
                 .amendOrder, .patch, "/orders/{id}", [.id(OrderID.self)], for: .seller,
@@ -30,7 +30,7 @@ extension RouteGroup {
                         .forbidden, field: "user_id", "requires a key with role organizer or admin")
                 }
                 if let user = change.user,
-                    let orderRead = try request.require(change.seats, of: order, for: user)
+                    let orderRead = try request.checkOrReadOrder(change.seats, of: order, for: user)
                 {
                     return orderRead
                 }
@@ -52,7 +52,8 @@ extension RouteGroup {
             // For a token of one event, the answer leaves out other events' orders.
             Route(
                 .listUserOrders, .get, "/users/{id}/orders", [.text()], for: .admin,
-                also: [.ownUser, .otherEvents], "List a user's orders", [.read, .long, .anyName],
+                also: [.ownUser, .otherEvents], "List a user's orders",
+                [.read, .largeResponse, .anyPathValue],
                 query: [.limit(QueryParameters.orderCounts), .cursor],
                 answers: [.json(.ok, .orderPage)]
             ) { request, _ throws(Problem) in
@@ -64,16 +65,17 @@ extension RouteGroup {
                         OrderQuery(
                             user: user, after: try query.cursor(OrderCursor.position),
                             limit: try query.limit(QueryParameters.orderCounts) ?? 1_000)), query,
-                    normally: .linearizable)
+                    byDefault: .linearizable)
             },
             Route(
                 .listEventOrders, .get, "/events/{id}/orders", for: .seller,
-                "List an event's orders", [.read, .long], query: eventOrderParameters,
+                "List an event's orders", [.read, .largeResponse], query: eventOrderParameters,
                 answers: [.json(.ok, .orderPage).or("text/csv")]
             ) { request, _ throws(Problem) in try request.readEventOrders() },
             Route(
                 .listEventPayments, .get, "/events/{id}/payments", for: .organizer,
-                "List an event's payments and refunds", [.read, .long], query: eventOrderParameters,
+                "List an event's payments and refunds", [.read, .largeResponse],
+                query: eventOrderParameters,
                 answers: [.json(.ok, .ledgerPage).or("text/csv")]
             ) { request, _ throws(Problem) in try request.readEventOrders() },
         ],
@@ -84,7 +86,7 @@ extension RouteGroup {
         ])
 
     private static let eventOrderParameters = [
-        DescribedParameter("status", .oneOf(OrderStatus.all.map(\.word))),
+        DescribedParameter("status", .oneOf(OrderStatus.all.map(\.apiName))),
         DescribedParameter("q", .text(bytesMin: 0, bytesMax: QueryParameters.searchBytesMax)),
         .limit(QueryParameters.orderCounts), .cursor,
     ]
@@ -94,14 +96,16 @@ extension RouteGroup {
 private struct OrderChangeBody: RequestBody {
     var user: String?
     var annotations = AnnotationFields()
-    var seats = AllSeats()
+    var seats = WholeOrderCheck()
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("user_id", &user, .id)
         annotations.visit(&fields, isChange: true)
     }
 
-    mutating func notice(_ field: IgnoredField) throws(JSONError) { try seats.notice(field) }
+    mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
+        try seats.inspect(field)
+    }
 
     func check() throws(Problem) {
         guard user != nil || annotations.areGiven else { throw .invalid("user_id", "is missing") }
@@ -110,7 +114,7 @@ private struct OrderChangeBody: RequestBody {
 
 extension Request {
     fileprivate mutating func readEventOrders() throws(Problem) -> Decision {
-        try read(.eventOrders(try incoming.eventOrderQuery()), normally: .linearizable)
+        try read(.eventOrders(try incoming.eventOrderQuery()), byDefault: .linearizable)
     }
 }
 
@@ -119,7 +123,7 @@ extension Incoming {
     func eventOrderQuery() throws(Problem) -> EventOrderQuery {
         let parameters = try QueryParameters.of(self)
         var query = EventOrderQuery(
-            event: try id(.event), skipped: try parameters.cursor(EventOrderCursor.skipped) ?? 0,
+            event: try id(.event), skipped: try parameters.cursor(OffsetCursor.skipped) ?? 0,
             status: try parameters.orderStatus(),
             limit: try parameters.limit(QueryParameters.orderCounts) ?? 1_000)
         query.isTable = wantsTable
@@ -136,7 +140,7 @@ extension QueryParameters {
 
     fileprivate func orderStatus() throws(Problem) -> OrderStatus? {
         guard let text = try text("status") else { return nil }
-        guard let status = OrderStatus.all.first(where: { $0.word == text }) else {
+        guard let status = OrderStatus.all.first(where: { $0.apiName == text }) else {
             throw .invalid("status", "must be pending, confirmed, failed or cancelled")
         }
         return status
@@ -181,7 +185,7 @@ extension Rendering {
     }
 
     func eventOrders(_ page: EventOrderPage) -> HTTPResponse {
-        let next = page.next.map { EventOrderCursor.text(skipped: $0) }
+        let next = page.next.map { OffsetCursor.text(skipped: $0) }
         return incoming.endpoint == .listEventPayments
             ? uncached(.ledgerPage, (page.orders.flatMap(\.ledgerRows), next), isForSeller: true)
             : uncached(.orderPage, (page.orders.map(\.order), next), isForSeller: true)

@@ -25,7 +25,7 @@ struct SeatMentions {
     var isEmpty: Bool { mentions.isEmpty }
 
     /// Records the seats that an unknown field mentions. `refusal` is the error to give for it.
-    mutating func notice(
+    mutating func inspect(
         _ name: String, _ value: JSONValue, isCertain: Bool = false, labels: [String] = [],
         refusal: @autoclosure () -> Problem
     ) {

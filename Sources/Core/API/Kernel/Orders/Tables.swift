@@ -82,17 +82,17 @@ extension OrderMoney {
         // Payments name their order, so an order keeps a row when its last seat is exchanged.
         if seats.isEmpty {
             return [
-                [order.id.text, order.status.word, order.user, "", "", "", "", "0"] + [
+                [order.id.text, order.status.apiName, order.user, "", "", "", "", "0"] + [
                     event.event.currency, order.confirmedAt?.text ?? "", "0",
                     annotations.reference ?? "", "",
                 ] + holder + [metadata]
             ]
         }
         return wanted.map { seat in
-            let location = event.layout.place(of: seat.index)
+            let location = event.layout.location(of: seat.index)
             let price = seat.price.map { "\($0)" } ?? ""
             return [
-                order.id.text, (seat.isCancelled ? .cancelled : order.status).word, order.user,
+                order.id.text, (seat.isCancelled ? .cancelled : order.status).apiName, order.user,
                 event.layout.seatName(seat.index), location.section.id, location.row.id,
                 location.label,
                 price, event.event.currency, order.confirmedAt?.text ?? "",

@@ -27,20 +27,21 @@ extension RouteGroup {
                 answers: [.json(.ok, .paymentForm)], refusals: [.notReady]
             ) { _, _ in .page },
             Route(
-                .webhook, .post, "/payments/webhooks/{provider}", [.word.such(as: "simulated")],
+                .webhook, .post, "/payments/webhooks/{provider}",
+                [.string.withExample("simulated")],
                 for: .open, "Report the outcome of a payment or refund (for providers)", [.anyNode],
                 headers: [
-                    DescribedParameter("Stripe-Signature", .word, isRequired: true)
+                    DescribedParameter("Stripe-Signature", .string, isRequired: true)
                 ],
                 body: .signed, answers: [.json(.ok, .receipt)]
             ) { request, random throws(Problem) in
-                let notice = try request.notice(random)
+                let notice = try request.verifiedWebhook(random)
                 // Several clusters (groups) may share a provider's account, and then each gets the
                 // webhooks of all. Those for another group are acknowledged and dropped.
                 guard request.configuration.isOther(notice.subject.group) else {
                     return .write(.webhook(notice))
                 }
-                return .respond(request.incoming.receipt)
+                return .respond(request.incoming.webhookReceipt)
             },
         ],
         documents: [
@@ -64,8 +65,8 @@ extension NamedSchema {
         case nil: break
         }
         fields.include(pending?.order, .order)
-        fields.maybe("action", buyer, .paymentAction)
-        fields.maybe("payment_id", seller?.payment)
+        fields.optional("action", buyer, .paymentAction)
+        fields.optional("payment_id", seller?.payment)
         fields.when(seller != nil) { $0.nullable("pay_by", seller?.until) }
     }
 
@@ -75,9 +76,9 @@ extension NamedSchema {
         fields.members(
             step?.action.members,
             as: [
-                .always("type", .word), .maybe("url", .word), .maybe("key_id", .word),
-                .maybe("provider_order_id", .word), .maybe("amount", .count),
-                .maybe("currency", .currency),
+                .always("type", .string), .optional("url", .string), .optional("key_id", .string),
+                .optional("provider_order_id", .string), .optional("amount", .count),
+                .optional("currency", .currency),
             ])
         fields.always("expires_at", step?.until)
     }
@@ -86,8 +87,8 @@ extension NamedSchema {
         fields.members(
             form,
             as: [
-                .always("provider", .word), .maybe("script", .word),
-                .maybe("publishable_key", .word), .maybe("methods", .word),
+                .always("provider", .string), .optional("script", .string),
+                .optional("publishable_key", .string), .optional("methods", .string),
             ])
     }
 
@@ -96,7 +97,7 @@ extension NamedSchema {
 
 extension Incoming {
     /// The response that acknowledges a provider's webhook.
-    var receipt: HTTPResponse { json(.ok, .receipt, ()) }
+    var webhookReceipt: HTTPResponse { json(.ok, .receipt, ()) }
 }
 
 extension Problem {
@@ -128,7 +129,7 @@ extension Rendering {
 
     /// The 202 response while a payment is still open.
     /// - Parameter step: what the buyer or seller has to do, if anything.
-    func underWay(_ order: OrderView, _ step: PaymentStep? = nil) -> HTTPResponse {
+    func pendingPayment(_ order: OrderView, _ step: PaymentStep? = nil) -> HTTPResponse {
         incoming.json(.accepted, .pendingOrder, (order, step)) { headers in
             headers.add("Cache-Control", "no-store")
             headers.addLocation("/orders/", order.id)

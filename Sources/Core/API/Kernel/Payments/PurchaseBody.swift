@@ -27,7 +27,9 @@ struct PurchaseBody: RequestBody {
         fields.nullable("idempotency_key", &key, .id)
         fields.optional("paid", &paid, .object(PaidBody(), .moneyTaken))
         fields.optional("paying", &paying, PayingKind())
-        fields.added { $0.nullable("expected_amount", &expectedAmount, ExpectedAmountKind()) }
+        fields.ignoringIfInvalid {
+            $0.nullable("expected_amount", &expectedAmount, ExpectedAmountKind())
+        }
         annotations.visit(&fields)
     }
 
@@ -94,7 +96,7 @@ private struct PayingBody: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("seconds", &seconds, IntegerKind(1...PurchaseForm.payLaterSecondsMax))
-        fields.added { $0.nullable("reservation", &isPayLater, .flag) }
+        fields.ignoringIfInvalid { $0.nullable("reservation", &isPayLater, .flag) }
     }
 
     func form() throws(Problem) -> PurchaseForm {
@@ -142,7 +144,7 @@ extension Request {
             return .purchase(payment)
         }
         if let key = purchase.key {
-            guard header?.names(key) != false else {
+            guard header?.matches(key) != false else {
                 throw .invalid("idempotency_key", "differs from the Idempotency-Key header")
             }
             return operation(key)

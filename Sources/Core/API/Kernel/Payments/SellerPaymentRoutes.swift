@@ -39,7 +39,7 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in
                 let refund: RefundID = try request.id(.refund)
                 let body = try request.body(PayoutBody())
-                if body.method != nil { request.incoming.notes.newField = "method" }
+                if body.method != nil { request.incoming.decoding.newField = "method" }
                 // This may replace `method` as the field to drop if some nodes are older.
                 // `expected_amount` is newer, so it must go first: those nodes may still know
                 // `method`.
@@ -64,7 +64,7 @@ private struct PaymentOutcomeBody: RequestBody {
             "status", &isPaid,
             .choice([("succeeded", true), ("failed", false)], "must be succeeded or failed"))
         fields.nullable("reference", &reference, .idOrEmpty)
-        fields.added {
+        fields.ignoringIfInvalid {
             $0.nullable("method", &method, .id)
             $0.nullable("expected_amount", &expectedAmount, ExpectedAmountKind())
         }
@@ -78,7 +78,7 @@ private struct PayoutBody: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.nullable("reference", &reference, .idOrEmpty)
-        fields.added {
+        fields.ignoringIfInvalid {
             $0.nullable("method", &method, .id)
             $0.nullable("expected_amount", &expectedAmount, ExpectedAmountKind())
         }
@@ -99,7 +99,7 @@ extension NamedSchema {
         payout, fields in
         fields.always("refund_id", payout?.refund, as: .id(RefundID.self))
         fields.always("status", "succeeded", as: .oneOf(["succeeded"]))
-        fields.maybe("amount", payout?.amount)
+        fields.optional("amount", payout?.amount)
     }
 }
 
@@ -110,17 +110,17 @@ extension Incoming {
     /// - Returns: the request with the warning, or nil if there is nothing new to warn of.
     package func warningOfSecondCharge(for order: OrderView, body: [UInt8]) -> Incoming? {
         guard endpoint == .purchase || endpoint == .settlePayment, isBySeller,
-            !notes.ignored.hasReference, let sent = try? reference(in: body), !sent.isEmpty
+            !decoding.ignored.hasReference, let sent = try? reference(in: body), !sent.isEmpty
         else { return nil }
         let paid = (order.formerPayments + order.payments).filter {
-            $0.status == .succeeded && $0.isMoney
+            $0.status == .succeeded && $0.involvesMoney
                 && (endpoint == .purchase || $0.id == PaymentID(parameter))
         }
         guard let recorded = paid.first(where: { !$0.isSurplus }) ?? paid.first,
             !paid.contains(where: { $0.reference == sent })
         else { return nil }
         var incoming = self
-        incoming.notes.ignored.addReference(
+        incoming.decoding.ignored.addReference(
             endpoint == .purchase ? "paid.reference" : "reference", recorded: recorded.reference)
         return incoming
     }

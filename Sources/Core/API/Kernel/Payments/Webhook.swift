@@ -9,7 +9,7 @@ import Primitives
 extension Request {
     /// Checks a webhook's signature, and returns its message. The content isn't validated here,
     /// because an unreadable message is stored and reported, never rejected.
-    func notice(_ random: () -> UInt128) throws(Problem) -> ProviderNotice {
+    func verifiedWebhook(_ random: () -> UInt128) throws(Problem) -> ProviderNotice {
         let provider = incoming.parameter
         let secrets = configuration.webhookSecrets.filter { $0.provider == provider }
         guard !secrets.isEmpty else {

@@ -15,7 +15,7 @@ struct SeatMapBodies: Sendable {
     init(of view: SeatMapView) {
         self.view = view
         tags = SeatMapForm.allCases.map { form in
-            view.event.version.tag("\(view.asOf.rawValue)-\(form.letter)-\(DocumentForm.text)")
+            view.event.version.tag("\(view.asOf.rawValue)-\(form.letter)-\(SchemaFingerprint.text)")
         }
     }
 
@@ -96,7 +96,7 @@ enum SeatClass: UInt8, CaseIterable {
         }
     }
 
-    var word: String { "\(self)" }
+    var apiName: String { "\(self)" }
 
     var letter: UInt8 {
         switch self {
@@ -113,9 +113,9 @@ extension NamedSchema {
         map, fields in
         fields.always("event_id", map?.view.event.content.event.event)
         fields.always("revision", map?.view.event.revision.rawValue)
-        fields.maybe("layout", map?.layout, as: .named(.layout))
+        fields.optional("layout", map?.layout, as: .named(.layout))
         fields.always("availability", map?.view, .availability)
-        fields.maybe("allotment", map?.view.allotment?.name)
+        fields.optional("allotment", map?.view.allotment?.name)
     }
 
     static let availability = ResponseBody<SeatMapView>("Availability") { view, fields in
@@ -135,7 +135,7 @@ extension NamedSchema {
 
 /// `{"<section>": {"<row>": "AAHHB…"}}`
 private struct Availability: EncodedValue {
-    static let schema = Schema.map(to: .map(to: .word))
+    static let schema = Schema.map(to: .map(to: .string))
 
     private let layout: Layout
     /// One letter per seat, in layout order.

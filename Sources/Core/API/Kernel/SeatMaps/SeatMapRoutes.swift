@@ -18,7 +18,7 @@ extension RouteGroup {
             },
             Route(
                 .readSeatMap, .get, "/events/{id}/seatmap", for: .buyer, also: .openReads,
-                "Read which seats are free", [.read, .long, .tagged],
+                "Read which seats are free", [.read, .largeResponse, .hasETag],
                 query: [
                     DescribedParameter("include", .oneOf(["availability"])),
                     .allotment, .allotmentCode,
@@ -28,8 +28,8 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in try request.readSeatMap() },
             Route(
                 .followEvent, .get, "/events/{id}/stream", for: .buyer, also: .openReads,
-                "Follow an event's seats", [.read, .long],
-                headers: [DescribedParameter("Last-Event-ID", .word)],
+                "Follow an event's seats", [.read, .largeResponse],
+                headers: [DescribedParameter("Last-Event-ID", .string)],
                 answers: [.other("text/event-stream")], refusals: [.eventArchived]
             ) { request, _ throws(Problem) in
                 let event: EventID = try request.id(.event)

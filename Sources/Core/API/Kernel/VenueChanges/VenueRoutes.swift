@@ -10,18 +10,19 @@ extension RouteGroup {
         routes: [
             Route(
                 .listVenues, .get, "/venues", for: .organizer, "List venues, oldest first",
-                [.read, .long], query: [.limit(QueryParameters.eventCounts), .cursor],
+                [.read, .largeResponse], query: [.limit(QueryParameters.eventCounts), .cursor],
                 answers: [.json(.ok, .venuePage)]
             ) { request, _ throws(Problem) in
                 let query = try request.query()
                 let page = FeatureRead.venues(
-                    skipped: try query.cursor(EventOrderCursor.skipped) ?? 0,
+                    skipped: try query.cursor(OffsetCursor.skipped) ?? 0,
                     limit: try query.limit(QueryParameters.eventCounts) ?? 50)
-                return try request.read(.feature(page), query, normally: .linearizable)
+                return try request.read(.feature(page), query, byDefault: .linearizable)
             },
             Route(
                 .amendVenue, .patch, "/venues/{id}", [.id(VenueID.self)], for: .organizer,
-                "Change a venue's name, time zone or address", [.long], body: .json(.venueChange),
+                "Change a venue's name, time zone or address", [.largeResponse],
+                body: .json(.venueChange),
                 answers: [.json(.ok, .venue)]
             ) { request, _ throws(Problem) in
                 let venue: VenueID = try request.id(.venue)
@@ -36,7 +37,7 @@ extension RouteGroup {
         documents: [.venueChange, .listedVenue, .venuePage],
         response: { answer, rendering in
             guard case .feature(.venues(let venues, let next)) = answer else { return nil }
-            return rendering.uncached(.venuePage, (venues, next.map(EventOrderCursor.text)))
+            return rendering.uncached(.venuePage, (venues, next.map(OffsetCursor.text)))
         })
 }
 
@@ -47,8 +48,8 @@ private struct VenueChangeBody: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.optional("name", &name, .name)
-        fields.settable("time_zone", &timeZone, TimeZoneKind())
-        fields.added { $0.settable("address", &address, .address) }
+        fields.removable("time_zone", &timeZone, TimeZoneKind())
+        fields.ignoringIfInvalid { $0.removable("address", &address, .address) }
     }
 
     func check() throws(Problem) {
@@ -59,7 +60,7 @@ private struct VenueChangeBody: RequestBody {
 
 /// The name of a time zone, in any case.
 struct TimeZoneKind: FieldKind {
-    var schema: Schema { .word.such(as: "Europe/Berlin") }
+    var schema: Schema { .string.withExample("Europe/Berlin") }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
         let sent = String(
@@ -67,7 +68,7 @@ struct TimeZoneKind: FieldKind {
         if let name = timeZoneNames.first(where: { $0.lowercased() == sent }) { return name }
         let city = "/" + (sent.split(separator: "/").last ?? "")
         let example = timeZoneNames.first { $0.lowercased().hasSuffix(city) } ?? "Europe/Berlin"
-        body.note(.unprocessable(body.json.path, "must be an IANA time zone, such as \(example)"))
+        body.reject(.unprocessable(body.json.path, "must be an IANA time zone, such as \(example)"))
         return ""
     }
 }

@@ -12,7 +12,7 @@ extension ExpireDue: CommandRecord {
     package static var blank: Self { ExpireDue(limit: 0) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("limit", &limit)
         if kind == .expireSystem { return }
         // This old kind has no replay window, so the step forgets no ended holds. The next step
@@ -35,7 +35,7 @@ extension CreateEvent: CommandRecord {
     }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("owner", &owner)
         try visitor.field("", &bodyHash)
@@ -62,7 +62,7 @@ extension SetBlocked: CommandRecord {
     package static var blank: Self { SetBlocked(event: .blank, seats: [], target: .available) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("", &target)
         try visitor.seats("seat_ids", &seats)
@@ -79,7 +79,7 @@ extension AmendEvent: CommandRecord {
     package static var blank: Self { AmendEvent(event: .blank) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.numbered(1, "seen_revision", &seen)
         try visitor.numbered(2, "name", &name)
@@ -109,7 +109,7 @@ extension RetireEvent: CommandRecord {
     package static var blank: Self { RetireEvent(event: .blank, ageMinSeconds: 0, limit: 0) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("age_seconds", &ageMinSeconds)
         try visitor.field("limit", &limit)

@@ -7,17 +7,17 @@
 import Primitives
 
 extension SetAllotment: CommandRecord {
-    package var kindInLog: CommandKind { then == nil ? .setAllotment : .setAllotmentEnd }
+    package var kindInLog: CommandKind { afterClosing == nil ? .setAllotment : .setAllotmentEnd }
     package static var blank: Self { SetAllotment(event: .blank, name: "") }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("allotment", &name)
         try visitor.field("", &code)
         try visitor.field("opens_at", &opensAt)
         try visitor.field("closes_at", &closesAt)
-        if kind == .setAllotmentEnd { try visitor.field("then", &then) }
+        if kind == .setAllotmentEnd { try visitor.field("then", &afterClosing) }
     }
 }
 
@@ -26,7 +26,7 @@ extension IssueCertificate: CommandRecord {
     package static var blank: Self { IssueCertificate(event: .blank, bits: 0, secret: 0) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("certificate_id", &certificate)
         try visitor.field("", &secret)
@@ -39,7 +39,7 @@ extension AdmitGuests: CommandRecord {
 
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("admissions", &scans)
         try visitor.field("", &isBatch)
@@ -52,7 +52,7 @@ extension LetOut: CommandRecord {
 
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("", &code)
     }
@@ -66,7 +66,7 @@ extension SetQueue: CommandRecord {
     package static var blank: Self { SetQueue(event: .blank, state: nil, secret: .zero) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         if kind == .setQueue { try visitor.present("state", &state) }
         if kind != .setQueue { try visitor.field("state", &state) }
@@ -87,7 +87,7 @@ extension JoinQueue: CommandRecord {
     package static var blank: Self { JoinQueue(event: .blank, user: "", ticketBits: 0) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("user_id", &user)
         // Not shown, because anybody who knows the ticket can buy when its turn comes.
@@ -100,7 +100,7 @@ extension AdmitNext: CommandRecord {
     package static var blank: Self { AdmitNext(event: .blank, limit: 0) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("limit", &limit)
     }
@@ -111,7 +111,7 @@ extension SetWishes: CommandRecord {
     package static var blank: Self { SetWishes(event: .blank, state: nil, secret: .zero) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("state", &state)
         try visitor.field("order", &order)
@@ -124,16 +124,18 @@ extension SetWishes: CommandRecord {
 
 extension MakeWish: CommandRecord {
     package var kindInLog: CommandKind { holder == nil ? .makeWish : .namedWish }
-    package static var blank: Self { MakeWish(event: .blank, user: "", pick: .blank, bits: 0) }
+    package static var blank: Self {
+        MakeWish(event: .blank, user: "", pick: .blank, randomBits: 0)
+    }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("user_id", &user)
         try visitor.field("pick", &pick)
         try visitor.field("accessible_count", &pick.accessibleCount)
         try visitor.field("valid_until", &validUntil)
-        try visitor.field("", &bits)
+        try visitor.field("", &randomBits)
         if kind == .namedWish { try visitor.present("", &holder) }
     }
 }
@@ -143,7 +145,7 @@ extension WithdrawWish: CommandRecord {
     package static var blank: Self { WithdrawWish(event: .blank, wish: .blank) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("wish_id", &wish)
     }

@@ -19,7 +19,7 @@ extension HoldSeats: CommandRecord {
     }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("hold_id", &hold)
         try visitor.details(&details)
@@ -45,7 +45,7 @@ extension AmendHold: CommandRecord {
     }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("hold_id", &hold)
         try visitor.field("extend_seconds", &extendSeconds)
         try visitor.seats("release_seat_ids", &releaseSeats)
@@ -64,7 +64,7 @@ extension ResourceID: CommandRecord where Kind == HoldKind {
     package var kindInLog: CommandKind { .releaseHold }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) { try visitor.field("hold_id", &self) }
+    ) throws(Visitor.Failure) { try visitor.field("hold_id", &self) }
 }
 
 extension HoldOptions {
@@ -87,7 +87,7 @@ extension HoldOptions {
 extension HoldSeats {
     mutating func visitAmounts<Visitor: FieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         var list = amounts ?? []
         try visitor.list("amounts", &list, count: details.seatList.count)
         amounts = list
@@ -116,7 +116,7 @@ extension HoldSeats {
 
     mutating func visitOptions<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         var bits = parts.rawValue
         try visitor.field("", &bits)
         let parts = OptionalParts(rawValue: bits)
@@ -158,7 +158,7 @@ extension TicketHolder: FieldValue {
     package static var blank: Self { TicketHolder() }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("name", &name)
         // Released commands and rows have no field for the language, so it follows the address
         // after a tab, which no address can have.

@@ -9,7 +9,7 @@ package import Primitives
 
 extension AmendmentRecord {
     /// The kind of an extra fact. The raw value is stored as the record's `keyHash`.
-    fileprivate enum Note: UInt8 {
+    fileprivate enum Extra: UInt8 {
         /// The digest of the `HoldOptions` that the hold was created with.
         case options = 0
         /// How many of its `requestedSeats` the hold was created with, once it has grown.
@@ -17,40 +17,40 @@ extension AmendmentRecord {
         /// The digest of the user whose seats the hold will replace.
         case formerHolder = 2
         /// Why the hold could take its seats: a packed `AdmissionBasis`.
-        case entrance = 3
+        case admissionBasis = 3
     }
 
-    fileprivate init(_ kind: Note, _ value: UInt128) {
+    fileprivate init(_ kind: Extra, _ value: UInt128) {
         self.init(keyHash: UInt128(kind.rawValue), bodyHash: value)
     }
 
     init(optionsDigest: UInt128) { self.init(.options, optionsDigest) }
     init(formerHolder: UInt128) { self.init(.formerHolder, formerHolder) }
 
-    fileprivate var isNote: Bool { keyHash <= UInt128(Note.entrance.rawValue) }
+    fileprivate var isExtra: Bool { keyHash <= UInt128(Extra.admissionBasis.rawValue) }
 }
 
 extension HoldRow {
     /// The digest of the `HoldOptions` that the hold was created with.
-    package var optionsDigest: UInt128? { note(.options) }
+    package var optionsDigest: UInt128? { extra(.options) }
     /// The digest of the user whose seats the hold will replace.
-    var formerHolder: UInt128? { note(.formerHolder) }
-    var amendmentCount: Int { amendments.count { !$0.isNote } }
+    var formerHolder: UInt128? { extra(.formerHolder) }
+    var amendmentCount: Int { amendments.count { !$0.isExtra } }
 
-    fileprivate func note(_ kind: AmendmentRecord.Note) -> UInt128? {
+    fileprivate func extra(_ kind: AmendmentRecord.Extra) -> UInt128? {
         amendments.first { $0.keyHash == UInt128(kind.rawValue) }?.bodyHash
     }
 
     /// The seats that the hold was created with. Retries are compared with them.
     package var firstSeats: [SeatIndex] {
-        note(.firstSeatCount).map { Array(requestedSeats.prefix(Int($0))) } ?? requestedSeats
+        extra(.firstSeatCount).map { Array(requestedSeats.prefix(Int($0))) } ?? requestedSeats
     }
 
     /// Remembers seats that were added later. If there are too many, only the last ones are kept.
-    mutating func request(further seats: [SeatIndex]) {
+    mutating func recordRequest(forMore seats: [SeatIndex]) {
         guard !seats.isEmpty else { return }
         let firstCount = firstSeats.count
-        if note(.firstSeatCount) == nil {
+        if extra(.firstSeatCount) == nil {
             amendments.append(AmendmentRecord(.firstSeatCount, UInt128(firstCount)))
         }
         let all = requestedSeats + seats
@@ -61,17 +61,20 @@ extension HoldRow {
     private static let furtherSeatsMax = 1_000
 }
 
-extension Entrance {
+extension AdmissionBasis {
     /// The basis, packed for the hold's own row, which is written anyway. From the highest bits
     /// down, it has the kind's position, the buyer's number and the highest admitted number.
-    var note: AmendmentRecord {
-        let position = UInt128(Way.allCases.firstIndex(of: way) ?? 0)
-        return AmendmentRecord(.entrance, position << 64 | UInt128(number) << 32 | UInt128(serving))
+    var featureRecord: AmendmentRecord {
+        let position = UInt128(Kind.allCases.firstIndex(of: kind) ?? 0)
+        return AmendmentRecord(
+            .admissionBasis, position << 64 | UInt128(number) << 32 | UInt128(serving))
     }
 
     init?(of hold: HoldRow) {
-        guard let bits = hold.note(.entrance), bits >> 64 < Way.allCases.count else { return nil }
-        way = Way.allCases[Int(bits >> 64)]
+        guard let bits = hold.extra(.admissionBasis), bits >> 64 < Kind.allCases.count else {
+            return nil
+        }
+        kind = Kind.allCases[Int(bits >> 64)]
         number = UInt32(truncatingIfNeeded: bits >> 32)
         serving = UInt32(truncatingIfNeeded: bits)
     }
@@ -79,9 +82,11 @@ extension Entrance {
 
 extension HoldRow {
     /// Replaces or removes the record of the hold's `AdmissionBasis`.
-    mutating func setNoteOfFeatures(_ new: AmendmentRecord?) {
-        guard new?.bodyHash != note(.entrance) else { return }
-        amendments.removeAll { $0.keyHash == UInt128(AmendmentRecord.Note.entrance.rawValue) }
+    mutating func setFeatureRecord(_ new: AmendmentRecord?) {
+        guard new?.bodyHash != extra(.admissionBasis) else { return }
+        amendments.removeAll {
+            $0.keyHash == UInt128(AmendmentRecord.Extra.admissionBasis.rawValue)
+        }
         if let new { amendments.append(new) }
     }
 }

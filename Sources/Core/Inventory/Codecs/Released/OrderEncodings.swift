@@ -17,7 +17,7 @@ extension OrderCorrection: CommandRecord {
     package static var blank: Self { OrderCorrection(order: .blank, key: "", .refund(0)) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("order_id", &order)
         try visitor.field("idempotency_key", &key)
         var (reissue, amount) = (Reissue(order: .blank, hold: .blank, user: nil), Int64(0))
@@ -42,7 +42,7 @@ extension GiveOrder: CommandRecord {
     package static var blank: Self { GiveOrder(order: .blank, user: "") }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("order_id", &order)
         guard kind == .annotateOrder else { return try visitor.present("user_id", &user) }
         try visitor.field("user_id", &user)
@@ -62,7 +62,7 @@ extension MoveStep: CommandRecord {
     package static var blank: Self { MoveStep(order: .blank, hold: .blank, .release) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("order_id", &order)
         var remote = RemoteID(hold)
         try visitor.field("new_hold_id", &remote)
@@ -99,7 +99,7 @@ extension ErasePersonalData: CommandRecord {
     package static var blank: Self { ErasePersonalData(user: "") }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("", &user)
         try visitor.field("organization", &organization)
     }
@@ -110,7 +110,7 @@ extension ResendTickets: CommandRecord {
     package static var blank: Self { ResendTickets(event: .blank, email: "") }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
         try visitor.field("", &address)
     }
@@ -127,7 +127,7 @@ extension CorrectionRecord: FieldValue {
     }
 
     static var blank: Self { Self() }
-    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Fault) {
+    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Failure) {
         try visitor.field("key", &key)
         try visitor.field("body", &body)
     }

@@ -18,7 +18,7 @@ extension BeginPayment: CommandRecord {
     }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("hold_id", &hold)
         try visitor.field("idempotency_key", &key)
         // Not shown, because anyone who knows the token could pay with it.
@@ -40,7 +40,7 @@ extension TrackPayment: CommandRecord {
     }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("payment_id", &payment)
         try visitor.field("reference", &reference)
         try visitor.field("", &actionTimeout.rawValue)
@@ -58,7 +58,7 @@ extension ObservePayment: CommandRecord {
     }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("payment_id", &payment)
         try visitor.field("", &status)
         try visitor.field("amount", &amount)
@@ -77,7 +77,7 @@ extension CancelOrder: CommandRecord {
     package static var blank: Self { CancelOrder(order: .blank, refund: .blank) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("order_id", &order)
         try visitor.field("", &refund)
         if kind == .cancelOrderFor { try visitor.present("refund", &amount) }
@@ -89,7 +89,7 @@ extension CancelSeats: CommandRecord {
     package static var blank: Self { CancelSeats(order: .blank, seats: [], refund: .blank) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("order_id", &order)
         try visitor.seats("seat_ids", &seats)
         try visitor.field("", &refund)
@@ -98,15 +98,15 @@ extension CancelSeats: CommandRecord {
 }
 
 extension ObserveRefund: CommandRecord {
-    package var kindInLog: CommandKind { word == .succeeded ? .observeRefund : .settleRefund }
+    package var kindInLog: CommandKind { status == .succeeded ? .observeRefund : .settleRefund }
     package static var blank: Self { ObserveRefund(refund: .blank, reference: "") }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("refund_id", &refund)
         try visitor.field("reference", &reference)
         guard kind == .settleRefund else { return }
-        try visitor.field("", &word)
+        try visitor.field("", &status)
     }
 }
 
@@ -119,7 +119,7 @@ extension BookPaid: CommandRecord {
     }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("hold_id", &hold)
         try visitor.field("idempotency_key", &key)
         try visitor.field("payment_id", &payment)
@@ -137,7 +137,7 @@ extension SettlePayment: CommandRecord {
     package static var blank: Self { SettlePayment(payment: .blank, isPaid: false, reference: "") }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("payment_id", &payment)
         try visitor.field("", &isPaid)
         try visitor.field("reference", &reference)
@@ -149,7 +149,7 @@ extension ObserveDispute: CommandRecord {
     package static var blank: Self { ObserveDispute(payment: .blank, dispute: .blank) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("payment_id", &payment)
         try visitor.field("", &dispute)
     }

@@ -12,7 +12,7 @@ extension ImportVenuePart: CommandRecord {
     package static var blank: Self { ImportVenuePart(venue: .blank, part: 0, count: 0, bytes: []) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("venue_id", &venue)
         try visitor.field("part", &part)
         try visitor.field("parts", &count)
@@ -31,7 +31,7 @@ extension PublishVenue: CommandRecord {
     }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("venue_id", &venue)
         try visitor.field("owner", &owner)
         try visitor.field("name", &name)
@@ -50,7 +50,7 @@ extension KeepWebhook: CommandRecord {
     package static var blank: Self { KeepWebhook(provider: "", bodyHash: 0, body: []) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("provider", &provider)
         try visitor.field("", &bodyHash)
         try visitor.bytes("bytes", &body)
@@ -62,7 +62,7 @@ extension AmendVenue: CommandRecord {
     package static var blank: Self { AmendVenue(venue: .blank) }
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("venue_id", &venue)
         try visitor.field("name", &name)
         try visitor.field("time_zone", &timeZone)
@@ -79,7 +79,7 @@ extension DrawingPart: CommandRecord {
 
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("venue_id", &venue)
         try visitor.field("hash", &hash)
         try visitor.field("part", &number)
@@ -96,7 +96,7 @@ extension IssueKey: CommandRecord {
 
     package mutating func visitFields<Visitor: FieldVisitor>(
         of kind: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("name", &name)
         try visitor.field("role", &role)
         try visitor.field("organization", &organization)
@@ -118,7 +118,7 @@ extension RevokeKey: CommandRecord {
 
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("key_id", &key)
     }
 }
@@ -129,13 +129,13 @@ extension Shop: CommandRecord, FieldValue {
 
     package mutating func visitFields<Visitor: FieldVisitor>(
         of _: CommandKind, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visit("", &visitor)
     }
 
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("organization", &organization)
         try visitor.field("name", &name)
         try visitor.field("contact", &contact)

@@ -14,17 +14,19 @@ extension Allotments {
     ) throws(Refusal) -> WallTime? {
         let row = self[index].rows[AllotmentIndex(number: number)]
         if let closesAt = row.closesAt, closesAt <= now { throw .optionRefused(.allotmentClosed) }
-        if has(seats, allotment: number, ofEvent: index, kernel) { return row.opensAt }
+        if areAllAllotted(seats, allotment: number, ofEvent: index, kernel) { return row.opensAt }
         if Mutant.allotmentOpenedEarly.isPlanted { return nil }
         guard kernel.level.appliesHoursBySeat, let opensAt = row.opensAt,
-            seats.contains(where: { has([$0], allotment: number, ofEvent: index, kernel) })
+            seats.contains(where: {
+                areAllAllotted([$0], allotment: number, ofEvent: index, kernel)
+            })
         else { return nil }
         return max(opensAt, kernel.events[index].row.content.onSaleAt ?? opensAt)
     }
 
     /// Whether all the seats belong to the allotment. Ignores seats that the event doesn't have,
     /// because they are refused anyway.
-    private func has(
+    private func areAllAllotted(
         _ seats: [SeatIndex], allotment number: UInt8, ofEvent index: EventIndex,
         _ kernel: some AllotmentKernel
     ) -> Bool {
@@ -41,7 +43,7 @@ extension Allotments {
     ) -> Bool {
         let row = self[index].rows[AllotmentIndex(number: allotment)]
         return (row.code != nil || row.opensAt != nil)
-            && has(seats, allotment: allotment, ofEvent: index, kernel)
+            && areAllAllotted(seats, allotment: allotment, ofEvent: index, kernel)
     }
 
     /// The allotment's name. Nil for number 0, which is the public, and once the event is archived.
@@ -90,7 +92,7 @@ extension PresaleView {
     /// - Parameters:
     ///   - count: how many seats the hold will have.
     ///   - exchanged: how many seats it gives back.
-    func arePromised(
+    func needNoTurn(
         _ seats: [SeatIndex], count: Int, to allotment: UInt8, exchanged: Int,
         ofEvent index: EventIndex
     ) -> Bool {
@@ -99,11 +101,11 @@ extension PresaleView {
     }
 
     /// The same for seats of an existing hold.
-    func arePromised(
+    func needNoTurn(
         _ seats: [SeatIndex], toHold number: UInt64, having count: Int, ofEvent index: EventIndex
     ) -> Bool {
         guard !holdTerms.isEmpty, let terms = holdTerms[number] else { return false }
-        return arePromised(
+        return needNoTurn(
             seats, count: count, to: terms.pool,
             exchanged: countReturned(terms.exchangedSeats, terms.moveSource), ofEvent: index)
     }

@@ -9,9 +9,9 @@ import Primitives
 extension Allotments {
     /// Adds the event to `eventsToRelease`, or removes it. Called when the event's allotments are
     /// loaded, changed or forgotten.
-    mutating func noteReleases(ofEvent index: EventIndex) {
+    mutating func updateEventsToRelease(ofEvent index: EventIndex) {
         _ =
-            self[index].rows.contains { $0.then != nil }
+            self[index].rows.contains { $0.afterClosing != nil }
             ? eventsToRelease.insert(index) : eventsToRelease.remove(index)
     }
 
@@ -23,7 +23,7 @@ extension Allotments {
         var next: (at: WallTime, allotment: UInt8, event: EventIndex)?
         for index in eventsToRelease.numbers {
             guard kernel.events[index].content?.status == .onSale else { continue }
-            for row in self[index].rows where row.then == .public {
+            for row in self[index].rows where row.afterClosing == .public {
                 guard let at = row.closesAt, at < next?.at ?? WallTime(.max),
                     kernel.events[index].pools.counts(of: row.number).free > 0
                 else { continue }

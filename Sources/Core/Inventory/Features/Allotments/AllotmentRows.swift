@@ -14,7 +14,7 @@ package struct AllotmentRow: Hashable, Sendable {
     package var opensAt: WallTime?
     package var closesAt: WallTime?
     /// What happens to the free seats at `closesAt`. Nil if they stay in the allotment.
-    package var then: AllotmentEnd?
+    package var afterClosing: AllotmentEnd?
     package init(
         eventNumber: UInt32, number: UInt8, name: String, code: String? = nil,
         opensAt: WallTime? = nil, closesAt: WallTime? = nil
@@ -90,7 +90,7 @@ extension RowHash {
         hash.combine(row.code ?? "")
         hash.combine(row.opensAt)
         hash.combine(row.closesAt)
-        if let then = row.then { hash.combine(UInt64(then.rawValue)) }
+        if let then = row.afterClosing { hash.combine(UInt64(then.rawValue)) }
         return hash.value &+ row.addedFieldsHash
     }
 

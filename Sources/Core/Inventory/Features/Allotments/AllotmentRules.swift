@@ -23,7 +23,7 @@ extension Allotments {
         row.code = command.code ?? row.code
         row.opensAt = command.opensAt ?? row.opensAt
         row.closesAt = command.closesAt ?? row.closesAt
-        row.then = command.then ?? row.then
+        row.afterClosing = command.afterClosing ?? row.afterClosing
         if let opensAt = row.opensAt, let closesAt = row.closesAt, opensAt >= closesAt {
             return .refuse(.optionRefused(.allotmentWithoutTime))
         }
@@ -40,7 +40,7 @@ extension Allotments {
         _ row: AllotmentRow, at now: WallTime, _ kernel: inout some AllotmentKernel
     ) -> Outcome {
         let index = EventIndex(number: row.eventNumber)
-        if row.then != nil { kernel.prepareBlocking(ofEvent: index, at: now) }
+        if row.afterClosing != nil { kernel.prepareBlocking(ofEvent: index, at: now) }
         put(row)
         return .allotment(view(of: row, ofEvent: index, kernel))
     }
@@ -65,7 +65,7 @@ extension Allotments {
         digestChange &+= change
         self[index].hash &+= change
         changes.rows.append(row)
-        noteReleases(ofEvent: index)
+        updateEventsToRelease(ofEvent: index)
     }
 
     // MARK: blocked seats
@@ -109,7 +109,7 @@ extension Allotments {
     mutating func forgetAllotments(ofEvent index: EventIndex) {
         digestChange &-= self[index].hash
         self[index] = EventAllotments()
-        noteReleases(ofEvent: index)
+        updateEventsToRelease(ofEvent: index)
     }
 
     /// Restores allotments and their seats from their rows.
@@ -124,7 +124,7 @@ extension Allotments {
             }
             self[event].rows.append(row)
             self[event].hash &+= RowHash.allotment(row)
-            noteReleases(ofEvent: event)
+            updateEventsToRelease(ofEvent: event)
         }
         for row in image.seats {
             let event = EventIndex(number: row.eventNumber)

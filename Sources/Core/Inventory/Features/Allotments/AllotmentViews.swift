@@ -9,7 +9,7 @@ package struct AllotmentView: Hashable, Sendable {
     package var code: String?
     package var opensAt: WallTime?
     package var closesAt: WallTime?
-    package var then: AllotmentEnd?
+    package var afterClosing: AllotmentEnd?
     package var seatCount = 0
     /// The number of seats that can still be held.
     package var freeCount = 0
@@ -18,7 +18,7 @@ package struct AllotmentView: Hashable, Sendable {
         code = row.code
         opensAt = row.opensAt
         closesAt = row.closesAt
-        then = row.then
+        afterClosing = row.afterClosing
     }
 }
 

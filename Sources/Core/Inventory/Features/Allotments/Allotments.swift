@@ -54,7 +54,7 @@ package struct SetAllotment: Hashable, Sendable {
     package var code: String??
     package var opensAt: WallTime??
     package var closesAt: WallTime??
-    package var then: AllotmentEnd??
+    package var afterClosing: AllotmentEnd??
     package init(event: EventID, name: String) {
         self.event = event
         self.name = name
@@ -62,9 +62,9 @@ package struct SetAllotment: Hashable, Sendable {
 
     /// Drops a removal of `afterClosing` while some members can't read that field. No allotment can
     /// have the field yet, but a client that sends back a whole allotment asks for its removal.
-    package func withoutIdleRemoval(at level: FeatureLevel) -> SetAllotment {
+    package func withoutNoOpRemoval(at level: FeatureLevel) -> SetAllotment {
         var change = self
-        change.omit(\.then, if: nil, at: level)
+        change.omit(\.afterClosing, if: nil, at: level)
         return change
     }
 }

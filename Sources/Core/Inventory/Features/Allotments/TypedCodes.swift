@@ -8,10 +8,10 @@ import Primitives
 extension AllotmentRow {
     func accepts(code typed: String?, _ level: FeatureLevel) -> Bool {
         guard let code, !code.hasSameUTF8(as: typed ?? "") else { return true }
-        guard level.matchesTypedCodes, let letters = typed?.lettersOfCode, !letters.isEmpty else {
+        guard level.matchesTypedCodes, let letters = typed?.normalizedCode, !letters.isEmpty else {
             return false
         }
-        return letters == code.lettersOfCode
+        return letters == code.normalizedCode
     }
 }
 
@@ -26,7 +26,7 @@ extension String {
     /// Nodes may have different versions of the standard library, and so of Unicode. Unicode's
     /// stability policies fix the decomposition and the case pairs of existing characters, so only
     /// characters that every Swift 6 knows are folded.
-    fileprivate var lettersOfCode: [Unicode.Scalar]? {
+    fileprivate var normalizedCode: [Unicode.Scalar]? {
         guard utf8.count <= Self.typedCodeBytesMax,
             unicodeScalars.allSatisfy({ $0.isASCII || $0.properties.age?.major ?? .max <= 14 })
         else { return nil }

@@ -43,7 +43,7 @@ extension Certificates {
             let order = kernel.orders[kernel.events[index].orders[offset]].row
             // The order's first change after this certificate has saved the seats that it had then.
             // Without such a change, the order still has those seats.
-            let savedAtIssue = order.origin.certified.first { $0.certificates > number }
+            let savedAtIssue = order.origin.certified.first { $0.certificateCount > number }
             guard let seats = savedAtIssue.map(\.seats) ?? order.soldSeats else { continue }
             text += certificate.line(of: order, seats: seats, limit: limits.highest(for: order))
         }
@@ -105,10 +105,10 @@ extension Certificate {
         var message = ByteWriter(capacity: 64)
         message.u128(secret)
         let buyer = UInt64(SHA256.first128(message.bytes + order.user.utf8) >> 64)
-        let basis = order.origin.entrance
-        let turn = basis.flatMap { $0.way == .turn ? "\($0.number) \($0.serving)" : nil }
-        return "\(Hex.encode(order.id.entry.bytes)) \(Hex.encode(buyer)) \(seats) "
-            + "\(order.origin.received ?? 0) \(limit == .max ? "none" : "\(limit)") "
-            + "\(basis?.way.rawValue ?? "open") \(turn ?? "- -")\n"
+        let basis = order.origin.admissionBasis
+        let turn = basis.flatMap { $0.kind == .turn ? "\($0.number) \($0.serving)" : nil }
+        return "\(Hex.encode(order.id.publicHash.bytes)) \(Hex.encode(buyer)) \(seats) "
+            + "\(order.origin.receivedSeatCount ?? 0) \(limit == .max ? "none" : "\(limit)") "
+            + "\(basis?.kind.rawValue ?? "open") \(turn ?? "- -")\n"
     }
 }

@@ -25,7 +25,7 @@ package struct IssueCertificate: Hashable, Sendable {
 }
 
 /// Why a certificate can't be issued or read.
-package enum CertificateFault: Hashable, Sendable {
+package enum CertificateError: Hashable, Sendable {
     case saleNotFinished
     case saleNotRecorded
     case tooMany
@@ -36,7 +36,7 @@ extension Certificates {
     static func decideCertificate(
         _ command: IssueCertificate, at now: WallTime, _ kernel: some CertificateKernel
     ) -> Decision<(eventIndex: EventIndex, certificate: Certificate)> {
-        func refuse(_ error: CertificateFault) -> Outcome {
+        func refuse(_ error: CertificateError) -> Outcome {
             .refused(.feature(.certificate(error)))
         }
         guard let index = kernel.eventIndex(command.event) else {

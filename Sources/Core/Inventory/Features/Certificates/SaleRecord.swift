@@ -52,15 +52,15 @@ struct LimitPeriod: Hashable, Sendable {
 
 /// Why a hold was allowed to take its seats: the buyer's turn in the waiting room, or an exemption
 /// from waiting. An ordinary hold at an event without a waiting room has none.
-struct Entrance: Hashable, Sendable {
+struct AdmissionBasis: Hashable, Sendable {
     /// Holds store the position of a case, so new cases go at the end. Certificates show the raw
     /// value in their column `way`.
-    enum Way: String, CaseIterable, Sendable, FieldValue {
+    enum Kind: String, CaseIterable, Sendable, FieldValue {
         case turn, seller, presale, exchange, wish
-        static var blank: Way { .turn }
+        static var blank: Kind { .turn }
     }
 
-    var way = Way.turn
+    var kind = Kind.turn
     /// For a turn: the buyer's number, and the highest number that had been admitted.
     var number: UInt32 = 0
     var serving: UInt32 = 0
@@ -69,9 +69,9 @@ struct Entrance: Hashable, Sendable {
 /// An order's part of the record. It is empty for most orders of events without a waiting room.
 struct OrderOrigin: Hashable, Sendable {
     /// Copied from the hold, because archiving removes holds.
-    var entrance: Entrance?
+    var admissionBasis: AdmissionBasis?
     /// How many of its seats replace seats that another buyer had handed over.
-    var received: UInt32?
+    var receivedSeatCount: UInt32?
     /// When somebody last asked for its tickets to be sent again.
     var resentAt: WallTime?
     /// For a reissued order, the limit of seats per user under which the seats were first bought.
@@ -81,19 +81,19 @@ struct OrderOrigin: Hashable, Sendable {
 
     mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added("entrance", &entrance, since: .ninth)
-        try visitor.added("received", &received, since: .ninth)
-        try visitor.added("certified", &certified, since: .ninth)
-        try visitor.added("bought_under_limit", &limit, since: .tenth)
-        try visitor.added("resent_at", &resentAt, since: .tenth)
+    ) throws(Visitor.Failure) {
+        try visitor.added("entrance", &admissionBasis, since: .v9)
+        try visitor.added("received", &receivedSeatCount, since: .v9)
+        try visitor.added("certified", &certified, since: .v9)
+        try visitor.added("bought_under_limit", &limit, since: .v10)
+        try visitor.added("resent_at", &resentAt, since: .v10)
     }
 }
 
 /// The state in which certificates show an order that has changed since they were issued.
 struct CertifiedSeats: Hashable, Sendable {
     /// How many certificates the event had at the time of the change.
-    var certificates: UInt32 = 0
+    var certificateCount: UInt32 = 0
     /// Nil if the order wasn't booked yet.
     var seats: UInt32?
 }
@@ -140,7 +140,7 @@ struct Certificate: Hashable, Sendable {
 
 extension SaleRecord: FieldValue {
     static var blank: Self { Self() }
-    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Fault) {
+    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Failure) {
         try visitor.field("opening", &opening)
         try visitor.field("withdrawn", &withdrawn)
         try visitor.field("released", &released)
@@ -151,7 +151,7 @@ extension SaleRecord: FieldValue {
 
 extension SaleOpening: FieldValue {
     static var blank: Self { Self() }
-    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Fault) {
+    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Failure) {
         try visitor.field("opened_at", &at)
         try visitor.field("on_sale", &onSale)
         try visitor.field("allotted", &allotted)
@@ -162,17 +162,17 @@ extension SaleOpening: FieldValue {
 
 extension LimitPeriod: FieldValue {
     static var blank: Self { Self() }
-    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Fault) {
+    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Failure) {
         try visitor.field("since", &since)
         try visitor.field("last_hold_no", &lastHold)
         try visitor.field("seats_max", &seatsMax)
     }
 }
 
-extension Entrance: FieldValue {
+extension AdmissionBasis: FieldValue {
     static var blank: Self { Self() }
-    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Fault) {
-        try visitor.field("way", &way)
+    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Failure) {
+        try visitor.field("way", &kind)
         try visitor.field("turn", &number)
         try visitor.field("serving", &serving)
     }
@@ -180,15 +180,15 @@ extension Entrance: FieldValue {
 
 extension CertifiedSeats: FieldValue {
     static var blank: Self { Self() }
-    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Fault) {
-        try visitor.field("certificates", &certificates)
+    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Failure) {
+        try visitor.field("certificates", &certificateCount)
         try visitor.field("seats", &seats)
     }
 }
 
 extension Certificate: FieldValue {
     static var blank: Self { Self() }
-    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Fault) {
+    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Failure) {
         try visitor.field("certificate_id", &id)
         try visitor.field("secret", &secret)
         try visitor.field("issued_at", &at)

@@ -17,11 +17,11 @@ enum Certificates {}
 /// What certificates need from the kernel and from other features.
 protocol CertificateKernel: PresaleView {
     func formerOrder(ofHold number: UInt64) -> OrderIndex?
-    func hasLine(atEvent index: EventIndex) -> Bool
+    func hasWaitingRoom(atEvent index: EventIndex) -> Bool
     /// The buyer's number in the waiting room, and the highest admitted number. The buyer's number
     /// is 0 if they have none, which certificates show as a broken rule.
-    func turn(ofTicket bits: UInt128?, atEvent index: EventIndex) -> Entrance
-    func turn(ofUser user: String, atEvent index: EventIndex) -> Entrance
+    func turn(ofTicket bits: UInt128?, atEvent index: EventIndex) -> AdmissionBasis
+    func turn(ofUser user: String, atEvent index: EventIndex) -> AdmissionBasis
     mutating func updateEvent(_ index: EventIndex, _ change: (inout EventRow) -> Void)
     mutating func updateOrigin(ofOrder index: OrderIndex, _ change: (inout OrderOrigin) -> Void)
 }
@@ -110,41 +110,41 @@ extension Certificates {
     /// - Parameter isRequested: false if the hold is an offer for a wish, and no client asked for
     ///   it.
     @inline(__always)
-    static func entrance(
+    static func admissionBasis(
         of command: HoldSeats, _ plan: HoldPlan, isRequested: Bool,
         _ kernel: inout some CertificateKernel
-    ) -> Entrance? {
+    ) -> AdmissionBasis? {
         let index = plan.eventIndex
         guard case .some = kernel.events[index].row.record else { return nil }
-        guard isRequested else { return Entrance(way: .wish) }
+        guard isRequested else { return AdmissionBasis(kind: .wish) }
         if let terms = plan.terms {
             let exchanged = kernel.countReturned(terms.exchangedSeats, terms.moveSource)
-            if plan.seats.count <= exchanged { return Entrance(way: .exchange) }
+            if plan.seats.count <= exchanged { return AdmissionBasis(kind: .exchange) }
             if plan.pool > 0, kernel.isPresale(plan.seats, of: plan.pool, ofEvent: index) {
-                return Entrance(way: .presale)
+                return AdmissionBasis(kind: .presale)
             }
         }
-        guard kernel.hasLine(atEvent: index) else { return nil }
-        if command.isBySeller, command.ticketBits == nil { return Entrance(way: .seller) }
+        guard kernel.hasWaitingRoom(atEvent: index) else { return nil }
+        if command.isBySeller, command.ticketBits == nil { return AdmissionBasis(kind: .seller) }
         return kernel.turn(ofTicket: command.ticketBits, atEvent: index)
     }
 
     /// A hold's basis after these seats are added. It stays the same unless the new seats need a
     /// turn. A hold that has skipped the waiting room with a seller's help always keeps `.seller`.
-    static func entrance(
+    static func admissionBasis(
         of hold: HoldRow, adding seats: [SeatIndex], having count: Int, isBySeller: Bool,
         _ kernel: some CertificateKernel
-    ) -> Entrance? {
-        let (index, former) = (hold.eventIndex, Entrance(of: hold))
-        guard kernel.events[index].row.record != nil, former?.way != .seller,
-            !kernel.arePromised(seats, toHold: hold.number, having: count, ofEvent: index)
+    ) -> AdmissionBasis? {
+        let (index, former) = (hold.eventIndex, AdmissionBasis(of: hold))
+        guard kernel.events[index].row.record != nil, former?.kind != .seller,
+            !kernel.needNoTurn(seats, toHold: hold.number, having: count, ofEvent: index)
         else { return former }
-        guard kernel.hasLine(atEvent: index) else {
-            return kernel.level.sealsCertificates && former?.way == .wish ? former : nil
+        guard kernel.hasWaitingRoom(atEvent: index) else {
+            return kernel.level.sealsCertificates && former?.kind == .wish ? former : nil
         }
         let turn = kernel.turn(ofUser: hold.user, atEvent: index)
         let isAdmitted = turn.number > 0 && turn.number <= turn.serving
-        return isBySeller && !isAdmitted ? Entrance(way: .seller) : turn
+        return isBySeller && !isAdmitted ? AdmissionBasis(kind: .seller) : turn
     }
 
     // MARK: orders
@@ -157,13 +157,13 @@ extension Certificates {
         else {
             return
         }
-        let entrance = Entrance(of: kernel.holds[slot].row)
+        let entrance = AdmissionBasis(of: kernel.holds[slot].row)
         let received =
             kernel.holdTerms.isEmpty ? 0 : receivedSeats(of: kernel.holds[slot].row, kernel)
         guard entrance != nil || received > 0 else { return }
         kernel.updateOrigin(ofOrder: order) { origin in
-            origin.entrance = entrance
-            origin.received = received > 0 ? received : nil
+            origin.admissionBasis = entrance
+            origin.receivedSeatCount = received > 0 ? received : nil
         }
     }
 
@@ -177,8 +177,8 @@ extension Certificates {
         let isSameBuyer = kernel.orders[index].row.user.hasSameUTF8(as: old.user)
         kernel.updateOrigin(ofOrder: index) { origin in
             origin.limit = limits[...].highest(for: old)
-            if isSameBuyer || old.origin.entrance?.way == .seller {
-                origin.entrance = old.origin.entrance
+            if isSameBuyer || old.origin.admissionBasis?.kind == .seller {
+                origin.admissionBasis = old.origin.admissionBasis
             }
         }
     }
@@ -193,7 +193,9 @@ extension Certificates {
             let terms = kernel.holdTerms[hold.number]
         else { return 0 }
         let (order, count) = (kernel.orders[former].row, UInt32(terms.exchangedSeats.count))
-        if order.user.hasSameUTF8(as: hold.user) { return min(count, order.origin.received ?? 0) }
+        if order.user.hasSameUTF8(as: hold.user) {
+            return min(count, order.origin.receivedSeatCount ?? 0)
+        }
         return order.holder.hasSameUTF8(as: hold.user) || terms.isReissue ? count : 0
     }
 
@@ -213,10 +215,10 @@ extension Certificates {
                 $0?.certificates[Int(count) - 1].sold = Certificate.soldOnceOutdated
             }
         }
-        guard count > kernel.orders[index].row.origin.certified.last?.certificates ?? 0 else {
+        guard count > kernel.orders[index].row.origin.certified.last?.certificateCount ?? 0 else {
             return nil
         }
-        return CertifiedSeats(certificates: count, seats: seats)
+        return CertifiedSeats(certificateCount: count, seats: seats)
     }
 
     /// Removes the record before the event's orders are purged, because a certificate must not be

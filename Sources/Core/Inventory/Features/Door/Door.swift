@@ -22,14 +22,14 @@ package struct CheckIn: Hashable, Sendable {
     }
 
     /// An exit without a known entry, perhaps because the entry's scan isn't reported yet.
-    init(bareExitAt time: WallTime) {
+    init(exitWithoutEntryAt time: WallTime) {
         // No scan has an empty id, so an empty id marks such an exit.
         self.init(at: time, gate: nil, scanID: "")
         leftAt = time
     }
 
     package var isInside: Bool { leftAt == nil && !isDuplicate }
-    var isBareExit: Bool { scanID == "" }
+    var isExitWithoutEntry: Bool { scanID == "" }
 }
 
 /// The check-ins of one seat. If the seat is sold again, only `voids` outlast the former ticket.
@@ -57,7 +57,7 @@ package struct CheckInRow: Hashable, Sendable {
     package var inside: CheckIn? { checkIns.first(where: \.isInside) }
 
     /// The latest time that the ticket let somebody in, even if they have left.
-    var lastVisit: CheckIn? { checkIns.last { !$0.isBareExit } }
+    var lastVisit: CheckIn? { checkIns.last { !$0.isExitWithoutEntry } }
 
     /// The duplicates, and before each one the check-in that it clashed with.
     package var conflicting: [CheckIn] {
@@ -131,7 +131,7 @@ extension [Door.Conflict] {
 
 extension [CheckInRow] {
     /// The index of the seat's row among sorted rows. Inserts `row` if the seat has none.
-    package mutating func makePlace(for row: CheckInRow) -> Int {
+    package mutating func findOrInsert(for row: CheckInRow) -> Int {
         let position = partitionIndex { ($0.eventNumber, $0.seat) >= (row.eventNumber, row.seat) }
         let isThere = position < count && self[position].eventNumber == row.eventNumber
         if !isThere || self[position].seat != row.seat { insert(row, at: position) }
@@ -141,7 +141,7 @@ extension [CheckInRow] {
     /// Applies the changes to these in-memory rows, as SQLite's table would.
     mutating func applyCheckIns(_ changes: RowChanges) {
         for row in changes.features.checkIns {
-            let position = makePlace(for: row)
+            let position = findOrInsert(for: row)
             self[position] = row
         }
         for event in changes.events where event.archivedAt != nil {
@@ -156,14 +156,14 @@ struct Door: Sendable {
 
     /// For each seat, the position of its row in `rows`, or `.max` for none. This is an array,
     /// because a dictionary would stall the node each time that it grows.
-    private var places: [UInt32]
+    private var rowPositions: [UInt32]
     private var rows = ChunkedArray<CheckInIndex, CheckInRow>()
     /// For each seat, the slot of the hold whose guest is inside, or -1. If another hold claims the
     /// seat now, the ticket was cancelled since. So guests can be counted without reading their
     /// orders.
-    private(set) var guests: [Int32]
+    private(set) var holdsInside: [Int32]
     /// The same for guests who have gone out.
-    private(set) var leavers: [Int32]
+    private(set) var holdsCheckedOut: [Int32]
     /// The seats with a duplicate, sorted by the time of their latest one.
     private(set) var duplicates: [Conflict] = []
     /// The same for voids.
@@ -171,13 +171,13 @@ struct Door: Sendable {
     private(set) var hash: UInt64 = 0
 
     init(seatCount: Int) {
-        places = Array(repeating: .max, count: seatCount)
-        guests = Array(repeating: -1, count: seatCount)
-        leavers = guests
+        rowPositions = Array(repeating: .max, count: seatCount)
+        holdsInside = Array(repeating: -1, count: seatCount)
+        holdsCheckedOut = holdsInside
     }
 
     subscript(seat: SeatIndex) -> CheckInRow? {
-        let position = places[Int(seat.rawValue)]
+        let position = rowPositions[Int(seat.rawValue)]
         return position == .max ? nil : rows[CheckInIndex(packed: position)]
     }
 
@@ -185,13 +185,14 @@ struct Door: Sendable {
     mutating func put(_ row: CheckInRow, ofHold slot: HoldSlot?) -> UInt64 {
         let (seat, former) = (Int(row.seat.rawValue), self[row.seat])
         if former == nil {
-            places[seat] = UInt32(rows.count)
+            rowPositions[seat] = UInt32(rows.count)
             rows.append(row)
         } else {
-            rows[CheckInIndex(packed: places[seat])] = row
+            rows[CheckInIndex(packed: rowPositions[seat])] = row
         }
-        guests[seat] = row.inside == nil ? -1 : Int32(slot?.position ?? -1)
-        leavers[seat] = row.inside == nil && row.lastVisit != nil ? Int32(slot?.position ?? -1) : -1
+        holdsInside[seat] = row.inside == nil ? -1 : Int32(slot?.position ?? -1)
+        holdsCheckedOut[seat] =
+            row.inside == nil && row.lastVisit != nil ? Int32(slot?.position ?? -1) : -1
         duplicates.replace(former?.duplicate, with: row.duplicate)
         voids.replace(former?.void, with: row.void)
         let change = row.hash &- (former?.hash ?? 0)

@@ -47,7 +47,7 @@ extension Scan: FieldValue {
 
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("", &code)
         try visitor.field("gate", &gate)
         try visitor.field("scan_id", &id)

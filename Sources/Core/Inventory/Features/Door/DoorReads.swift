@@ -76,7 +76,7 @@ extension Doors {
         ofEvent index: EventIndex, _ layout: Layout, _ kernel: some DoorKernel
     ) -> Attendance {
         let (event, door) = (kernel.events[index], byEvent[kernel.events[index].row.number])
-        let (guests, leavers) = (door?.guests ?? [], door?.leavers ?? [])
+        let (guests, leavers) = (door?.holdsInside ?? [], door?.holdsCheckedOut ?? [])
         let sections = layout.sections.indices.map { section in
             var counts = (tickets: 0, admitted: 0, checkedOut: 0)
             for number in event.isCancelled ? 0..<0 : layout.seats(ofSection: section) {

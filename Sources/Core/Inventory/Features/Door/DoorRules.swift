@@ -15,10 +15,10 @@ extension Doors {
     private static var repeatedExitSpan: Milliseconds { .seconds(60) }
     /// The most exits without an entry that a seat keeps, so that they can't push out its real
     /// visits.
-    private static var bareExitsMax: Int { 3 }
+    private static var exitsWithoutEntryMax: Int { 3 }
 
     /// The command's answer if it changes nothing.
-    func judge(_ command: DoorCommand, at now: WallTime, _ kernel: some DoorKernel) -> Outcome? {
+    func dryRun(_ command: DoorCommand, at now: WallTime, _ kernel: some DoorKernel) -> Outcome? {
         let decision = decideDoor(of: command.traits.event, kernel)
         guard case .perform(let event) = decision else { return decision.answer }
         switch command {
@@ -137,7 +137,7 @@ extension Doors {
         var checkIn = CheckIn(at: scan.admittedAt ?? now, gate: scan.gate, scanID: scan.id)
         var changed = row
         if known == nil, let time = scan.admittedAt,
-            let exit = row.checkIns.firstIndex(where: { $0.isBareExit && time <= $0.at })
+            let exit = row.checkIns.firstIndex(where: { $0.isExitWithoutEntry && time <= $0.at })
         {
             checkIn.leftAt = row.checkIns[exit].leftAt
             changed.checkIns[exit] = checkIn
@@ -185,12 +185,12 @@ extension Doors {
                 $0.leftAt.map { now < $0 + Self.repeatedExitSpan } ?? false
             }
             guard kernel.level.keepsDoorRecords, !isRepeat else { return .answer(.done) }
-            if row.checkIns.count(where: \.isBareExit) >= Self.bareExitsMax,
-                let oldest = row.checkIns.firstIndex(where: \.isBareExit)
+            if row.checkIns.count(where: \.isExitWithoutEntry) >= Self.exitsWithoutEntryMax,
+                let oldest = row.checkIns.firstIndex(where: \.isExitWithoutEntry)
             {
                 row.checkIns.remove(at: oldest)
             }
-            row.append(CheckIn(bareExitAt: now), kernel.level)
+            row.append(CheckIn(exitWithoutEntryAt: now), kernel.level)
             return .perform(row)
         }
     }
@@ -215,7 +215,9 @@ extension CheckIn {
     /// Whether this check-in came from the scan. The gate must match, because two gates may choose
     /// the same ids. A scan without an id is recognised by its time.
     fileprivate func isFrom(_ scan: Scan) -> Bool {
-        guard !isBareExit, (gate ?? "").hasSameUTF8(as: scan.gate ?? "") else { return false }
+        guard !isExitWithoutEntry, (gate ?? "").hasSameUTF8(as: scan.gate ?? "") else {
+            return false
+        }
         return scan.id.map { scanID?.hasSameUTF8(as: $0) == true } ?? (scan.admittedAt == at)
     }
 }

@@ -64,7 +64,7 @@ extension KernelView {
     /// The event of this shard that the code belongs to, unless it is archived. A code has its
     /// order's number only modulo `numberPeriod`, so every order with that remainder is tried.
     fileprivate func liveEvent(of code: TicketCode) -> EventID? {
-        let last = events.places.reduce(0) { max($0, events[$1].orders.last?.number ?? 0) }
+        let last = events.presentIndices.reduce(0) { max($0, events[$1].orders.last?.number ?? 0) }
         for number in stride(
             from: code.orderNumber, through: last, by: Int(TicketCode.numberPeriod))
         where orders.contains(OrderIndex(number: number)) {

@@ -73,7 +73,7 @@ struct Drawings: Sendable {
     }
 
     /// The part's answer if it changes nothing.
-    func judge(_ part: DrawingPart) -> Outcome? {
+    func dryRun(_ part: DrawingPart) -> Outcome? {
         let present = published[part.venue]
         if let present, present.hash == part.hash { return .feature(.drawing(present)) }
         if let seen = part.replaces, seen != present?.hash ?? DrawingPart.noDrawing {
@@ -84,7 +84,7 @@ struct Drawings: Sendable {
     }
 
     mutating func apply(_ part: DrawingPart, _ changes: inout [DrawingChange]) -> Outcome {
-        if let answer = judge(part) { return answer }
+        if let answer = dryRun(part) { return answer }
         if part.number == 0 { remove(incomplete.take(), &changes) }
         var row = part
         row.replaces = nil

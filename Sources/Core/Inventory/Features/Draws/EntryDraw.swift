@@ -39,7 +39,7 @@ package struct DrawBeacon: Hashable, Sendable {
 }
 
 /// Why a draw's settings are refused.
-package enum DrawFault: Hashable, Sendable {
+package enum DrawError: Hashable, Sendable {
     /// Somebody has already joined, and was told whether there is a draw.
     case drawFixed
     /// Somebody has already joined, and was told which public value decides the draw.
@@ -54,13 +54,13 @@ package enum DrawFault: Hashable, Sendable {
 }
 
 extension Refusal {
-    package static func drawInvalid(_ error: DrawFault) -> Self { .feature(.draw(error)) }
+    package static func drawInvalid(_ error: DrawError) -> Self { .feature(.draw(error)) }
 }
 
 /// The facts that a draw needs about its event.
 struct DrawnEvent {
     /// Whether it is time for the lobby to close.
-    let isOpening: Bool
+    let hasOpened: Bool
     /// A paused sale goes on waiting for the beacon's value. Otherwise a cluster that was restored
     /// from a backup would draw without it, and get other winners than the original.
     let isPaused: Bool
@@ -74,7 +74,7 @@ struct DrawnEvent {
         let opensAt = event.row.content.onSaleAt
         isPaused = event.row.terms?.status == .paused
         // A paused event without an opening time is a draft, whose lobby stays open.
-        isOpening = event.isOpening(at: now) && !(level.fixesDraws && isPaused && opensAt == nil)
+        hasOpened = event.hasOpened(at: now) && !(level.fixesDraws && isPaused && opensAt == nil)
         closingTime =
             level.fixesDraws ? min(now, max(opensAt ?? now, event.row.openedEarlyAt ?? .zero)) : now
         closedLateAt = event.row.closedLateAt
@@ -90,13 +90,13 @@ protocol DrawKernel: KernelView {
 extension DrawnEvent {
     /// Records that a lobby was closed more than a second late, so that the wait for the beacon's
     /// value begins only now.
-    func noteClosing(_ index: EventIndex, at now: WallTime, _ kernel: inout some DrawKernel) {
+    func recordLateClosing(_ index: EventIndex, at now: WallTime, _ kernel: inout some DrawKernel) {
         if closingTime + .seconds(1) < now { kernel.updateEvent(index) { $0.closedLateAt = now } }
     }
 
     /// Called when an event with a lobby has changed. If the sale's opening was moved into the
     /// past, this records the time of the change, because people could join the lobby until then.
-    static func noteOpening(
+    static func recordEarlyOpening(
         _ index: EventIndex, from before: EventRow, at now: WallTime,
         _ kernel: inout some DrawKernel
     ) {
@@ -116,7 +116,7 @@ extension EntryDraw {
 
     /// The step that is due, for a draw that hasn't taken place.
     func step(at now: WallTime, of event: DrawnEvent, entries: UInt32) -> Step? {
-        guard closedAt != nil || event.isOpening else { return nil }
+        guard closedAt != nil || event.hasOpened else { return nil }
         guard let beacon else { return .draw }
         let deadline = deadline(closedLateAt: event.closedLateAt) ?? WallTime(.max)
         let isReady = beacon.value != nil || entries == 0 || deadline <= now && !event.isPaused
@@ -129,11 +129,11 @@ extension EntryDraw {
     }
 
     /// Stores the beacon's value. Submitting the same value again changes nothing.
-    mutating func accept(_ value: Digest256, isDrawn: Bool, isOpening: Bool) throws(Refusal) {
+    mutating func accept(_ value: Digest256, isDrawn: Bool, hasOpened: Bool) throws(Refusal) {
         guard beacon?.value != value else { return }
         guard beacon != nil else { throw .drawInvalid(.noBeacon) }
         guard !isDrawn else { throw .drawInvalid(.drawStands) }
-        guard isOpening || closedAt != nil else { throw .drawInvalid(.beaconTooEarly) }
+        guard hasOpened || closedAt != nil else { throw .drawInvalid(.beaconTooEarly) }
         beacon?.value = value
     }
 }
@@ -148,7 +148,7 @@ extension EntryDraw: FieldValue {
     package static var blank: Self { EntryDraw() }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("closed_at", &closedAt)
         try visitor.field("beacon", &beacon)
         var value = beacon?.value
@@ -161,7 +161,7 @@ extension DrawBeacon: FieldValue {
     package static var blank: Self { DrawBeacon(chain: "", round: 0) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("chain", &chain)
         try visitor.field("round", &round)
     }

@@ -6,7 +6,7 @@ package import Primitives
 ///
 /// A *place* is a position in order of arrival, and a *rank* is a position in the drawn order.
 struct Lobby: Sendable {
-    private var running = SHA256()
+    private var runningHash = SHA256()
     private(set) var count: UInt32 = 0
     /// The SHA-256 of the public list of entries. Nil until the list is complete.
     private(set) var digest: Digest256?
@@ -14,7 +14,7 @@ struct Lobby: Sendable {
 
     /// Adds a line of the public list, which ends with its newline.
     mutating func append(line: [UInt8]) {
-        running.update(line)
+        runningHash.update(line)
         count += 1
     }
 
@@ -24,12 +24,12 @@ struct Lobby: Sendable {
         withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 65) { line in
             Hex.writeHex(entry, to: line)
             line[64] = UInt8(ascii: "\n")
-            running.update(UnsafeRawBufferPointer(line))
+            runningHash.update(UnsafeRawBufferPointer(line))
         }
         count += 1
     }
 
-    mutating func close() { digest = running.finish() }
+    mutating func close() { digest = runningHash.finish() }
 
     /// Determines the order.
     /// - Parameters:
@@ -50,7 +50,7 @@ struct Lobby: Sendable {
 extension ResourceID {
     /// The hash that represents the id in a public list. The id's owner can recognise it, but
     /// nobody can use it as an id.
-    package var entry: Digest256 {
+    package var publicHash: Digest256 {
         withUnsafeTemporaryAllocation(of: UInt8.self, capacity: Self.textLength) { text in
             writeID(to: text)
             var hash = SHA256()

@@ -21,11 +21,11 @@ struct EventLogs: Feature {
 /// What the logs need from the kernel.
 protocol EventLogKernel: FeedKernel {
     var id: ShardID { get }
-    var signer: String? { get }
+    var requestingKey: String? { get }
     var payments: SparseTable<PaymentIndex, PaymentRecord> { get }
     var refunds: SparseTable<RefundIndex, RefundRecord> { get }
-    func place(of id: EventID) -> EventIndex?
-    func place(of id: OrderID) -> OrderIndex?
+    func rawIndex(of id: EventID) -> EventIndex?
+    func rawIndex(of id: OrderID) -> OrderIndex?
     func orderIndex(_ id: OrderID) -> OrderIndex?
     func orderIndex(ofPayment index: PaymentIndex) -> OrderIndex
     func paymentIndex(_ id: PaymentID) -> PaymentIndex?

@@ -8,7 +8,7 @@ import Primitives
 extension ShardCommand {
     /// Whether the command must name its API key, because the key is recorded in the event's log or
     /// as the seller of an order.
-    package var isSigned: Bool {
+    package var isAttributed: Bool {
         switch self {
         case .createEvent, .amendEvent, .setBlocked, .feature(.allotments),
             .feature(.waitingRoom(.set)), .cancelOrder, .cancelSeats, .giveOrder, .correctOrder,
@@ -70,18 +70,19 @@ extension EventLogs {
         switch command {
         case .createEvent(let event):
             log(.eventCreated, command, of: event.event, at: now, kernel)
-            tell(.eventCreated, of: event.event, at: now, &kernel)
+            reportToFeed(.eventCreated, of: event.event, at: now, &kernel)
         case .amendEvent(let change): log(.eventChanged, command, of: change.event, at: now, kernel)
         case .setBlocked(let block): logBlocking(block, at: now, &kernel)
         case .feature(.allotments(var change)):
             // The log keeps only whether there is a code.
             change.code = change.code.map { $0.map { _ in "" } }
             log(.allotmentChanged, .setAllotment(change), of: change.event, at: now, kernel)
-            tell(.allotmentChanged, of: change.event, allotment: change.name, at: now, &kernel)
+            reportToFeed(
+                .allotmentChanged, of: change.event, allotment: change.name, at: now, &kernel)
         case .feature(.waitingRoom(.set(var change))):
             change.secret = .zero
             log(.queueChanged, .setQueue(change), of: change.event, at: now, kernel)
-            tell(.queueChanged, of: change.event, at: now, &kernel)
+            reportToFeed(.queueChanged, of: change.event, at: now, &kernel)
         case .feature(.wishes(.set(var change))):
             change.secret = .zero
             log(.wishesChanged, .feature(.wishes(.set(change))), of: change.event, at: now, kernel)
@@ -100,7 +101,8 @@ extension EventLogs {
             // Skips a report from the key that began the payment, because a shop's checkouts fail
             // by the thousand. Reports about pay-later orders are always logged.
             guard kernel.level.logsSettlements, let index = kernel.paymentIndex(report.payment),
-                kernel.payments[index].row.seller?.hasSameUTF8(as: kernel.signer ?? "") != true
+                kernel.payments[index].row.seller?.hasSameUTF8(as: kernel.requestingKey ?? "")
+                    != true
                     || kernel.payments[index].row.reservedUntil != nil
             else { return }
             log(
@@ -137,7 +139,7 @@ extension EventLogs {
         _ block: SetBlocked, at now: WallTime, _ kernel: inout some EventLogKernel
     ) {
         log(.seatsBlocked, .setBlocked(block), of: block.event, at: now, kernel)
-        tell(
+        reportToFeed(
             block.target == .blocked ? .seatsBlocked : .seatsUnblocked, of: block.event,
             seats: block.seats, allotment: block.allotment, at: now, &kernel)
     }
@@ -151,9 +153,10 @@ extension EventLogs {
         let event = kernel.orders[former].row.eventNumber
         // If the event has no log, the exchange began before the cluster kept logs, so it is
         // skipped.
-        guard kernel.signer != nil || byEvent[event] != nil else { return }
+        guard kernel.requestingKey != nil || byEvent[event] != nil else { return }
         var row = EventLogRow(
-            eventNumber: event, at: now, owner: kernel.signer ?? kernel.seller(ofOrder: order),
+            eventNumber: event, at: now,
+            owner: kernel.requestingKey ?? kernel.seller(ofOrder: order),
             action: kernel.isReissue(order: order) ? .orderReissued : .orderExchanged)
         (row.order, row.seats) = (kernel.orders[former].row.id, seats)
         row.subject = kernel.orders[order].row.id.text
@@ -165,7 +168,7 @@ extension EventLogs {
         _ move: Move, ofOrder index: OrderIndex, at now: WallTime, _ kernel: some EventLogKernel
     ) {
         var row = EventLogRow(
-            eventNumber: kernel.orders[index].row.eventNumber, at: now, owner: move.signer,
+            eventNumber: kernel.orders[index].row.eventNumber, at: now, owner: move.requestingKey,
             action: .orderExchanged)
         (row.order, row.seats) = (kernel.orders[index].row.id, move.seats)
         row.subject = move.successor?.id.text
@@ -176,9 +179,9 @@ extension EventLogs {
         _ action: LoggedAction, _ command: ShardCommand, of event: EventID, at now: WallTime,
         _ kernel: some EventLogKernel
     ) {
-        guard let index = kernel.place(of: event) else { return }
+        guard let index = kernel.rawIndex(of: event) else { return }
         var row = EventLogRow(
-            eventNumber: kernel.events[index].row.number, at: now, owner: kernel.signer,
+            eventNumber: kernel.events[index].row.number, at: now, owner: kernel.requestingKey,
             action: action)
         row.command = ByteWriter(capacity: 64).appending([.shard(kernel.id, command)]).bytes
         log(row)
@@ -188,22 +191,22 @@ extension EventLogs {
         _ action: LoggedAction, of order: OrderID, _ seats: [SeatIndex] = [],
         subject: String? = nil, at now: WallTime, _ kernel: some EventLogKernel
     ) {
-        guard let index = kernel.place(of: order) else { return }
+        guard let index = kernel.rawIndex(of: order) else { return }
         var row = EventLogRow(
-            eventNumber: kernel.orders[index].row.eventNumber, at: now, owner: kernel.signer,
+            eventNumber: kernel.orders[index].row.eventNumber, at: now, owner: kernel.requestingKey,
             action: action)
         (row.order, row.seats, row.subject) = (order, seats, subject)
         log(row)
     }
 
     /// Adds a change of the event to the feed.
-    private func tell(
+    private func reportToFeed(
         _ kind: FeedKind, of event: EventID, seats: [SeatIndex] = [], allotment: String? = nil,
         at now: WallTime, _ kernel: inout some EventLogKernel
     ) {
-        guard let index = kernel.place(of: event) else { return }
+        guard let index = kernel.rawIndex(of: event) else { return }
         let number = try? kernel.allotment(named: allotment, ofEvent: index)
-        kernel.noteChange(
+        kernel.appendToFeed(
             ofEvent: index, kind, seats: seats, numbers: (Int64(number ?? 0), 0), at: now)
     }
 }

@@ -80,7 +80,7 @@ package struct Keyring: Sendable {
     }
 
     /// The command's answer if it changes nothing.
-    func judge(_ command: KeyCommand) -> Outcome? {
+    func dryRun(_ command: KeyCommand) -> Outcome? {
         switch command {
         case .issue(let key):
             if let row = rows[key.id] { return .feature(.key(row)) }
@@ -100,7 +100,7 @@ package struct Keyring: Sendable {
     mutating func apply(
         _ command: KeyCommand, at now: WallTime, _ changes: inout KeyChanges
     ) -> Outcome {
-        if let answer = judge(command) { return answer }
+        if let answer = dryRun(command) { return answer }
         switch command {
         case .issue(let key):
             let row = KeyRow(content: key, createdAt: now)

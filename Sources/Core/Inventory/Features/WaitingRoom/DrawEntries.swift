@@ -26,7 +26,7 @@ extension DrawEntries {
         // Each line has 64 hexadecimal digits and a newline.
         [UInt8](unsafeUninitializedCapacity: tickets.count * 65) { text, count in
             for ticket in tickets {
-                Hex.writeHex(ticket.entry, to: text.extracting(count..<count + 64))
+                Hex.writeHex(ticket.publicHash, to: text.extracting(count..<count + 64))
                 text[count + 64] = UInt8(ascii: "\n")
                 count += 65
             }

@@ -50,9 +50,9 @@ package struct QueueRow: Hashable, Sendable {
 extension QueueRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added("terms", &terms, since: .ninth)
-        try visitor.added("rejoin", &allowsRejoin, since: .ninth)
+    ) throws(Visitor.Failure) {
+        try visitor.added("terms", &terms, since: .v9)
+        try visitor.added("rejoin", &allowsRejoin, since: .v9)
     }
 }
 
@@ -114,7 +114,7 @@ package struct QueueChanges: Sendable {
 
     /// Keeps only the latest row for each waiting room, because thousands of people may join
     /// between two writes.
-    mutating func note(_ row: QueueRow) {
+    mutating func record(_ row: QueueRow) {
         if let index = rows.firstIndex(where: { $0.eventNumber == row.eventNumber }) {
             rows[index] = row
         } else {

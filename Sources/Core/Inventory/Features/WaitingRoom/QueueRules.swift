@@ -28,7 +28,7 @@ extension WaitingRooms {
         let index = rooms[queue].eventIndex
         let event = DrawnEvent(kernel.events[index], at: now, kernel.level)
         changeQueue(queue) { $0.take(step, of: event, at: now, &$1) }
-        if step == .close { event.noteClosing(index, at: now, &kernel) }
+        if step == .close { event.recordLateClosing(index, at: now, &kernel) }
     }
 
     // MARK: the operator
@@ -62,7 +62,7 @@ extension WaitingRooms {
         do throws(Refusal) {
             try command.setDraw(
                 in: &row, isEmpty: isEmpty,
-                isOpening: DrawnEvent(kernel.events[index], at: now, kernel.level).isOpening,
+                hasOpened: DrawnEvent(kernel.events[index], at: now, kernel.level).hasOpened,
                 at: now,
                 kernel.level)
         } catch {
@@ -91,8 +91,8 @@ extension WaitingRooms {
             digestChange &+= rooms[queue].digest
         }
         var row = plan.row
-        if let turns = turns(ofEvent: index, queue, at: now, kernel) {
-            row.terms = QueueTerms(turns: turns, draw: row.terms?.draw)
+        if let turns = currentTurnClock(ofEvent: index, queue, at: now, kernel) {
+            row.terms = QueueTerms(turnClock: turns, draw: row.terms?.draw)
         }
         changeQueue(queue) { $0.set(row, &$1) }
         if row.hasBeaconValue, !rooms[queue].isDrawn {
@@ -108,9 +108,9 @@ extension WaitingRooms {
         ofEvent index: EventIndex, at now: WallTime, _ kernel: some WaitingRoomKernel
     ) {
         guard let queue = position(ofEvent: index),
-            let turns = turns(ofEvent: index, queue, at: now, kernel)
+            let turns = currentTurnClock(ofEvent: index, queue, at: now, kernel)
         else { return }
-        changeQueue(queue) { $0.wind(turns, &$1) }
+        changeQueue(queue) { $0.setTurnClock(turns, &$1) }
     }
 
     // MARK: joining
@@ -130,7 +130,7 @@ extension WaitingRooms {
             return .refuse(.notFound(.event))
         }
         guard !kernel.events[index].isArchived else { return .refuse(.eventArchived) }
-        guard areNeeded(atEvent: index),
+        guard requiresAdmission(atEvent: index),
             let queue = position(ofEvent: index)
         else {
             return .refuse(.notFound(.queue))
@@ -175,7 +175,7 @@ extension WaitingRooms {
         var lobbyStep: EntryDraw.Step?
         /// The clock's current reading. Nil below feature level 9, where turns end by the log's
         /// clock.
-        var turns: TurnClock?
+        var turnClock: TurnClock?
         var count: UInt32
         /// The credit left after these admissions, in thousandths of an admission.
         var credit: UInt32
@@ -199,12 +199,13 @@ extension WaitingRooms {
         var plan = AdmissionPlan(
             queue: queue,
             lobbyStep: mayClose ? rooms[queue].lobbyStep(at: now, of: event) : nil,
-            turns: turns(ofEvent: index, queue, at: now, kernel), count: 0, credit: credit)
-        let turnTime = plan.turns?.time ?? now
-        let hasTurnClock = plan.turns != nil
+            turnClock: currentTurnClock(ofEvent: index, queue, at: now, kernel), count: 0,
+            credit: credit)
+        let turnTime = plan.turnClock?.time ?? now
+        let hasTurnClock = plan.turnClock != nil
         // Without a turn clock, people are admitted even while the sale is paused or over.
         let isSelling =
-            hasTurnClock ? SaleHours(kernel.events[index].row).areOpen(at: now) : event.isOpening
+            hasTurnClock ? SaleHours(kernel.events[index].row).areOpen(at: now) : event.hasOpened
         let areNumbersKnown = rooms[queue].isDrawn || plan.lobbyStep == .draw
         if room.state == .open, isSelling, areNumbersKnown,
             kernel.events[index].counts.available > 0,
@@ -229,10 +230,10 @@ extension WaitingRooms {
     mutating func performAdmission(
         _ plan: AdmissionPlan, at now: WallTime, _ kernel: inout some WaitingRoomKernel
     ) -> Outcome {
-        let turnTime = plan.turns?.time ?? now
+        let turnTime = plan.turnClock?.time ?? now
         if let step = plan.lobbyStep { take(step, inLobby: plan.queue, at: now, &kernel) }
         changeQueue(plan.queue) { room, changes in
-            if let turns = plan.turns { room.wind(turns, &changes) }
+            if let turns = plan.turnClock { room.setTurnClock(turns, &changes) }
             room.endLapsed(at: turnTime, &changes)
             guard plan.count > 0 else { return }
             room.admit(plan.count, credit: plan.credit, at: now, turnTime: turnTime, &changes)
@@ -248,10 +249,10 @@ extension WaitingRooms {
         guard let queue = position(ofEvent: index) else { return }
         let hold = kernel.holds[slot].row
         let user = QueuePlaceRow.digest(ofUser: hold.user)
-        rooms[queue].noteOrder(ofUser: user)
+        rooms[queue].forfeitRejoinedPlace(ofUser: user)
         guard
             rooms[queue].row.terms == nil
-                || !kernel.arePromised(
+                || !kernel.needNoTurn(
                     hold.seats, toHold: hold.number, having: hold.seats.count, ofEvent: index)
         else { return }
         changeQueue(queue) { $0.endAdmission(ofUser: user, &$1) }
@@ -260,7 +261,7 @@ extension WaitingRooms {
     /// Called when the event is archived. The shard's file deletes the waiting room together with
     /// the seats.
     mutating func forgetQueue(ofEvent index: EventIndex) {
-        givers[index] = nil
+        buyersWhoHandedOver[index] = nil
         guard let queue = position(ofEvent: index) else { return }
         digestChange &-= rooms[queue].digest
         remove(at: queue)
@@ -283,7 +284,7 @@ extension QueueRow {
         var row = QueueRow(
             eventNumber: number, state: .off, ratePerSecond: 50, activeMax: 0, sessionSeconds: 600,
             secret: nil, lobbyCount: 0, drawnAt: nil, serving: 0, credit: 0, creditAt: now,
-            terms: level.keepsTurns ? QueueTerms(turns: TurnClock(time: now, at: now)) : nil)
+            terms: level.hasTurnClock ? QueueTerms(turnClock: TurnClock(time: now, at: now)) : nil)
         if level.offersRejoin { row.allowsRejoin = true }
         return row
     }
@@ -303,9 +304,9 @@ extension SetQueue {
     /// joined can't change.
     /// - Parameters:
     ///   - isEmpty: whether nobody has joined yet.
-    ///   - isOpening: whether it is time for the lobby to close, if it hasn't already.
+    ///   - hasOpened: whether it is time for the lobby to close, if it hasn't already.
     func setDraw(
-        in row: inout QueueRow, isEmpty: Bool, isOpening: Bool, at now: WallTime,
+        in row: inout QueueRow, isEmpty: Bool, hasOpened: Bool, at now: WallTime,
         _ level: FeatureLevel
     ) throws(Refusal) {
         if let hasDraw, hasDraw != (row.secret != nil) {
@@ -322,7 +323,7 @@ extension SetQueue {
         }
         guard let beaconValue else { return }
         guard var draw = row.terms?.draw else { throw .drawInvalid(.noBeacon) }
-        try draw.accept(beaconValue, isDrawn: row.drawnAt != nil, isOpening: isOpening)
+        try draw.accept(beaconValue, isDrawn: row.drawnAt != nil, hasOpened: hasOpened)
         row.terms?.draw = draw
     }
 }
@@ -331,7 +332,7 @@ extension QueueRow {
     fileprivate mutating func setDraw(_ draw: EntryDraw?, at now: WallTime) {
         drawnAt = nil
         guard draw != nil || terms != nil else { return }
-        terms = QueueTerms(turns: terms?.turns ?? TurnClock(time: now, at: now), draw: draw)
+        terms = QueueTerms(turnClock: terms?.turnClock ?? TurnClock(time: now, at: now), draw: draw)
     }
 
     var hasBeaconValue: Bool { terms?.draw?.beacon?.value != nil }

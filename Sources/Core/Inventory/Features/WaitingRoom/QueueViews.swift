@@ -210,7 +210,7 @@ extension Inventory {
                     .content.event
                 let step = AdmitNext(event: event, limit: row.limit(ofStep: percent))
                 let command = Command.shard(event.shard, .admitNext(step))
-                if judge(command, at: now, by: level) == nil { due.append(command) }
+                if dryRun(command, at: now, by: level) == nil { due.append(command) }
             }
         }
         return due

@@ -13,7 +13,7 @@ extension WaitingRooms {
         at now: WallTime, _ kernel: some WaitingRoomKernel
     ) -> Bool {
         guard rooms[queue].row.allowsRejoin == true,
-            turnFault(ofPlace: place, ofEvent: index, queue, at: now, kernel) == .over
+            turnError(ofPlace: place, ofEvent: index, queue, at: now, kernel) == .over
         else { return false }
         var isBuyer = hasBought(user, atEvent: index, kernel)
         plant(.buyerRejoins) { isBuyer = false }
@@ -25,13 +25,13 @@ extension WaitingRooms {
         _ user: String, atEvent index: EventIndex, _ kernel: some WaitingRoomKernel
     ) -> Bool {
         let key = KeyHash.of(.user, user)
-        if givers[index]?.contains(key) == true { return true }
+        if buyersWhoHandedOver[index]?.contains(key) == true { return true }
         guard let first = kernel.events[index].orders.first else { return false }
         let all = kernel.ordersByUser[key]
         // Skip the user's orders that are older than the event's first order.
         var later = all[all.partitionIndex { $0 >= first }...]
         // Orders of archived events may not be in memory, so they must not count.
-        if kernel.level.shelvesOrders {
+        if kernel.level.allowsColdOrders {
             let live = later.lazy.filter { !kernel.isArchived(order: $0) }
             later = ArraySlice(live.prefix(Self.ordersSearchedMax + 1))
         }
@@ -45,10 +45,10 @@ extension WaitingRooms {
 
     /// Remembers the buyer of an order that was handed over to somebody else, because a search of
     /// the buyer's orders no longer finds it.
-    mutating func noteHandedOverOrder(of order: OrderRow, _ kernel: some WaitingRoomKernel) {
+    mutating func recordHandover(of order: OrderRow, _ kernel: some WaitingRoomKernel) {
         let index = order.eventIndex
         if !kernel.events[index].isArchived {
-            givers[index, default: []].insert(KeyHash.of(.user, order.user))
+            buyersWhoHandedOver[index, default: []].insert(KeyHash.of(.user, order.user))
         }
     }
 
@@ -58,7 +58,7 @@ extension WaitingRooms {
         for orderIndex in kernel.events[rooms[queue].eventIndex].orders {
             let order = kernel.orders[orderIndex].row
             guard order.confirmedAt != nil else { continue }
-            rooms[queue].noteOrder(ofUser: QueuePlaceRow.digest(ofUser: order.user))
+            rooms[queue].forfeitRejoinedPlace(ofUser: QueuePlaceRow.digest(ofUser: order.user))
         }
     }
 }

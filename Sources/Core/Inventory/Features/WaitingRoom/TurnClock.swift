@@ -9,12 +9,12 @@ package import Primitives
 /// The fields that feature level 9 added to a waiting room.
 package struct QueueTerms: Hashable, Sendable {
     /// The clock that ends turns. The times in admissions refer to this clock.
-    package var turns: TurnClock
+    package var turnClock: TurnClock
     /// Nil if there is no draw, or if an earlier version promised a draw that depends only on its
     /// secret.
     package var draw: EntryDraw?
-    package init(turns: TurnClock, draw: EntryDraw? = nil) {
-        self.turns = turns
+    package init(turnClock: TurnClock, draw: EntryDraw? = nil) {
+        self.turnClock = turnClock
         self.draw = draw
     }
 }
@@ -33,12 +33,12 @@ package struct TurnClock: Hashable, Sendable {
 }
 
 extension QueueTerms: FieldValue {
-    package static var blank: Self { QueueTerms(turns: TurnClock(time: .zero, at: .zero)) }
+    package static var blank: Self { QueueTerms(turnClock: TurnClock(time: .zero, at: .zero)) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.field("turn_time", &turns.time)
-        try visitor.field("turn_time_at", &turns.at)
+    ) throws(Visitor.Failure) {
+        try visitor.field("turn_time", &turnClock.time)
+        try visitor.field("turn_time_at", &turnClock.at)
         try visitor.field("draw", &draw)
     }
 }

@@ -18,12 +18,12 @@ extension WaitingRooms {
 
     /// The turn clock with its reading at `now`. Nil below feature level 9, where turns end by the
     /// log's clock.
-    func turns(
+    func currentTurnClock(
         ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime,
         _ kernel: some WaitingRoomKernel
     ) -> TurnClock? {
-        guard let turns = rooms[queue].row.terms?.turns else {
-            return kernel.level.keepsTurns ? TurnClock(time: now, at: now) : nil
+        guard let turns = rooms[queue].row.terms?.turnClock else {
+            return kernel.level.hasTurnClock ? TurnClock(time: now, at: now) : nil
         }
         return TurnClock(
             time: turns.time(at: now, turnHours(ofEvent: index, queue, kernel)), at: now)
@@ -34,7 +34,7 @@ extension WaitingRooms {
         ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime,
         _ kernel: some WaitingRoomKernel
     ) -> WallTime {
-        rooms[queue].row.terms?.turns.time(at: now, turnHours(ofEvent: index, queue, kernel))
+        rooms[queue].row.terms?.turnClock.time(at: now, turnHours(ofEvent: index, queue, kernel))
             ?? now
     }
 
@@ -44,7 +44,7 @@ extension WaitingRooms {
         _ kernel: some WaitingRoomKernel
     ) -> Bool {
         guard rooms[queue].admissions.activeCount > 0 else { return false }
-        let turns = rooms[queue].row.terms?.turns
+        let turns = rooms[queue].row.terms?.turnClock
         return turns?.needsAdvancing(at: now, turnHours(ofEvent: index, queue, kernel)) ?? true
     }
 
@@ -65,8 +65,8 @@ extension WaitingRooms {
     func checkTurn(
         of command: HoldSeats, _ plan: HoldPlan, at now: WallTime, _ kernel: some WaitingRoomKernel
     ) throws(Refusal) {
-        guard areNeeded(atEvent: plan.eventIndex), needsTurn(command, plan, kernel),
-            let error = admissionFault(
+        guard requiresAdmission(atEvent: plan.eventIndex), needsTurn(command, plan, kernel),
+            let error = admissionError(
                 ofUser: command.user, command.ticketBits, ofEvent: plan.eventIndex, at: now, kernel)
         else { return }
         throw .admissionRequired(error)
@@ -78,25 +78,25 @@ extension WaitingRooms {
         -> Bool
     {
         if command.isBySeller, command.ticketBits == nil { return false }
-        guard kernel.level.keepsTurns, let terms = plan.terms else { return true }
-        return !kernel.arePromised(
+        guard kernel.level.hasTurnClock, let terms = plan.terms else { return true }
+        return !kernel.needNoTurn(
             command.seats, count: Int(command.options?.pick?.quantity ?? 0) + command.seats.count,
             to: plan.pool, exchanged: kernel.countReturned(terms.exchangedSeats, terms.moveSource),
             ofEvent: plan.eventIndex)
     }
 
     /// Why the user may not hold seats now. Nil if they may.
-    private func admissionFault(
+    private func admissionError(
         ofUser user: String, _ ticketBits: UInt128?, ofEvent index: EventIndex, at now: WallTime,
         _ kernel: some WaitingRoomKernel
-    ) -> AdmissionFault? {
+    ) -> AdmissionError? {
         guard let queue = position(ofEvent: index) else { return nil }
         guard let ticketBits else { return .noTicket }
         let userDigest = QueuePlaceRow.digest(ofUser: user)
         guard let place = rooms[queue].place(ofTicket: ticketBits),
             rooms[queue].isPlace(place, ofUser: userDigest)
         else { return .otherTicket }
-        return turnFault(ofPlace: place, ofEvent: index, queue, at: now, kernel)
+        return turnError(ofPlace: place, ofEvent: index, queue, at: now, kernel)
     }
 
     /// Checks the turn for seats that are added to a hold. No ticket is needed, because the caller
@@ -111,14 +111,14 @@ extension WaitingRooms {
         at now: WallTime, _ kernel: some WaitingRoomKernel
     ) throws(Refusal) {
         let index = hold.eventIndex
-        guard kernel.level.keepsTurns, areNeeded(atEvent: index),
+        guard kernel.level.hasTurnClock, requiresAdmission(atEvent: index),
             let queue = position(ofEvent: index),
-            !kernel.arePromised(seats, toHold: hold.number, having: all.count, ofEvent: index)
+            !kernel.needNoTurn(seats, toHold: hold.number, having: all.count, ofEvent: index)
         else { return }
         if Mutant.turnOutlivedByBasket.isPlanted { return }
         let place = rooms[queue].place(ofUser: QueuePlaceRow.digest(ofUser: hold.user))
         let error =
-            place.map { turnFault(ofPlace: $0, ofEvent: index, queue, at: now, kernel) }
+            place.map { turnError(ofPlace: $0, ofEvent: index, queue, at: now, kernel) }
             ?? .noTicket
         let hadTurn = error == .over || place.map(rooms[queue].isRejoined) == true
         guard let error, !isBySeller || hadTurn else { return }
@@ -145,15 +145,15 @@ extension WaitingRooms {
                 at: turnTime(ofEvent: index, queue, at: now, kernel)) > 0
         else { return false }
         return rooms[queue].place(ofUser: QueuePlaceRow.digest(ofUser: user))
-            .map { turnFault(ofPlace: $0, ofEvent: index, queue, at: now, kernel) == .waiting }
+            .map { turnError(ofPlace: $0, ofEvent: index, queue, at: now, kernel) == .waiting }
             ?? true
     }
 
     /// Why this place has no turn now. Nil if it has one.
-    func turnFault(
+    func turnError(
         ofPlace place: UInt32, ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime,
         _ kernel: some WaitingRoomKernel
-    ) -> AdmissionFault? {
+    ) -> AdmissionError? {
         if Mutant.ticketNotAdmitted.isPlanted { return nil }
         guard let number = rooms[queue].number(ofPlace: place) else { return .waiting }
         if rooms[queue].isForfeited(number) { return .over }

@@ -78,7 +78,7 @@ struct WaitingRoom: Sendable {
     // MARK: finding
 
     func place(ofUser user: UInt128) -> UInt32? {
-        byUser.place(of: user) { places[$0].user }.map { UInt32($0.position) }
+        byUser.index(of: user) { places[$0].user }.map { UInt32($0.position) }
     }
 
     func ticketBits(at place: UInt32) -> UInt128 {
@@ -153,7 +153,7 @@ struct WaitingRoom: Sendable {
         digest &-= RowHash.queue(row)
         change(&row)
         digest &+= RowHash.queue(row)
-        changes.note(row)
+        changes.record(row)
     }
 
     /// Changes the settings. A draw can be added or removed only while nobody has joined.
@@ -178,10 +178,10 @@ struct WaitingRoom: Sendable {
     }
 
     /// Stores a new reading of the clock by which turns end.
-    mutating func wind(_ turns: TurnClock, _ changes: inout QueueChanges) {
-        guard turns != row.terms?.turns else { return }
+    mutating func setTurnClock(_ turns: TurnClock, _ changes: inout QueueChanges) {
+        guard turns != row.terms?.turnClock else { return }
         update(&changes) { row in
-            row.terms = QueueTerms(turns: turns, draw: row.terms?.draw)
+            row.terms = QueueTerms(turnClock: turns, draw: row.terms?.draw)
         }
     }
 
@@ -218,18 +218,18 @@ struct WaitingRoom: Sendable {
         } else {
             byUser.insert(row.user, at: QueuePlaceIndex(packed: row.place))
         }
-        if isInDraw { enter(row.ticketBits) }
+        if isInDraw { enterInDraw(row.ticketBits) }
         digest &+= RowHash.queuePlace(row)
     }
 
-    private mutating func enter(_ ticketBits: UInt128) {
+    private mutating func enterInDraw(_ ticketBits: UInt128) {
         // Take the draw out before changing it, because copying it is expensive.
         switch draw.take() {
         case .ofTickets(var order)?:
             order.append(ticketBits)
             draw = .ofTickets(order)
         case .ofEntries(var lobby)?:
-            lobby.append(TicketID(beside: event, bits: ticketBits).entry)
+            lobby.append(TicketID(beside: event, bits: ticketBits).publicHash)
             draw = .ofEntries(lobby)
         case nil: break
         }
@@ -265,7 +265,7 @@ struct WaitingRoom: Sendable {
     /// Called when the user has completed an order. If they have rejoined and then paid for a hold
     /// from their earlier turn, they lose the new place. Rejoined places are never in the draw, so
     /// the number is the place plus one.
-    mutating func noteOrder(ofUser user: UInt128) {
+    mutating func forfeitRejoinedPlace(ofUser user: UInt128) {
         guard hasRejoins, let place = place(ofUser: user), isRejoined(place) else { return }
         forfeited.insert(place + 1)
     }

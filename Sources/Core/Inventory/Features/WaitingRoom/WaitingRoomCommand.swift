@@ -34,8 +34,8 @@ package enum WaitingRoomOutcome: Sendable {
 }
 
 package enum WaitingRoomRefusal: Hashable, Sendable {
-    case admissionRequired(AdmissionFault)
-    case queueInvalid(QueueFault)
+    case admissionRequired(AdmissionError)
+    case queueInvalid(QueueError)
 }
 
 extension ShardCommand {
@@ -60,16 +60,16 @@ extension Outcome {
 }
 
 extension Refusal {
-    package static func admissionRequired(_ error: AdmissionFault) -> Self {
+    package static func admissionRequired(_ error: AdmissionError) -> Self {
         .feature(.waitingRoom(.admissionRequired(error)))
     }
-    package static func queueInvalid(_ error: QueueFault) -> Self {
+    package static func queueInvalid(_ error: QueueError) -> Self {
         .feature(.waitingRoom(.queueInvalid(error)))
     }
 }
 
 extension WaitingRooms {
-    func judge(_ command: WaitingRoomCommand, at now: WallTime, _ kernel: some WaitingRoomKernel)
+    func dryRun(_ command: WaitingRoomCommand, at now: WallTime, _ kernel: some WaitingRoomKernel)
         -> Outcome?
     {
         switch command {
@@ -98,7 +98,7 @@ extension WaitingRooms {
 }
 
 /// Why a buyer may not hold seats of an event that has a waiting room.
-package enum AdmissionFault: Hashable, Sendable {
+package enum AdmissionError: Hashable, Sendable {
     case noTicket
     /// The ticket doesn't belong to this user and event.
     case otherTicket
@@ -109,7 +109,7 @@ package enum AdmissionFault: Hashable, Sendable {
 }
 
 /// Why a waiting room's settings are refused.
-package enum QueueFault: Hashable, Sendable {
+package enum QueueError: Hashable, Sendable {
     case outOfRange
     /// A new waiting room needs a state.
     case noState

@@ -6,10 +6,10 @@ struct WaitingRooms: Feature {
     /// When a room is removed, the last room moves to its position.
     var rooms = ArrayTable<QueueIndex, WaitingRoom>()
     /// Each event's position in `rooms`. The table ends with the last event that has had a room.
-    private var places = ArrayTable<EventIndex, QueueIndex?>()
+    private var positionsByEvent = ArrayTable<EventIndex, QueueIndex?>()
     /// By `KeyHash`, the users who have handed over an order that they bought. Also kept for events
     /// without a room, because they may get one.
-    var givers: [EventIndex: Set<UInt128>] = [:]
+    var buyersWhoHandedOver: [EventIndex: Set<UInt128>] = [:]
     var changes = QueueChanges()
     var digestChange: UInt64 = 0
 
@@ -20,11 +20,11 @@ struct WaitingRooms: Feature {
 
     /// The position of the event's room in `rooms`. Nil if it has none.
     func position(ofEvent index: EventIndex) -> QueueIndex? {
-        index < places.endIndex ? places[index] : nil
+        index < positionsByEvent.endIndex ? positionsByEvent[index] : nil
     }
 
     /// Whether buyers must be admitted by the event's room before they can hold seats.
-    func areNeeded(atEvent index: EventIndex) -> Bool {
+    func requiresAdmission(atEvent index: EventIndex) -> Bool {
         guard let queue = position(ofEvent: index) else { return false }
         return rooms[queue].row.state != .off
     }
@@ -35,15 +35,17 @@ struct WaitingRooms: Feature {
     }
 
     mutating func add(_ room: WaitingRoom) {
-        while places.endIndex <= room.eventIndex { places.append(nil) }
-        places[room.eventIndex] = rooms.endIndex
+        while positionsByEvent.endIndex <= room.eventIndex { positionsByEvent.append(nil) }
+        positionsByEvent[room.eventIndex] = rooms.endIndex
         rooms.append(room)
     }
 
     mutating func remove(at queue: QueueIndex) {
-        places[rooms[queue].eventIndex] = nil
+        positionsByEvent[rooms[queue].eventIndex] = nil
         let last = rooms.remove(at: rooms.endIndex.advanced(by: -1))
-        if queue < rooms.endIndex { (rooms[queue], places[last.eventIndex]) = (last, queue) }
+        if queue < rooms.endIndex {
+            (rooms[queue], positionsByEvent[last.eventIndex]) = (last, queue)
+        }
     }
 }
 

@@ -57,7 +57,7 @@ extension WishLists {
         guard kernel.level.fixesDraws, before.draw.closedAt == nil, before.entries > 0,
             lists[list].row.lot?.draw.closedAt != nil, let content = kernel.events[index].content
         else { return }
-        if !lists[list].isDrawn { event.noteClosing(index, at: now, &kernel) }
+        if !lists[list].isDrawn { event.recordLateClosing(index, at: now, &kernel) }
         recordHall(list, content, kernel)
     }
 
@@ -127,7 +127,7 @@ extension WishLists {
         var ballot = Ballot(lists[list].hall ?? recordHall(list, content, kernel), content.layout)
         guard lists[list].row.lot?.decidedCount != 0 else { return ballot }
         for place in lists[list].wishes.indices {
-            for seat in lists[list].wishes[place].won { ballot.take(seat) }
+            for seat in lists[list].wishes[place].wonSeats { ballot.take(seat) }
         }
         return ballot
     }
@@ -182,7 +182,7 @@ extension WishRow {
     package var entryLine: [UInt8] {
         let sections = pick.sections.map { "\($0)" }.joined(separator: ",")
         let fields = [
-            Hex.encode(id.entry.bytes), "\(pick.quantity)", sections.isEmpty ? "-" : sections,
+            Hex.encode(id.publicHash.bytes), "\(pick.quantity)", sections.isEmpty ? "-" : sections,
             pick.priceMax.map { "\($0)" } ?? "-", pick.isTogether ? "together" : "apart",
             pick.accessibleCount.map { "\($0)" } ?? (pick.isAccessible ? "any" : "0"),
         ]
@@ -197,7 +197,7 @@ extension WishRow {
     }
 
     fileprivate var resultLine: [UInt8] {
-        Array(Self.resultLine(place: place, wasAbsent ? nil : won).utf8) + [UInt8(ascii: "\n")]
+        Array(Self.resultLine(place: place, wasAbsent ? nil : wonSeats).utf8) + [UInt8(ascii: "\n")]
     }
 }
 

@@ -14,7 +14,7 @@ extension WishLists {
     // MARK: what the kernel calls
 
     /// Begins a search in the section of a seat that has become free for the public.
-    @inline(never) mutating func noteFreeForWishes(
+    @inline(never) mutating func didFree(
         _ seat: SeatIndex, ofEvent index: EventIndex, _ kernel: some WishKernel
     ) {
         guard let list = position(ofEvent: index), let layout = kernel.events[index].content?.layout
@@ -143,7 +143,7 @@ extension WishLists {
                 }
             // Readers see that wishes have ended once the log's clock has passed that time.
             let ends = lists[list].waitingCount > 0 && event.endOfWishes(at: kernel.clock) == nil
-            return [next, lists[list].nextLapse, ends ? event.lastOfWishes : nil].compactMap(
+            return [next, lists[list].nextLapse, ends ? event.wishDeadline : nil].compactMap(
                 \.self
             ).min()
         }.min()
@@ -162,7 +162,7 @@ extension WishLists {
                 position: (Int(startHash.value >> 32) + offset) % lists.count)
             let index = lists[list].eventIndex
             let isOver =
-                kernel.events[index].isOpening(at: now)
+                kernel.events[index].hasOpened(at: now)
                 && kernel.events[index].endOfWishes(at: now) != nil
             changeWishes(list) { list, changes in
                 while !budget.isSpent, list.endLapsed(at: now, &changes) { budget.pay(.row) }
@@ -191,10 +191,10 @@ extension WishLists {
     mutating func beginSearch(_ list: WishListIndex, _ search: WishSearch) {
         guard lists[list].waitingCount > 0 else { return }
         changeWishes(list) { $0.update(&$1) { $0.search = $0.search?.union(search) ?? search } }
-        stir(list)
+        markDirty(list)
     }
 
-    private mutating func stir(_ list: WishListIndex) {
+    private mutating func markDirty(_ list: WishListIndex) {
         let index = lists[list].eventIndex
         if !dirtyLists.contains(index) { dirtyLists.append(index) }
     }
@@ -204,7 +204,7 @@ extension WishLists {
         _ list: WishListIndex, at now: WallTime, _ kernel: inout some WishKernel
     ) {
         guard lists[list].row.search != nil, canServe(list, at: now, kernel) else { return }
-        stir(list)
+        markDirty(list)
         var budget = entryBudget
         search(list, &budget, at: now, &kernel)
         entryBudget = budget
@@ -226,12 +226,12 @@ extension WishLists {
         guard let search = lists[list].row.search, !lists[list].row.isBallotPending
         else { return }
         renewOffers(list, &budget, at: now, &kernel)
-        guard lists[list].interrupted.isEmpty else { return }
+        guard lists[list].restoredOffers.isEmpty else { return }
         let (index, end) = (lists[list].eventIndex, lists[list].line.count)
         var matcher = WishMatcher(sections: search.sections, kernel.level)
         // The budget that is left at the end is subtracted again, so this adds what the pass
         // spends.
-        var (rank, waste) = (Int(search.rank), Int(search.waste) + budget.units)
+        var (rank, waste) = (Int(search.rank), Int(search.wastedWork) + budget.units)
         while rank < end, !budget.isSpent, kernel.events[index].counts.available > 0 {
             rank = matcher.firstCandidate(in: lists[list].line, from: rank, &budget)
             guard rank < end, !budget.isSpent else { break }
@@ -247,7 +247,7 @@ extension WishLists {
             plant(.wishSkipped) { rank += 1 }
         }
         var rest = search
-        (rest.rank, rest.waste) = (UInt32(rank), UInt32(clamping: waste - budget.units))
+        (rest.rank, rest.wastedWork) = (UInt32(rank), UInt32(clamping: waste - budget.units))
         if rank >= end, search.repeats { (rest.rank, rest.repeats) = (0, false) }
         let isFinished = rest.rank >= end || kernel.events[index].counts.available == 0
         changeWishes(list) { $0.update(&$1) { $0.search = isFinished ? nil : rest } }
@@ -277,7 +277,7 @@ extension WishLists {
                 .expired
             } else if isWithinLimit == false {
                 .overLimit
-            } else if kernel.holds.place(ofKey: key) != nil {
+            } else if kernel.holds.slot(ofKey: key) != nil {
                 // The user has made a hold of their own with the wish's id as its key.
                 .withdrawn
             } else {
@@ -301,7 +301,7 @@ extension WishLists {
         changeWishes(list) { list, changes in
             list.update(wish: place, &changes) { wish in
                 (wish.status, wish.offerCount) = (.offered, wish.offerCount + 1)
-                if isBallot { wish.won = seats }
+                if isBallot { wish.wonSeats = seats }
             }
         }
         let (wish, index) = (lists[list].wishes[place], lists[list].eventIndex)
@@ -333,7 +333,7 @@ extension WishLists {
         let end = now < show.startsAt ? show.startsAt : show.lastsUntil
         if kernel.level.boundsWishes { plan.ttl = min(plan.ttl, end - now) }
         kernel.holdFreeSeats(command, plan, at: now)
-        noteOffer(
+        reportOffer(
             ofEvent: index, toWish: place, seats: seats, until: now + plan.ttl, at: now, &kernel)
         budget.pay(.offer)
         budget.pay(.seat, seats.count)
@@ -350,6 +350,6 @@ extension WishSearch {
         let areAll = sections.isEmpty || other.sections.isEmpty || both.count > Self.sectionsMax
         return WishSearch(
             rank: isOverdue ? rank : min(rank, other.rank), sections: areAll ? [] : both,
-            waste: waste, repeats: repeats || isOverdue)
+            wastedWork: wastedWork, repeats: repeats || isOverdue)
     }
 }

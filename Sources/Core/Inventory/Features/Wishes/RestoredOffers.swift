@@ -18,7 +18,7 @@ extension WishLists {
         for list in lists.indices {
             for place in lists[list].wishes.indices {
                 let wish = lists[list].wishes[place]
-                guard wish.status == .offered, let slot = kernel.holds.place(ofID: wish.hold),
+                guard wish.status == .offered, let slot = kernel.holds.slot(ofID: wish.hold),
                     kernel.status(ofHold: slot, at: kernel.clock) == .held
                 else { continue }
                 kept.insert(wish.hold)
@@ -26,10 +26,10 @@ extension WishLists {
                 let seats = kernel.holds.row(at: slot).seats
                 changeWishes(list) { list, changes in
                     list.update(wish: place, &changes) { $0.formerSeats = seats }
-                    list.interrupted.append(place)
+                    list.restoredOffers.append(place)
                 }
             }
-            lists[list].interrupted.sort()
+            lists[list].restoredOffers.sort()
         }
         return kept
     }
@@ -44,7 +44,7 @@ extension WishLists {
         _ kernel: inout some WishKernel
     ) {
         let index = lists[list].eventIndex
-        while !budget.isSpent, let place = lists[list].interrupted.popLast() {
+        while !budget.isSpent, let place = lists[list].restoredOffers.popLast() {
             let seats = lists[list].wishes[place].formerSeats
             let areFree = seats.allSatisfy { kernel.events[index].state(of: $0) == .available }
             changeWishes(list) { list, changes in
@@ -73,7 +73,7 @@ extension Inventory {
     /// Whether the hold is an offer that a restore has kept, and its sale is paused.
     package func isUncheckedOffer(_ id: HoldID) -> Bool {
         read(id.shard) { shard -> Bool? in
-            guard !shard.features.wishes.lists.isEmpty, let slot = shard.holdPlace(id) else {
+            guard !shard.features.wishes.lists.isEmpty, let slot = shard.findHold(id) else {
                 return nil
             }
             let hold = shard.holds.row(at: slot)

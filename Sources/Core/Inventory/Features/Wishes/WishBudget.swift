@@ -11,7 +11,7 @@ struct WishBudget: Sendable {
         /// Comparing a wish's summary with the free seats.
         case summary = 1
         /// Looking at a row of seats, or at one seat in it.
-        case glance = 8
+        case seatRow = 8
         /// Looking at a section for a pick.
         case section = 40
         /// Finding a rank's wish, or reading its pick.

@@ -81,20 +81,21 @@ package struct MakeWish: Hashable, Sendable {
     package var holder: TicketHolder?
     /// Drawn at random by the node that received the request. The first 96 bits begin the wish's
     /// id.
-    package var bits: UInt128
+    package var randomBits: UInt128
     /// The sections as the client named them, until the leader has put their numbers into `pick`.
     package var sectionNames: [String] = []
     /// Whether its sender may hold no more seats now. Only the leader sees this.
     package var isBeyondQuota = false
 
     package init(
-        event: EventID, user: String, pick: SeatPick, validUntil: WallTime? = nil, bits: UInt128
+        event: EventID, user: String, pick: SeatPick, validUntil: WallTime? = nil,
+        randomBits: UInt128
     ) {
         self.event = event
         self.user = user
         self.pick = pick
         self.validUntil = validUntil
-        self.bits = bits
+        self.randomBits = randomBits
     }
 }
 

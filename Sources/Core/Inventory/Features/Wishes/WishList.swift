@@ -11,7 +11,7 @@ struct WishList: Sendable {
     /// Each user's latest wish.
     private var byUser = IDTable<WishIndex>()
     /// The places of the wishes that have a holder, by their user's digest.
-    private(set) var named = NumbersByUser<WishIndex>()
+    private(set) var wishesWithHolder = NumbersByUser<WishIndex>()
     private(set) var lobby = Lobby()
     /// A summary of each wish that has its rank, sorted by rank.
     private(set) var line: [WishSummary] = []
@@ -29,7 +29,7 @@ struct WishList: Sendable {
     private(set) var hallDigest: Digest256?
     /// The places of the wishes whose offers were open at a restore, sorted. See
     /// `RestoredOffers.swift`.
-    var interrupted: [WishIndex] = []
+    var restoredOffers: [WishIndex] = []
     /// The seats that a running ballot has left. Derived from the rows when it is needed.
     var ballot: Ballot?
     /// The sum of the hashes of all its rows.
@@ -65,7 +65,7 @@ struct WishList: Sendable {
     }
 
     func place(ofUser user: String) -> WishIndex? {
-        byUser.place(of: KeyHash.of(.user, user)) { KeyHash.of(.user, wishes[$0].user) }
+        byUser.index(of: KeyHash.of(.user, user)) { KeyHash.of(.user, wishes[$0].user) }
     }
 
     /// Nil until the wish is in the line.
@@ -89,7 +89,7 @@ struct WishList: Sendable {
         change(&row)
         guard row != before else { return }
         digest = digest &- before.rowHash &+ row.rowHash
-        changes.note(row)
+        changes.record(row)
     }
 
     mutating func update(
@@ -126,10 +126,12 @@ struct WishList: Sendable {
             byUser.insert(user, at: place)
         }
         wishes.append(wish)
-        if wish.holder != nil { named.insert(place, for: KeyDigest.of(.holder, wish.user)) }
+        if wish.holder != nil {
+            wishesWithHolder.insert(place, for: KeyDigest.of(.holder, wish.user))
+        }
         if place.position < row.lot?.entries ?? 0 { lobby.append(line: wish.entryLine) }
         if waits(wish) { waitingCount += 1 }
-        if !wish.formerSeats.isEmpty { interrupted.append(place) }
+        if !wish.formerSeats.isEmpty { restoredOffers.append(place) }
         if let time = wish.validUntil, !wish.hasLapsed {
             lapses.insert(Lapse(time: time, place: place))
         }
@@ -142,9 +144,9 @@ struct WishList: Sendable {
     }
 
     mutating func eraseHolders(of user: UInt128, _ changes: inout WishRows) {
-        for place in Array(named[user]) {
+        for place in Array(wishesWithHolder[user]) {
             update(wish: place, &changes) { $0.holder = nil }
-            named.remove(place, for: user)
+            wishesWithHolder.remove(place, for: user)
         }
     }
 

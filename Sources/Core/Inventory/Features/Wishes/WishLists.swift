@@ -43,7 +43,7 @@ protocol WishKernel: DrawKernel, FeedKernel {
     func status(ofHold slot: HoldSlot, at now: WallTime) -> HoldStatus
     func owner(ofEvent index: EventIndex) -> String?
     func decideRelease(of hold: HoldID, at now: WallTime) -> Decision<HoldSlot>
-    func hasLine(atEvent index: EventIndex) -> Bool
+    func hasWaitingRoom(atEvent index: EventIndex) -> Bool
     func areBuyersAhead(of user: String, atEvent index: EventIndex, at now: WallTime) -> Bool
     /// A search may build the event's index of free seats.
     mutating func findSeats(
@@ -68,7 +68,7 @@ extension WishLists {
     /// The lists that store a holder's name or address for the user whose data is to be erased.
     func lists(naming erasure: ErasePersonalData, _ kernel: some WishKernel) -> [WishListIndex] {
         lists.indices.filter { list in
-            lists[list].named[erasure.user].contains { _ in true }
+            lists[list].wishesWithHolder[erasure.user].contains { _ in true }
                 && Owner.isVisible(
                     kernel.owner(ofEvent: lists[list].eventIndex), to: erasure.organization)
         }

@@ -19,8 +19,9 @@ struct WishSummary: Sendable {
     var isWaiting: Bool
 
     init(_ wish: WishRow, isWaiting: Bool) {
-        sections = wish.pick.sections.isEmpty ? Self.anySeated : Self.bits(of: wish.pick.sections)
-        priceMax = Self.short(wish.pick.priceMax ?? .max)
+        sections =
+            wish.pick.sections.isEmpty ? Self.anySeated : Self.sectionMask(of: wish.pick.sections)
+        priceMax = Self.clampedPrice(wish.pick.priceMax ?? .max)
         place = wish.place
         run = UInt8(wish.pick.run)
         self.isWaiting = isWaiting
@@ -29,12 +30,12 @@ struct WishSummary: Sendable {
     /// The bit of a wish that names no sections, and so accepts every section with seats.
     fileprivate static let anySeated: UInt64 = 1 << 63
 
-    fileprivate static func bits(of sections: [UInt32]) -> UInt64 {
+    fileprivate static func sectionMask(of sections: [UInt32]) -> UInt64 {
         sections.reduce(0) { $0 | 1 << UInt64($1 % 63) }
     }
 
     /// The price in 32 bits. It is always below `UInt32.max`, which stands for "not available".
-    fileprivate static func short(_ price: Int64) -> UInt32 {
+    fileprivate static func clampedPrice(_ price: Int64) -> UInt32 {
         min(UInt32(clamping: price), .max - 1)
     }
 }
@@ -93,7 +94,7 @@ struct WishMatcher {
     ) -> [SeatIndex]? {
         if hasFailed, !isMeasured { measure(&event, &budget) }
         budget.pay(.rank)
-        budget.pay(.glance, pick.sections.count)
+        budget.pay(.seatRow, pick.sections.count)
         let mayFit =
             pick.sections.isEmpty || pick.needsAccessible
             || runs.map { runs in pick.sections.contains { runs[$0] ?? 0 >= pick.run } } ?? true
@@ -117,11 +118,11 @@ struct WishMatcher {
         if seats == nil { failed.insert(pick) }
         budget.pay(.choice)
         budget.pay(.section, pick.sections.isEmpty ? layout.sections.count : pick.sections.count)
-        if content.hasRowPrices { budget.pay(.glance, layout.rows.count) }
-        if pick.needsAccessible { budget.pay(.glance, layout.seatCountOfAccessibleRows) }
+        if content.hasRowPrices { budget.pay(.seatRow, layout.rows.count) }
+        if pick.needsAccessible { budget.pay(.seatRow, layout.seatCountOfAccessibleRows) }
         // If the seats aren't side by side, the search may have looked at every free seat.
         if !pick.isTogether, !isHopeless, seats?.areNeighbours(in: layout) != true {
-            budget.pay(.glance, layout.rows.count + event.counts.available / 4)
+            budget.pay(.seatRow, layout.rows.count + event.counts.available / 4)
         }
         if !pick.isTogether { budget.pay(.summary, rows.reduce(0) { $0 + $1.count }) }
         return seats
@@ -130,7 +131,7 @@ struct WishMatcher {
     /// Fills `openSections`, `cheapest` and `runs` from the seats that are free now.
     private mutating func measure(_ event: inout EventState, _ budget: inout WishBudget) {
         guard let content = event.content else { return }
-        let (layout, index) = (content.layout, event.placeOfVacancies(for: 0))
+        let (layout, index) = (content.layout, event.indexOfVacancies(for: 0))
         var runs: [UInt32: Int] = [:]
         (openSections, cheapest) = (0, cheapest.map { _ in .max })
         for section in sections.isEmpty ? layout.sections.indices.map({ UInt32($0) }) : sections {
@@ -139,13 +140,13 @@ struct WishMatcher {
                 let run = event.vacancies[index].longestRun(inRow: row)
                 guard run > 0 else { continue }
                 let price = content.price(of: SeatIndex(layout.rows[row].start), asType: 0)
-                cheapest[run] = min(cheapest[run], WishSummary.short(price))
+                cheapest[run] = min(cheapest[run], WishSummary.clampedPrice(price))
                 longest = max(longest, run)
             }
-            budget.pay(.glance, 1 + layout.rows(ofSection: Int(section)).count)
+            budget.pay(.seatRow, 1 + layout.rows(ofSection: Int(section)).count)
             guard longest > 0 else { continue }
             runs[section] = longest
-            openSections |= WishSummary.bits(of: [section])
+            openSections |= WishSummary.sectionMask(of: [section])
             let seated = layout.seatedSections.partitionIndex { $0 >= section }
             if layout.seatedSections.dropFirst(seated).first == Int(section) {
                 openSections |= WishSummary.anySeated
@@ -156,9 +157,10 @@ struct WishMatcher {
         }
         let accessible = event.freeAccessibleSeats(in: [layout.rows.indices], for: 0, layout)
         for seat in accessible {
-            cheapest[0] = min(cheapest[0], WishSummary.short(content.price(of: seat, asType: 0)))
+            cheapest[0] = min(
+                cheapest[0], WishSummary.clampedPrice(content.price(of: seat, asType: 0)))
         }
-        budget.pay(.glance, layout.seatCountOfAccessibleRows)
+        budget.pay(.seatRow, layout.seatCountOfAccessibleRows)
         (self.runs, isMeasured) = (runs, true)
     }
 }
@@ -167,7 +169,7 @@ extension EventState {
     /// Whether these rows have fewer free seats than a pick of ordinary seats wants.
     fileprivate mutating func hasTooFew(for pick: SeatPick, in rows: [Range<Int>]) -> Bool {
         guard !pick.needsAccessible else { return false }
-        let index = placeOfVacancies(for: 0)
+        let index = indexOfVacancies(for: 0)
         return vacancies[index].freeCount(in: rows) < pick.quantity
     }
 }

@@ -56,13 +56,13 @@ package struct WishSearch: Hashable, Sendable {
     /// A wish can only fit if it accepts one of these sections. Empty for all sections.
     var sections: [UInt32] = []
     /// The work that it has taken so far, less an allowance for each offer.
-    var waste: UInt32 = 0
+    var wastedWork: UInt32 = 0
     /// Whether it has to start over at its end, because seats came back while it was overdue.
     var repeats = false
 
     /// Whether the search has wasted so much work that the public may buy again while it continues.
     /// Wishes that never fit could otherwise stop the sale, and starve the wishes behind them.
-    var isOverdue: Bool { waste > 30_000_000 }
+    var isOverdue: Bool { wastedWork > 30_000_000 }
 }
 
 package struct WishRow: Hashable, Sendable {
@@ -92,7 +92,7 @@ package struct WishRow: Hashable, Sendable {
     /// The seats of an offer that was open at a restore, until the next search.
     package var formerSeats: [SeatIndex] = []
     /// The seats that the ballot gave it.
-    package var won: [SeatIndex] = []
+    package var wonSeats: [SeatIndex] = []
     /// Whether it was no longer waiting when the ballot reached it.
     package var wasAbsent = false
     /// The person who is notified of an offer. The offer's hold gets a copy.
@@ -152,7 +152,7 @@ package struct WishRows: Sendable {
     }
 
     /// Keeps only the latest row of each list, because it changes with every wish.
-    mutating func note(_ row: WishListRow) { lists.put(row) }
+    mutating func record(_ row: WishListRow) { lists.put(row) }
 
     /// Applies the changes to these in-memory rows, as SQLite's tables would.
     package mutating func applyWishChanges(_ changes: RowChanges) {
@@ -180,7 +180,7 @@ extension WishListRow: WishesRecord {
     package static var blank: Self { WishListRow(eventNumber: 0, state: .off) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_no", &eventNumber)
         try visitor.field("state", &state)
         try visitor.field("offer_seconds", &offerSeconds)
@@ -194,7 +194,7 @@ extension Lot: FieldValue {
     package static var blank: Self { Lot(secret: .zero) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("secret", &secret)
         try visitor.field("draw", &draw)
         try visitor.field("entries", &entries)
@@ -208,10 +208,10 @@ extension WishSearch: FieldValue {
     package static var blank: Self { WishSearch(rank: 0) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("rank", &rank)
         try visitor.field("sections", &sections)
-        try visitor.field("waste", &waste)
+        try visitor.field("waste", &wastedWork)
         try visitor.field("repeats", &repeats)
     }
 }
@@ -220,7 +220,7 @@ extension WishRow: WishesRecord {
     package static var blank: Self { WishRow(eventNumber: 0, id: .blank, user: "", pick: .blank) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_no", &eventNumber)
         try visitor.field("wish_id", &id)
         try visitor.field("user_id", &user)
@@ -230,7 +230,7 @@ extension WishRow: WishesRecord {
         try visitor.field("lapsed", &hasLapsed)
         try visitor.field("status", &status)
         try visitor.field("offers", &offerCount)
-        try visitor.seats("won", &won)
+        try visitor.seats("won", &wonSeats)
         try visitor.field("absent", &wasAbsent)
         try visitor.seats("former_seats", &formerSeats)
         try visitor.gained("holder", &holder)
@@ -241,7 +241,7 @@ extension HallRow: WishesRecord {
     package static var blank: Self { HallRow(eventNumber: 0, free: [], prices: [], typePrices: []) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_no", &eventNumber)
         try visitor.bytes("free", &free)
         try visitor.field("prices", &prices)

@@ -6,7 +6,7 @@ package import Primitives
 /// A *wish* is a standing request for seats, and an *offer* is the hold that it gets. A *lot* is a
 /// draw among the wishes that were made before the sale opened (the *lobby*).
 extension WishLists {
-    func judge(_ command: WishCommand, at now: WallTime, _ kernel: inout some WishKernel)
+    func dryRun(_ command: WishCommand, at now: WallTime, _ kernel: inout some WishKernel)
         -> Outcome?
     {
         switch command {
@@ -64,7 +64,7 @@ extension WishLists {
         do throws(Refusal) {
             try command.setLot(
                 &row.lot, isEmpty: list.map { lists[$0].wishes.count == 0 } ?? true,
-                isOpening: DrawnEvent(kernel.events[index], at: now, kernel.level).isOpening)
+                hasOpened: DrawnEvent(kernel.events[index], at: now, kernel.level).hasOpened)
         } catch {
             return .refuse(error)
         }
@@ -87,7 +87,7 @@ extension WishLists {
         }
         if list == nil {
             digestChange &+= row.rowHash
-            changes.note(row)
+            changes.record(row)
         }
         let target = list ?? insert(WishList(row))
         let wasOff = lists[target].row.state == .off
@@ -147,7 +147,7 @@ extension WishLists {
         }
         // The sale was postponed after a draw without entries, so the organizer must renew the lot.
         if lists[list].wishes.count == 0, lists[list].row.lot?.draw.closedAt != nil,
-            !kernel.events[lists[list].eventIndex].isOpening(at: now)
+            !kernel.events[lists[list].eventIndex].hasOpened(at: now)
         {
             throw .wishes(.closed)
         }
@@ -168,8 +168,9 @@ extension WishLists {
         let (index, lot) = (lists[list].eventIndex, lists[list].row.lot)
         let entersLot =
             lot != nil && lot?.draw.closedAt == nil
-            && !DrawnEvent(kernel.events[index], at: now, kernel.level).isOpening
-        guard kernel.hasLine(atEvent: index), !entersLot, kernel.events[index].content != nil else {
+            && !DrawnEvent(kernel.events[index], at: now, kernel.level).hasOpened
+        guard kernel.hasWaitingRoom(atEvent: index), !entersLot, kernel.events[index].content != nil
+        else {
             return false
         }
         return kernel.level.boundsWishes
@@ -193,7 +194,7 @@ extension WishLists {
         guard wish.status == .offered else {
             return lists[list].waits(wish) && wish.isWaiting(at: now)
         }
-        return kernel.holds.place(ofID: wish.hold).map { kernel.status(ofHold: $0, at: now).isLive }
+        return kernel.holds.slot(ofID: wish.hold).map { kernel.status(ofHold: $0, at: now).isLive }
             ?? false
     }
 
@@ -207,7 +208,7 @@ extension WishLists {
             eventNumber: kernel.events[index].row.number,
             id: WishID(
                 beside: kernel.events[index].row.content.event,
-                bits: (command.bits >> 32) << 32 | UInt128(place)),
+                bits: (command.randomBits >> 32) << 32 | UInt128(place)),
             user: command.user, pick: command.pick, validUntil: command.validUntil)
         wish.holder = command.holder
         advanceLot(list, at: now, &kernel)
@@ -264,7 +265,7 @@ extension Inventory {
         -> Bool
     {
         guard let (shardNumber, index) = locate(wish.event) else { return false }
-        return eventShards[shardNumber].ask(by: level) { shard in
+        return eventShards[shardNumber].withLevel(level) { shard in
             shard.events[index].servesWishes(at: max(shard.clock, now))
                 && !shard.isSaleDelayed(atEvent: index)
                 && shard.with(\.wishes) { $0.hasSeats(for: wish.pick, atEvent: index, &$1) }
@@ -276,23 +277,23 @@ extension SetWishes {
     /// Applies the command's settings for the lot. Settings that people were shown when they made
     /// their wishes can't change.
     /// - Parameter isEmpty: whether nobody has made a wish yet.
-    fileprivate func setLot(_ lot: inout Lot?, isEmpty: Bool, isOpening: Bool) throws(Refusal) {
+    fileprivate func setLot(_ lot: inout Lot?, isEmpty: Bool, hasOpened: Bool) throws(Refusal) {
         // If the sale is postponed after a draw without entries, there can be another draw.
-        let isSpent = isEmpty && !isOpening && lot?.draw.closedAt != nil
+        let isSpent = isEmpty && !hasOpened && lot?.draw.closedAt != nil
         if let order, (order == .lot) != (lot != nil) || isSpent {
             guard isEmpty else { throw .wishes(.orderFixed) }
-            guard order == .arrival || !isOpening else { throw .wishes(.lotTooLate) }
+            guard order == .arrival || !hasOpened else { throw .wishes(.lotTooLate) }
             lot = order == .lot ? Lot(secret: secret) : nil
         }
         if let beacon, lot?.draw.beacon?.isSameRound(as: beacon) != true {
             guard lot != nil else { throw .drawInvalid(.noBeacon) }
             guard isEmpty else { throw .drawInvalid(.beaconFixed) }
-            guard !isOpening else { throw .wishes(.lotTooLate) }
+            guard !hasOpened else { throw .wishes(.lotTooLate) }
             lot = Lot(secret: secret, draw: EntryDraw(beacon: beacon))
         }
         guard let beaconValue else { return }
         guard let isDrawn = lot.map({ $0.drawnAt != nil }) else { throw .drawInvalid(.noBeacon) }
-        try lot?.draw.accept(beaconValue, isDrawn: isDrawn, isOpening: isOpening)
+        try lot?.draw.accept(beaconValue, isDrawn: isDrawn, hasOpened: hasOpened)
     }
 }
 
@@ -304,12 +305,12 @@ extension WishRow {
 
 extension EventRow {
     /// When all wishes end: at the end of the show or of the sale, whichever comes first.
-    var lastOfWishes: WallTime { min(content.lastsUntil, terms?.offSaleAt ?? WallTime(.max)) }
+    var wishDeadline: WallTime { min(content.lastsUntil, terms?.offSaleAt ?? WallTime(.max)) }
 
     /// Why wishes can no longer be served. Nil if they can, now or later.
     func endOfWishes(at now: WallTime) -> EventStatus? {
         if let status = terms?.status, status.isFinal { return status }
-        return lastOfWishes <= now ? .ended : nil
+        return wishDeadline <= now ? .ended : nil
     }
 }
 
@@ -318,7 +319,7 @@ extension EventState {
 
     /// Whether wishes can get offers now: the sale has opened, and is neither over nor paused.
     func servesWishes(at now: WallTime) -> Bool {
-        guard isOpening(at: now), endOfWishes(at: now) == nil else { return false }
+        guard hasOpened(at: now), endOfWishes(at: now) == nil else { return false }
         var isPaused = row.terms?.status == .paused
         plant(.offeredWhilePaused) { isPaused = false }
         return !isPaused

@@ -118,7 +118,7 @@ extension WishLists {
     private func state(ofOffer id: HoldID, at now: WallTime, _ kernel: some WishKernel)
         -> WishView.State
     {
-        guard let slot = kernel.holds.place(ofID: id) else { return .over(.offerEnded) }
+        guard let slot = kernel.holds.slot(ofID: id) else { return .over(.offerEnded) }
         let hold = kernel.holds.row(at: slot)
         let offer = WishOffer(hold: id, seats: hold.seats, expiresAt: hold.expiresAt)
         if let order = hold.orderIndex, kernel.orders[order].row.confirmedAt != nil {
@@ -129,11 +129,11 @@ extension WishLists {
 
     /// Tells the feed's readers about an offer. Its row has the wish's place as its `amount`, and
     /// the offer's end as `refunded`.
-    mutating func noteOffer(
+    mutating func reportOffer(
         ofEvent index: EventIndex, toWish place: WishIndex, seats: [SeatIndex], until end: WallTime,
         at now: WallTime, _ kernel: inout some WishKernel
     ) {
-        kernel.noteChange(
+        kernel.appendToFeed(
             ofEvent: index, .wishOffered, seats: seats,
             numbers: (Int64(place.position), end.rawValue), at: now)
     }
@@ -164,7 +164,7 @@ extension Inventory {
     func wishList(
         of event: EventID
     ) throws(Refusal) -> (all: WishLists, list: WishListIndex, kernel: some WishKernel) {
-        guard let number = place(event.shard) else { throw .notFound(.event) }
+        guard let number = shardNumber(event.shard) else { throw .notFound(.event) }
         let shard = eventShards[number]
         return (shard.features.wishes, try shard.features.wishes.wishList(of: event, shard), shard)
     }

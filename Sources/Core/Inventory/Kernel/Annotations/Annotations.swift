@@ -32,7 +32,7 @@ extension MetadataEntry: FieldValue {
     package static var blank: Self { MetadataEntry(key: "", value: "") }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("key", &key)
         try visitor.field("value", &value)
     }
@@ -82,7 +82,7 @@ extension Annotations: FieldValue {
     package static var blank: Self { Annotations() }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("reference", &reference)
         try visitor.field("metadata", &metadata)
         try visitor.field("holder", &holder)
@@ -102,7 +102,7 @@ extension DataSubjects: FieldValue {
     package static var blank: Self { DataSubjects(eventNumber: 0, users: []) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("event_no", &eventNumber)
         try visitor.field("users", &users)
     }

@@ -12,7 +12,7 @@ package struct EmailAddress: Sendable {
     /// Nil if no server could deliver to the address.
     package init?(_ typed: String) {
         var text = Self.withoutScheme(typed.normalized)
-        guard text.withUTF8(Self.isFit) else { return nil }
+        guard text.withUTF8(Self.isValid) else { return nil }
         self.text = text
     }
 
@@ -36,7 +36,7 @@ package struct EmailAddress: Sendable {
             return text.utf8.contains { 0x41...0x5A ~= $0 } ? text.lowercased() : text
         }
         let (name, domain) = parts(of: text)
-        let letters = smallLetters(of: name).map { $0 == "ς" ? "σ" : $0 }
+        let letters = lowercaseScalars(of: name).map { $0 == "ς" ? "σ" : $0 }
         return "\(String(String.UnicodeScalarView(letters)))@\(domain)"
     }
 
@@ -51,7 +51,7 @@ package struct EmailAddress: Sendable {
     /// Whether the text is a name (RFC 5322 §3.2.3, RFC 6532), one `@`, and two or more labels
     /// between dots. It also refuses a leading `-`, `|` or `/`, which `sendmail` may take for an
     /// option, a program or a file, and `=?`, which begins an encoded word in a header.
-    private static func isFit(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
+    private static func isValid(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
         var (isInDomain, hasDot, last) = (false, false, Unicode.Scalar?.none)
         for byte in text {
             let character = Unicode.Scalar(byte)
@@ -73,7 +73,7 @@ package struct EmailAddress: Sendable {
     private static func parts(of text: String) -> (name: String, domain: String) {
         let name = text.utf8.prefix { $0 != UInt8(ascii: "@") }
         let domain = String(decoding: text.utf8.dropFirst(name.count + 1), as: UTF8.self)
-        let labels = smallLetters(of: domain)
+        let labels = lowercaseScalars(of: domain)
             .split(separator: ".", omittingEmptySubsequences: false)
             .map { Punycode.label($0.map { Int($0.value) }) }
         return (String(decoding: name, as: UTF8.self), labels.joined(separator: "."))
@@ -82,7 +82,7 @@ package struct EmailAddress: Sendable {
     /// The text in lower case, but only for letters that Unicode 14 had. Unicode never changes
     /// whether two existing letters are a pair, so every version of the standard library gives the
     /// same result.
-    private static func smallLetters(of text: String) -> [Unicode.Scalar] {
+    private static func lowercaseScalars(of text: String) -> [Unicode.Scalar] {
         text.unicodeScalars.flatMap { letter in
             guard letter.properties.isUppercase else { return [letter] }
             let small = Array(letter.properties.lowercaseMapping.unicodeScalars)

@@ -98,7 +98,7 @@ extension Inventory {
     package func users(withDigests digests: Set<UInt128>) -> [UInt128: String] {
         var found: [UInt128: String] = [:]
         for shard in eventShards.indices where !digests.isEmpty {
-            for order in eventShards[shard].orders.places {
+            for order in eventShards[shard].orders.presentIndices {
                 let row = eventShards[shard].orders[order].row
                 let former = eventShards[shard].holdTerms[forRules: row.holdNumber]?.formerHolders
                 for user in [row.user, row.holder] + (former ?? []).map(\.user) {

@@ -45,7 +45,7 @@ extension EventShard {
             forgetSale(ofEvent: index)
             events[index].archive(at: now)
             digest &+= RowHash.archival(events[index].row)
-            markEvent(index)
+            markEventDirty(index)
             eventCounts.live -= 1
             eventCounts.archived += 1
         }
@@ -55,7 +55,7 @@ extension EventShard {
             archiveHold(ofOrder: events[index].orders[offset], event: index)
         }
         events[index].archivedOrderCount = last
-        if stage(ofEvent: index) == .archived { noteArchived(event: index) }
+        if stage(ofEvent: index) == .archived { didArchive(event: index) }
         return .done
     }
 
@@ -125,7 +125,7 @@ extension EventShard {
 
     private mutating func purgeOrder(_ index: OrderIndex, ofEvent event: EventIndex) {
         let order = orders[index]
-        unshelve(hold: order.row.holdNumber)
+        makeOrderHot(hold: order.row.holdNumber)
         events[event].money -= money(ofOrder: index)
         events[event].firstPurgedOrder = order.row.number
         for payment in order.payments { purge(payments[payment]) }
@@ -163,7 +163,7 @@ extension EventShard {
         digest &-= RowHash.forgetting(event.row)
         if !event.row.isForgotten { removeFromLists(event: index) }
         _ = forgottenEvents.remove(index)
-        shelf.events[event.row.number] = nil
+        coldOrders.events[event.row.number] = nil
         forgetCancellation(ofEvent: index)
         forgetPurged(event: index)
         events.remove(at: index)
@@ -179,7 +179,7 @@ extension EventShard {
         events[index].row.isForgotten = true
         digest &+= RowHash.forgetting(events[index].row)
         _ = forgottenEvents.insert(index)
-        markEvent(index)
+        markEventDirty(index)
     }
 
     /// Removes the event from the index by id and from the counts. From now on, another event may
@@ -212,7 +212,7 @@ extension EventShard {
     /// the feed still mentions.
     mutating func recountFeedReferences(ofEvent index: EventIndex) {
         guard events[index].feedReferenceCount > 0 else { return }
-        events[index].feedReferenceCount = feed.changes.places.count {
+        events[index].feedReferenceCount = feed.changes.offsets.count {
             event(of: feed.changes[$0]) == index
         }
     }

@@ -23,10 +23,10 @@ package struct DateHistory: Hashable, Sendable {
     private static let moveMin = Milliseconds.seconds(3_600)
     /// A show that began this recently may have been broken off, and may still be postponed. Moving
     /// its start back by more than this can't be a correction.
-    private static let evening = Milliseconds.seconds(2 * 86_400)
+    private static let recentSpan = Milliseconds.seconds(2 * 86_400)
 
     /// The history after a change of the event.
-    func noting(_ row: EventRow, after before: EventRow, at now: WallTime) -> DateHistory {
+    func recording(_ row: EventRow, after before: EventRow, at now: WallTime) -> DateHistory {
         var next = self
         let (old, new) = (before.content, row.content)
         next.isPausedEarly =
@@ -36,16 +36,16 @@ package struct DateHistory: Hashable, Sendable {
         let shift = Int128(new.startsAt.rawValue) - Int128(old.startsAt.rawValue)
         if let movedIntoPastAt {
             // The right date may have passed, too, by the time that somebody enters it.
-            let isRecent = new.startsAt > movedIntoPastAt + (.zero - Self.evening)
+            let isRecent = new.startsAt > movedIntoPastAt + (.zero - Self.recentSpan)
             let endsLater = old.lastsUntil <= movedIntoPastAt && new.lastsUntil > movedIntoPastAt
             if shift > 0 && isRecent || endsLater { next.movedIntoPastAt = nil }
         } else if new.startsAt <= now {
             let wasComing = old.lastsUntil > now || isPausedEarly
-            let wasRecent = old.startsAt > now + (.zero - Self.evening)
+            let wasRecent = old.startsAt > now + (.zero - Self.recentSpan)
             let isSuddenlyOver =
                 wasComing && new.lastsUntil <= now && abs(shift) >= Self.moveMin.rawValue
             let isMovedFarBack =
-                wasRecent && new.startsAt < min(old.startsAt, now) + (.zero - Self.evening)
+                wasRecent && new.startsAt < min(old.startsAt, now) + (.zero - Self.recentSpan)
             if isSuddenlyOver || isMovedFarBack { next.movedIntoPastAt = now }
         }
         return next
@@ -56,7 +56,7 @@ extension DateHistory: FieldValue {
     package static var blank: Self { DateHistory() }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("changed_at", &changedAt)
         try visitor.field("moved_into_past_at", &movedIntoPastAt)
         try visitor.field("paused_early", &isPausedEarly)
@@ -85,7 +85,7 @@ extension EventShard {
             } else if case .amendEvent(let change) = command {
                 let before = row
                 change.apply(to: &row, lastHold: 0)
-                history = history.noting(row, after: before, at: time)
+                history = history.recording(row, after: before, at: time)
             }
         }
         let isPauseKnown = hasBeginning && row.isPaused
@@ -96,7 +96,8 @@ extension EventShard {
     /// Treats every paused event as paused before its start. Called when the log's clock is set
     /// back, because the wrong clock may have made shows seem to have begun.
     mutating func countPausesAsEarly() {
-        for index in events.places where !events[index].isArchived && events[index].row.isPaused {
+        for index in events.presentIndices
+        where !events[index].isArchived && events[index].row.isPaused {
             updateEvent(index) { $0.dateHistory?.isPausedEarly = true }
         }
     }
@@ -116,7 +117,7 @@ extension Inventory {
         id: EventID, name: String, owner: String, since: WallTime
     )] {
         eventShards.indices.flatMap { shard in
-            eventShards[shard].events.places.compactMap { index in
+            eventShards[shard].events.presentIndices.compactMap { index in
                 eventShards[shard].timeOfMoveIntoPast(ofEvent: index).map { since in
                     let show = eventShards[shard].events[index].row.content
                     return (show.event, show.name, show.owner, since)

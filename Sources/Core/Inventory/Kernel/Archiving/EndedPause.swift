@@ -30,7 +30,7 @@ extension EndedPause: FieldValue {
     package static var blank: Self { EndedPause(at: .zero, agedFrom: .zero) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("at", &at)
         try visitor.field("aged_from", &agedFrom)
     }

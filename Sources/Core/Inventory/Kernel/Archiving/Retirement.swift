@@ -24,7 +24,7 @@ package struct RetireEvent: Hashable, Sendable {
 }
 
 /// How old events must be to be archived and purged.
-package struct Retirement: Hashable, Sendable {
+package struct RetentionPolicy: Hashable, Sendable {
     /// The time from an event's end until it is archived, and until it is purged.
     package var archiveAge: Milliseconds
     package var purgeAge: Milliseconds
@@ -42,7 +42,7 @@ extension Inventory {
     /// catalog's events from `cursor` on. `cursor` moves to the step's event, and starts again at 0
     /// after the last event.
     package mutating func nextRetirement(
-        _ retirement: Retirement, from cursor: inout Int, at now: WallTime
+        _ retirement: RetentionPolicy, from cursor: inout Int, at now: WallTime
     ) -> Command? {
         let youngest = min(retirement.archiveAge, retirement.purgeAge)
         let events = catalog.events(
@@ -59,7 +59,7 @@ extension Inventory {
     private static let retirementsScannedMax = 256
 
     private mutating func retirementStep(
-        of event: EventID, _ retirement: Retirement, at now: WallTime
+        of event: EventID, _ retirement: RetentionPolicy, at now: WallTime
     ) -> Command? {
         let isArchived = stage(of: event) == .archived
         let age = isArchived ? retirement.purgeAge : retirement.archiveAge
@@ -70,11 +70,11 @@ extension Inventory {
         // time server even if that server is wrong.
         guard let (shardNumber, index) = locate(event),
             eventShards[shardNumber].isDue(step, index, at: now),
-            !eventShards[shardNumber].isSpared(event: index, retirement, at: now)
+            !eventShards[shardNumber].isHeldBack(event: index, retirement, at: now)
         else { return nil }
         let command = Command.shard(
             event.shard, isArchived ? .purgeEvent(step) : .archiveEvent(step))
-        guard judge(command, at: now, by: .second) == nil else { return nil }
+        guard dryRun(command, at: now, by: .v2) == nil else { return nil }
         return isArchived && isAskedForRefund(event: index, in: shardNumber) ? nil : command
     }
 }
@@ -82,7 +82,8 @@ extension Inventory {
 extension EventShard {
     /// Whether the leader holds back a step that the rules would accept. This needs no feature
     /// level, because nodes only have to agree on the steps that are proposed.
-    fileprivate func isSpared(event index: EventIndex, _ ages: Retirement, at now: WallTime) -> Bool
+    fileprivate func isHeldBack(event index: EventIndex, _ ages: RetentionPolicy, at now: WallTime)
+        -> Bool
     {
         guard stage(ofEvent: index) != .archiving else { return false }
         let (row, history) = (events[index].row, dateHistory(ofEvent: index))

@@ -14,7 +14,7 @@ extension EventState {
         let (count, wanted) = (Int(pick.quantity), Int(pick.accessibleCount ?? pick.quantity))
         let accepted = (pick.accessibleCount == nil ? 1 : wanted)...wanted
         var best: (accessible: Int, first: Int)?
-        for row in layout.accessibleRows where rows.have(row) {
+        for row in layout.accessibleRows where rows.containsRow(row) {
             if let found = neighbours(count, with: accepted, inRow: row, for: pool, layout),
                 found.accessible > best?.accessible ?? 0
             {
@@ -27,7 +27,7 @@ extension EventState {
         let seats = Array(freeAccessibleSeats(in: rows, for: pool, layout).prefix(wanted))
         guard seats.count == wanted else { return nil }
         guard count > wanted else { return seats }
-        let index = placeOfVacancies(for: pool)
+        let index = indexOfVacancies(for: pool)
         return vacancies[index].closest(count - wanted, to: seats[0], in: rows).map { seats + $0 }
     }
 
@@ -35,7 +35,7 @@ extension EventState {
     func freeAccessibleSeats(in rows: [Range<Int>], for pool: UInt8, _ layout: Layout)
         -> some Sequence<SeatIndex>
     {
-        layout.accessibleRows.lazy.filter { rows.have($0) }
+        layout.accessibleRows.lazy.filter { rows.containsRow($0) }
             .flatMap { row in
                 layout.seats(ofRow: row).lazy.filter { layout.isAccessible($0, inRow: row) }
             }
@@ -79,21 +79,21 @@ extension EventState {
     mutating func spareCompanions(inVacancies index: Int, _ layout: Layout) {
         vacancies[index].sparesCompanions = true
         for row in layout.accessibleRows {
-            note(layout.seats(ofRow: row), ofRow: row, inVacancies: index, layout)
+            updateAvailability(layout.seats(ofRow: row), ofRow: row, inVacancies: index, layout)
         }
     }
 
     /// Updates a seat and its two neighbours, which may have become companions' seats or stopped
     /// being so. Not inlined, so that halls without accessible seats don't pay for it.
     @inline(never)
-    mutating func noteCompanions(around seat: SeatIndex, inVacancies index: Int) {
+    mutating func updateCompanions(around seat: SeatIndex, inVacancies index: Int) {
         guard let layout = content?.layout else { return }
         let (row, middle) = (layout.row(of: seat), Int(seat.rawValue))
         let seats = (middle - 1..<middle + 2).clamped(to: layout.seats(ofRow: row))
-        note(seats, ofRow: row, inVacancies: index, layout)
+        updateAvailability(seats, ofRow: row, inVacancies: index, layout)
     }
 
-    private mutating func note(
+    private mutating func updateAvailability(
         _ seats: Range<Int>, ofRow row: Int, inVacancies vacancyIndex: Int, _ layout: Layout
     ) {
         let (pool, all) = (vacancies[vacancyIndex].pool, layout.seats(ofRow: row))
@@ -115,7 +115,7 @@ extension EventState {
 extension [Range<Int>] {
     /// Whether one of the ranges contains the row. Uses binary search, because the ranges are
     /// sorted and there may be thousands.
-    fileprivate func have(_ row: Int) -> Bool {
+    fileprivate func containsRow(_ row: Int) -> Bool {
         let index = partitionIndex { $0.upperBound > row }
         return index < count && self[index].contains(row)
     }

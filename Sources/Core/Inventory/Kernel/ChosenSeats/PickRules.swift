@@ -37,7 +37,7 @@ extension EventShard {
             let free = events[index].freeAccessibleSeats(in: rows, for: pool, content.layout)
             return .tooFew(available: free.reduce(0) { count, _ in count + 1 })
         }
-        let vacancyIndex = events[index].placeOfVacancies(for: pool)
+        let vacancyIndex = events[index].indexOfVacancies(for: pool)
         return .tooFew(available: events[index].vacancies[vacancyIndex].freeCount(in: rows))
     }
 
@@ -82,15 +82,15 @@ extension EventState {
         guard let layout = content?.layout else { return nil }
         if pick.needsAccessible { return accessibleSeats(pick, in: rows, for: pool, layout) }
         if !layout.accessibleRows.isEmpty, level.sparesCompanionSeats {
-            let index = placeOfVacancies(for: pool, sparingCompanions: true)
+            let index = indexOfVacancies(for: pool, sparingCompanions: true)
             if let seats = vacancies[index].seats(for: pick, in: rows) { return seats }
         }
-        let index = placeOfVacancies(for: pool)
+        let index = indexOfVacancies(for: pool)
         return vacancies[index].seats(for: pick, in: rows)
     }
 
     /// Where the pool's index of free seats is in `vacancies`. Builds that index at its first use.
-    mutating func placeOfVacancies(for pool: UInt8, sparingCompanions: Bool = false) -> Int {
+    mutating func indexOfVacancies(for pool: UInt8, sparingCompanions: Bool = false) -> Int {
         let index = vacancies.firstIndex {
             $0.pool == pool && $0.sparesCompanions == sparingCompanions
         }
@@ -105,10 +105,10 @@ extension EventState {
     }
 
     /// Called when a seat's state or pool changes, which may change who can hold it.
-    mutating func noteVacancy(of seat: SeatIndex) {
+    mutating func updateVacancies(of seat: SeatIndex) {
         for index in vacancies.indices {
             if vacancies[index].sparesCompanions {
-                noteCompanions(around: seat, inVacancies: index)
+                updateCompanions(around: seat, inVacancies: index)
             } else {
                 vacancies[index].set(seat, isFree: isFree(seat, for: vacancies[index].pool))
             }
@@ -187,7 +187,7 @@ extension SeatPick: FieldValue {
     package static var blank: Self { SeatPick(quantity: 0) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("pick", &quantity)
         try visitor.field("sections", &sections)
         try visitor.field("price_max", &priceMax)

@@ -35,7 +35,7 @@ struct Vacancies: Sendable {
     private var changedRows: [Int]
     /// The last result of `nearest`, valid until a seat changes. It is cached because the leader
     /// decides a request twice: in a dry run, and when it is applied.
-    private var nearestBefore: (count: Int, ranges: [Range<Int>], seats: [SeatIndex]?)?
+    private var cachedNearest: (count: Int, ranges: [Range<Int>], seats: [SeatIndex]?)?
 
     /// - Parameter pools: each seat's pool number. Empty if all seats are for everybody.
     init(of layout: Layout, for pool: UInt8, _ states: [SeatState], pools: [UInt8]) {
@@ -98,7 +98,7 @@ struct Vacancies: Sendable {
         let (word, bit) = (Int(seat.rawValue >> 6), 1 << UInt64(seat.rawValue & 63) as UInt64)
         guard accessible.isEmpty || accessible[word] & bit == 0, (free[word] & bit != 0) != isFree
         else { return }
-        nearestBefore = nil
+        cachedNearest = nil
         free[word] ^= bit
         let row = layout.row(of: seat)
         if isFree {
@@ -188,7 +188,7 @@ struct Vacancies: Sendable {
     private mutating func seats(
         _ count: Int, inRow row: Int, leavesSingles: Bool
     ) -> [SeatIndex]? {
-        if layout.isStanding(row) { return places(count, inRow: row) }
+        if layout.isStanding(row) { return standingPlaces(count, inRow: row) }
         let seats = layout.seats(ofRow: row)
         // The middle and the distances are doubled, because the middle may be between two seats.
         let middle = seats.lowerBound + seats.upperBound
@@ -209,7 +209,7 @@ struct Vacancies: Sendable {
     }
 
     /// The free standing places with the lowest numbers.
-    private mutating func places(_ count: Int, inRow row: Int) -> [SeatIndex]? {
+    private mutating func standingPlaces(_ count: Int, inRow row: Int) -> [SeatIndex]? {
         guard rows[row].freeCount >= count else { return nil }
         let end = layout.seats(ofRow: row).upperBound
         var next = firstSeat(isFree: true, from: Int(rows[row].first), to: end)
@@ -251,12 +251,12 @@ struct Vacancies: Sendable {
     /// The free seats that are closest together: those that span the fewest rows, and among those,
     /// the fewest seats.
     mutating func nearest(_ count: Int, in ranges: [Range<Int>]) -> [SeatIndex]? {
-        if let before = nearestBefore, before.count == count, before.ranges == ranges {
+        if let before = cachedNearest, before.count == count, before.ranges == ranges {
             return before.seats
         }
         let first = firstOfNearest(count, in: ranges)
         let seats = first.map { self.seats(count, from: $0, in: ranges) }
-        nearestBefore = (count, ranges, seats)
+        cachedNearest = (count, ranges, seats)
         return seats
     }
 

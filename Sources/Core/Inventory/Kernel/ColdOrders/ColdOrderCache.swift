@@ -10,7 +10,7 @@ package import Primitives
 // while its refund is due, and then becomes cold again.
 
 /// Which of a shard's orders are cold, and which of those are in memory.
-struct Shelf: Sendable {
+struct ColdOrderCache: Sendable {
     /// A cold order that is in memory.
     struct Copy: Sendable {
         var order: OrderIndex
@@ -26,7 +26,7 @@ struct Shelf: Sendable {
     }
 
     /// By event number.
-    var events: [UInt32: PastEvent] = [:]
+    var events: [UInt32: ColdOrderTotals] = [:]
     /// By the number of the order's hold.
     var copies: [UInt64: Copy] = [:]
     /// Indices of orders that may be ready to become cold.
@@ -37,13 +37,13 @@ struct Shelf: Sendable {
     private var cache = Ring<(cached: Cached, bytes: Int)>()
     private var bytesInCache = 0
     /// Searches whose orders are all in memory, and where the remaining orders begin.
-    var answered: [PastSearch: PastCursor?] = [:]
+    var completedSearches: [ColdOrderSearch: ColdOrderCursor?] = [:]
     /// For each archived order in memory, the orders that have replaced some of its seats.
     var laterOrders: [OrderIndex: [OrderIndex]] = [:]
 
-    var cachedBytes: Int { bytesInCache + answered.count * PastOrder.bytesMin }
+    var cachedBytes: Int { bytesInCache + completedSearches.count * ColdOrder.bytesMin }
 
-    mutating func addCached(_ cached: Cached, bytes: Int = PastOrder.bytesMin) {
+    mutating func addCached(_ cached: Cached, bytes: Int = ColdOrder.bytesMin) {
         cache.append((cached, bytes))
         bytesInCache += bytes
     }
@@ -60,18 +60,19 @@ extension Inventory {
     /// Makes some orders of the shard's archived events cold. Call `didWriteColdOrders` once the
     /// shard's next batch of changes is in the file. All shards must be at the same entry.
     /// - Returns: whether there is anything to write.
-    package mutating func shelve(in shard: ShardID, atMost limit: Int) -> Bool {
+    package mutating func makeOrdersCold(in shard: ShardID, atMost limit: Int) -> Bool {
         let shardNumber = shardIndex(shard)
         // Only one write with new cold orders may be in flight, so that `didWriteColdOrders` knows
         // which orders were written.
-        guard !eventShards[shardNumber].shelf.candidates.isEmpty, appliedLevel.shelvesOrders,
-            eventShards[shardNumber].shelf.unwritten.isEmpty
-                || eventShards[shardNumber].journal.changes.past.shelves
+        guard !eventShards[shardNumber].coldOrders.candidates.isEmpty,
+            appliedLevel.allowsColdOrders,
+            eventShards[shardNumber].coldOrders.unwritten.isEmpty
+                || eventShards[shardNumber].journal.changes.coldOrders.addsColdOrders
         else { return false }
         let (pledgedTo, before) = (holdsWithPledges, eventShards[shardNumber].journal.count)
-        eventShards[shardNumber].shelve(atMost: limit, keeping: pledgedTo)
+        eventShards[shardNumber].makeOrdersCold(atMost: limit, keeping: pledgedTo)
         let hasShelved = eventShards[shardNumber].journal.count > before
-        if hasShelved { hasPast = true }
+        if hasShelved { hasColdOrders = true }
         return hasShelved
     }
 
@@ -89,14 +90,14 @@ extension Inventory {
     }
 
     /// Called when a write that `addsColdOrders` is in the file.
-    package mutating func noteShelved(in shard: ShardID) {
-        eventShards[shardIndex(shard)].noteShelved()
+    package mutating func didWriteColdOrders(in shard: ShardID) {
+        eventShards[shardIndex(shard)].didWriteColdOrders()
     }
 
     /// Orders that are cold in this node's files.
-    package var shelvedOrderCount: Int {
+    package var coldOrderCount: Int {
         eventShards.indices.reduce(0) { count, shardNumber in
-            eventShards[shardNumber].shelf.events.values.reduce(count) { $0 + $1.orderCount }
+            eventShards[shardNumber].coldOrders.events.values.reduce(count) { $0 + $1.orderCount }
         }
     }
 
@@ -108,41 +109,41 @@ extension Inventory {
 
 extension EventShard {
     /// Called when the event has lost its last hold, and when it is loaded in that state.
-    mutating func noteArchived(event index: EventIndex) {
+    mutating func didArchive(event index: EventIndex) {
         for order in events[index].orders {
-            noteLink(ofOrder: order)
-            shelf.candidates.append(order)
+            indexExchangeLink(ofOrder: order)
+            coldOrders.candidates.append(order)
         }
     }
 
-    mutating func noteLink(ofOrder index: OrderIndex) {
+    mutating func indexExchangeLink(ofOrder index: OrderIndex) {
         guard let former = formerOrder(ofHold: orders[index].row.holdNumber) else { return }
-        shelf.laterOrders[former, default: []].append(index)
+        coldOrders.laterOrders[former, default: []].append(index)
     }
 
     /// Called before the rows of an archived event's order change.
     mutating func prepareChange(ofArchivedOrder index: OrderIndex) {
-        unshelve(hold: orders[index].row.holdNumber)
-        if shelf.candidates.last != index { shelf.candidates.append(index) }
+        makeOrderHot(hold: orders[index].row.holdNumber)
+        if coldOrders.candidates.last != index { coldOrders.candidates.append(index) }
     }
 
     /// Makes the hold's order an ordinary one again, if it is cold.
-    mutating func unshelve(hold number: UInt64) {
-        guard !shelf.copies.isEmpty, let copy = shelf.copies[number] else { return }
+    mutating func makeOrderHot(hold number: UInt64) {
+        guard !coldOrders.copies.isEmpty, let copy = coldOrders.copies[number] else { return }
         if Mutant.changedOrderEvicted.isPlanted { return }
         for index in withLinked(copy.order) {
-            shelf.copies[orders[index].row.holdNumber] = nil
-            shelf.candidates.append(index)
-            record(.unshelve(pastOrder(index)), ofOrder: index)
+            coldOrders.copies[orders[index].row.holdNumber] = nil
+            coldOrders.candidates.append(index)
+            record(.makeHot(coldOrder(index)), ofOrder: index)
         }
     }
 
-    fileprivate mutating func shelve(atMost limit: Int, keeping pledgedTo: Set<HoldID>) {
+    fileprivate mutating func makeOrdersCold(atMost limit: Int, keeping pledgedTo: Set<HoldID>) {
         var left = limit
-        while left > 0, let candidate = shelf.candidates.popFirst() {
+        while left > 0, let candidate = coldOrders.candidates.popFirst() {
             left -= 1
             guard orders.contains(candidate),
-                shelf.copies[orders[candidate].row.holdNumber] == nil
+                coldOrders.copies[orders[candidate].row.holdNumber] == nil
             else { continue }
             let all = withLinked(candidate)
             left -= all.count - 1
@@ -150,13 +151,13 @@ extension EventShard {
             else { continue }
             for index in all {
                 let hold = orders[index].row.holdNumber
-                shelf.copies[hold] = Shelf.Copy(order: index, isWritten: false)
-                shelf.unwritten.append(hold)
-                record(.shelve(pastOrder(index)), ofOrder: index)
-                journal.changes.past.shelves = true
+                coldOrders.copies[hold] = ColdOrderCache.Copy(order: index, isWritten: false)
+                coldOrders.unwritten.append(hold)
+                record(.makeCold(coldOrder(index)), ofOrder: index)
+                journal.changes.coldOrders.addsColdOrders = true
             }
         }
-        if shelf.candidates.isEmpty { shelf.candidates = Ring() }
+        if coldOrders.candidates.isEmpty { coldOrders.candidates = Ring() }
     }
 
     /// Whether nothing about the order is pending, so that only a command that names the order, its
@@ -178,7 +179,7 @@ extension EventShard {
     /// The order, and all orders that a chain of exchanges connects with it.
     func withLinked(_ first: OrderIndex) -> [OrderIndex] {
         var (all, next) = ([first], 0)
-        guard !shelf.laterOrders.isEmpty else { return all }
+        guard !coldOrders.laterOrders.isEmpty else { return all }
         var seen: Set = [first]
         while next < all.count {
             all += linked(to: all[next]).filter { seen.insert($0).inserted }
@@ -189,11 +190,11 @@ extension EventShard {
 
     private func linked(to index: OrderIndex) -> [OrderIndex] {
         let former = formerOrder(ofHold: orders[index].row.holdNumber).map { [$0] } ?? []
-        return (former + (shelf.laterOrders[index] ?? [])).filter { orders.contains($0) }
+        return (former + (coldOrders.laterOrders[index] ?? [])).filter { orders.contains($0) }
     }
 
-    private func pastOrder(_ index: OrderIndex) -> PastOrder {
-        var cold = PastOrder(orders[index].row)
+    private func coldOrder(_ index: OrderIndex) -> ColdOrder {
+        var cold = ColdOrder(orders[index].row)
         for payment in orders[index].payments {
             cold.payments.append(payments[payment].row)
             cold.refunds += payments[payment].refunds.map { refunds[$0].row }
@@ -205,54 +206,54 @@ extension EventShard {
     }
 
     /// Updates the sums of the order's event, and the journal.
-    private mutating func record(_ change: PastChanges.Change, ofOrder index: OrderIndex) {
+    private mutating func record(_ change: ColdOrderChanges.Change, ofOrder index: OrderIndex) {
         let number = orders[index].row.eventNumber
-        var totals = shelf.events[number] ?? PastEvent(number: number)
+        var totals = coldOrders.events[number] ?? ColdOrderTotals(number: number)
         switch change {
-        case .shelve(let cold):
+        case .makeCold(let cold):
             totals.orderCount += 1
             totals.digest &+= cold.digest
             totals.money += money(ofOrder: index)
             totals.lastOrder = max(totals.lastOrder, cold.order.number)
             for row in cold.payments { totals.lastPayment = max(totals.lastPayment, row.number) }
             for row in cold.refunds { totals.lastRefund = max(totals.lastRefund, row.number) }
-        case .unshelve(let cold):
+        case .makeHot(let cold):
             totals.orderCount -= 1
             totals.digest &-= cold.digest
             totals.money -= money(ofOrder: index)
         }
-        shelf.events[number] = totals
-        if journal.changes.past.events.last?.number == number {
-            journal.changes.past.events.removeLast()
+        coldOrders.events[number] = totals
+        if journal.changes.coldOrders.events.last?.number == number {
+            journal.changes.coldOrders.events.removeLast()
         }
-        journal.changes.past.events.append(totals)
-        journal.changes.past.orders.append(change)
+        journal.changes.coldOrders.events.append(totals)
+        journal.changes.coldOrders.orders.append(change)
     }
 
     /// Makes the written orders evictable. Orders that have changed since are hot again, so they
     /// are no longer among the `copies`.
-    fileprivate mutating func noteShelved() {
-        let written = shelf.unwritten.compactMap { hold in
-            shelf.copies[hold]?.isWritten = true
-            return shelf.copies[hold]?.order
+    fileprivate mutating func didWriteColdOrders() {
+        let written = coldOrders.unwritten.compactMap { hold in
+            coldOrders.copies[hold]?.isWritten = true
+            return coldOrders.copies[hold]?.order
         }
-        shelf.unwritten = []
+        coldOrders.unwritten = []
         cache(written)
     }
 
     /// Adds the totals of the events' cold orders at startup.
-    mutating func loadPast(_ rows: [PastEvent]) throws(InventoryRestoreError) {
+    mutating func loadColdOrderTotals(_ rows: [ColdOrderTotals]) throws(InventoryRestoreError) {
         for row in rows {
             let index = EventIndex(number: row.number)
             guard events.contains(index), stage(ofEvent: index) == .archived else {
                 throw .inconsistent("shelved orders of event \(row.number)")
             }
-            shelf.events[row.number] = row
+            coldOrders.events[row.number] = row
             events[index].money += row.money
             events[index].unlistedOrderCount = row.orderCount
         }
-        for index in events.places where stage(ofEvent: index) == .archived {
-            noteArchived(event: index)
+        for index in events.presentIndices where stage(ofEvent: index) == .archived {
+            didArchive(event: index)
         }
     }
 }

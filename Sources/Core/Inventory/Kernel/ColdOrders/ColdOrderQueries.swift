@@ -9,41 +9,41 @@ package import Primitives
 // first call returns a search for that id. Once its answer is loaded, the second call returns
 // nothing, and the command can be applied.
 extension Inventory {
-    package func queries(for id: OrderID) -> [PastQuery] {
-        queries(in: id.shard) { $0.place(of: id) == nil ? $0.query(PastKey(id)) : nil }
+    package func queries(for id: OrderID) -> [ColdOrderQuery] {
+        queries(in: id.shard) { $0.rawIndex(of: id) == nil ? $0.query(ColdOrderKey(id)) : nil }
     }
 
-    package func queries(for id: PaymentID) -> [PastQuery] {
-        queries(in: id.shard) { $0.paymentIndex(id) == nil ? $0.query(PastKey(id)) : nil }
+    package func queries(for id: PaymentID) -> [ColdOrderQuery] {
+        queries(in: id.shard) { $0.paymentIndex(id) == nil ? $0.query(ColdOrderKey(id)) : nil }
     }
 
-    package func queries(for id: RefundID) -> [PastQuery] {
-        queries(in: id.shard) { $0.refundIndex(id) == nil ? $0.query(PastKey(id)) : nil }
+    package func queries(for id: RefundID) -> [ColdOrderQuery] {
+        queries(in: id.shard) { $0.refundIndex(id) == nil ? $0.query(ColdOrderKey(id)) : nil }
     }
 
-    package func queries(for id: HoldID) -> [PastQuery] {
+    package func queries(for id: HoldID) -> [ColdOrderQuery] {
         queries(in: id.shard) { shard in
-            shard.holds.place(ofID: id) == nil && shard.order(ofArchivedHold: id) == nil
-                ? shard.query(PastKey(id)) : nil
+            shard.holds.slot(ofID: id) == nil && shard.order(ofArchivedHold: id) == nil
+                ? shard.query(ColdOrderKey(id)) : nil
         }
     }
 
     /// For the hold, and the order in another event whose seats it replaces.
-    package func queries(forChanging id: HoldID) -> [PastQuery] {
+    package func queries(forChanging id: HoldID) -> [ColdOrderQuery] {
         let source = read(id.shard) { shard -> OrderID? in
-            guard !shard.holdTerms.isEmpty, let slot = shard.holdPlace(id) else { return nil }
+            guard !shard.holdTerms.isEmpty, let slot = shard.findHold(id) else { return nil }
             return shard.moveSource(ofHold: shard.holds.row(at: slot).number)?.order.id
         }
         return source.map { queries(for: $0) } ?? queries(for: id)
     }
 
     /// For `order(_:)`, which also looks at the orders of other events that moves connect it with.
-    package func queries(forReading id: OrderID) -> [PastQuery] {
+    package func queries(forReading id: OrderID) -> [ColdOrderQuery] {
         let successor = order(id)?.successor.map { queries(for: $0.order) } ?? []
         var last = id
         while let source = read(last.shard, { $0.moveSource(behind: last) }) { last = source }
         let passed = read(id.shard) { shard in
-            shard.place(of: id).map { shard.openRefunds(passedOnTo: $0) }
+            shard.rawIndex(of: id).map { shard.openRefunds(passedOnTo: $0) }
         }
         return queries(for: last) + successor
             + (passed ?? []).flatMap { queries(forCreditorOf: $0, in: id.shard) }
@@ -52,8 +52,8 @@ extension Inventory {
     /// For `orders(ofUser:in:after:limit:)`.
     package func queries(
         forOrdersOf user: String, in organization: String?, after: OrderPosition?, limit: Int
-    ) -> [PastQuery] {
-        let (key, first) = (PastKey(holder: user), after?.createdAt.rawValue ?? .min)
+    ) -> [ColdOrderQuery] {
+        let (key, first) = (ColdOrderKey(holder: user), after?.createdAt.rawValue ?? .min)
         return queriesInEachShard { shard in
             shard.query(key, in: organization, from: first, count: limit) { rank in
                 shard.orders(ofUser: user, in: organization, after: after, limit: limit)
@@ -69,7 +69,7 @@ extension Inventory {
     package func queries(
         forOrdersOf id: EventID, skipping skipped: Int, status: OrderStatus? = nil, limit: Int,
         mayEndEarly: Bool = true
-    ) -> [PastQuery] {
+    ) -> [ColdOrderQuery] {
         queries(in: id.shard) { shard in
             guard let event = shard.eventIndex(id) else { return nil }
             let count = shard.events[event].orderCount
@@ -77,26 +77,26 @@ extension Inventory {
             let end = min(count, first + max(limit, EventShard.ordersScannedMax))
             return shard.query(
                 ofEvent: event, first..<end, status: status, limit: limit,
-                bytesMax: mayEndEarly ? EventShard.pastBytesScannedMax : .max)
+                bytesMax: mayEndEarly ? EventShard.coldBytesScannedMax : .max)
         }
     }
 
     /// For `history(of:at:)`.
-    package func queries(forHistoryOf seat: SeatIndex, at id: EventID) -> [PastQuery] {
+    package func queries(forHistoryOf seat: SeatIndex, at id: EventID) -> [ColdOrderQuery] {
         queries(in: id.shard) { shard in
             guard let event = shard.eventIndex(id), shard.events[event].isArchived else {
                 return nil
             }
-            return shard.query(PastKey(event: event.number, seat: seat))
+            return shard.query(ColdOrderKey(event: event.number, seat: seat))
         }
     }
 
     /// For `changes(after:limit:in:)`.
     package func queries(
         forChangesAfter position: FeedPosition?, limit: Int, in organization: String?
-    ) -> [PastQuery] {
+    ) -> [ColdOrderQuery] {
         var absent = [Set<UInt64>](repeating: [], count: shardCount)
-        var ofCreditors: [PastQuery] = []
+        var ofCreditors: [ColdOrderQuery] = []
         _ = walkFeed(after: position, limit: limit, in: organization) { shardNumber, change, at in
             let order = change.row.orderNumber
             if !change.row.kind.isOfEvent,
@@ -111,22 +111,22 @@ extension Inventory {
         }
         return ofCreditors
             + absent.indices.filter { !absent[$0].isEmpty }.map { shardNumber in
-                let numbers = absent[shardNumber].sorted().prefix(PastQuery.ordersMax)
-                return PastQuery(eventShards[shardNumber].id, .orders(Array(numbers)))
+                let numbers = absent[shardNumber].sorted().prefix(ColdOrderQuery.ordersMax)
+                return ColdOrderQuery(eventShards[shardNumber].id, .orders(Array(numbers)))
             }
     }
 
     /// For `nextStep(of:)`.
-    package func queries(for erasure: ErasePersonalData) -> [PastQuery] {
+    package func queries(for erasure: ErasePersonalData) -> [ColdOrderQuery] {
         queriesInEachShard { $0.query(erasure, reach: 1) }
     }
 
     /// For applying these commands in one entry.
     /// - Parameter index: the entry's. Shards that are past it need nothing.
-    package mutating func queries(for commands: [Command], at index: LogIndex) -> [PastQuery] {
-        var found: [PastQuery] = []
-        for command in commands where command.mayNeedPast {
-            guard case .shard(let id, let command) = command.unsigned,
+    package mutating func queries(for commands: [Command], at index: LogIndex) -> [ColdOrderQuery] {
+        var found: [ColdOrderQuery] = []
+        for command in commands where command.mayNeedColdOrders {
+            guard case .shard(let id, let command) = command.unattributed,
                 eventShards[shardIndex(id)].appliedIndex < index
             else { continue }
             found += queries(for: command, in: id, among: commands)
@@ -136,10 +136,11 @@ extension Inventory {
 
     /// Loads what the commands need, for callers that can wait for the files.
     /// - Returns: false if the files gave no answer.
-    package mutating func loadPast(
-        for commands: [Command], at index: LogIndex, asking files: (PastQuery) -> PastAnswer?
+    package mutating func loadColdOrders(
+        for commands: [Command], at index: LogIndex,
+        asking files: (ColdOrderQuery) -> ColdOrderAnswer?
     ) -> Bool {
-        while hasPast {
+        while hasColdOrders {
             let queries = queries(for: commands, at: index)
             if queries.isEmpty { break }
             for query in queries {
@@ -154,7 +155,7 @@ extension Inventory {
     /// new id is unused, because new ids are random, or derived from those of the same order.
     private func queries(
         for command: ShardCommand, in id: ShardID, among commands: [Command]
-    ) -> [PastQuery] {
+    ) -> [ColdOrderQuery] {
         switch command {
         // A hold only replaces seats of its own event, which isn't archived.
         case .hold, .createEvent, .amendEvent, .setBlocked, .feature, .archiveEvent: []
@@ -173,30 +174,33 @@ extension Inventory {
         case .moveStep(let step): queries(for: step.order)
         case .observeRefund(let command): queries(for: command.refund)
         case .erasePersonalData(let erasure):
-            queries(in: id) { $0.query(erasure, reach: commands.reach(in: id)) }
+            queries(in: id) { $0.query(erasure, reach: commands.affectedOrdersMax(in: id)) }
         case .purgeEvent(let step):
             queries(in: id) { shard in
                 shard.eventIndex(step.event).flatMap {
-                    shard.query(purging: $0, reach: commands.reach(in: id))
+                    shard.query(purging: $0, reach: commands.affectedOrdersMax(in: id))
                 }
             }
         case .expireDue(let step) where !step.purges(at: .current): []
         case .expireDue:
             queries(in: id) { shard in
                 shard.forgottenEvents.numbers.compactMap {
-                    shard.query(purging: $0, reach: commands.reach(in: id))
+                    shard.query(purging: $0, reach: commands.affectedOrdersMax(in: id))
                 }.first
             }
         }
     }
 
     private func queries(
-        in id: ShardID, _ subject: (EventShard) -> PastQuery.Subject?
-    ) -> [PastQuery] {
-        read(id) { $0.shelf.events.isEmpty ? nil : subject($0) }.map { [PastQuery(id, $0)] } ?? []
+        in id: ShardID, _ subject: (EventShard) -> ColdOrderQuery.Subject?
+    ) -> [ColdOrderQuery] {
+        read(id) { $0.coldOrders.events.isEmpty ? nil : subject($0) }.map {
+            [ColdOrderQuery(id, $0)]
+        } ?? []
     }
 
-    func queriesInEachShard(_ subject: (EventShard) -> PastQuery.Subject?) -> [PastQuery] {
+    func queriesInEachShard(_ subject: (EventShard) -> ColdOrderQuery.Subject?) -> [ColdOrderQuery]
+    {
         shards.dropLast().flatMap { queries(in: $0, subject) }
     }
 }
@@ -204,7 +208,7 @@ extension Inventory {
 extension Command {
     /// False for a new hold, which never needs a cold order. Holds come by the thousand, so they
     /// skip the other checks.
-    @inline(__always) package var mayNeedPast: Bool {
+    @inline(__always) package var mayNeedColdOrders: Bool {
         if case .shard(_, .hold) = self { false } else { true }
     }
 }
@@ -212,14 +216,14 @@ extension Command {
 extension [Command] {
     /// The most orders of a shard that these commands can erase or purge together. An entry can't
     /// wait between two commands, so each of them needs the orders that the others may take first.
-    fileprivate func reach(in shard: ShardID) -> Int {
+    fileprivate func affectedOrdersMax(in shard: ShardID) -> Int {
         reduce(0) { sum, command in
-            switch command.unsigned {
+            switch command.unattributed {
             case .shard(shard, .erasePersonalData): sum + ErasePersonalData.holdsMax
             case .shard(shard, .purgeEvent(let step)): sum + Int(step.limit)
             case .shard(shard, .expireDue(let step)): sum + Int(step.limit)
             case .shard(shard, .giveOrder): sum + 1
-            case .shard, .system, .signed: sum
+            case .shard, .system, .attributed: sum
             }
         }
     }
@@ -230,23 +234,24 @@ extension EventShard {
     /// or enough.
     /// - Parameter isEnough: whether the orders below a rank suffice. They are all in memory.
     fileprivate func query(
-        _ key: PastKey, in organization: String? = nil, from rank: Int64 = .min,
-        count: Int = PastQuery.ordersMax, isEnough: (Int64) -> Bool = { _ in false }
-    ) -> PastQuery.Subject? {
-        let first = PastCursor(rank: rank)
-        var search = PastSearch(key, from: first, count: min(count, PastQuery.ordersMax))
+        _ key: ColdOrderKey, in organization: String? = nil, from rank: Int64 = .min,
+        count: Int = ColdOrderQuery.ordersMax, isEnough: (Int64) -> Bool = { _ in false }
+    ) -> ColdOrderQuery.Subject? {
+        let first = ColdOrderCursor(rank: rank)
+        var search = ColdOrderSearch(key, from: first, count: min(count, ColdOrderQuery.ordersMax))
         search.organization = organization
-        while let answer = shelf.answered[search] {
+        while let answer = coldOrders.completedSearches[search] {
             guard let next = answer else { return nil }
-            (search.first, search.count) = (next, PastQuery.ordersMax)
+            (search.first, search.count) = (next, ColdOrderQuery.ordersMax)
         }
         return search.first != first && isEnough(search.first.rank) ? nil : .search(search)
     }
 
-    fileprivate func query(_ erasure: ErasePersonalData, reach: Int) -> PastQuery.Subject? {
-        query(PastKey(.subject, erasure.user), in: erasure.organization, count: reach) { rank in
+    fileprivate func query(_ erasure: ErasePersonalData, reach: Int) -> ColdOrderQuery.Subject? {
+        query(ColdOrderKey(.subject, erasure.user), in: erasure.organization, count: reach) {
+            rank in
             personalHolds[erasure.user].lazy.prefix { $0 < rank }.count { hold in
-                shelf.copies[hold].map {
+                coldOrders.copies[hold].map {
                     Owner.isVisible(owner(ofOrder: $0.order), to: erasure.organization)
                 } ?? false
             } >= reach
@@ -254,7 +259,7 @@ extension EventShard {
     }
 
     /// The query for the event's newest `reach` orders, which a purge removes first.
-    fileprivate func query(purging event: EventIndex, reach: Int) -> PastQuery.Subject? {
+    fileprivate func query(purging event: EventIndex, reach: Int) -> ColdOrderQuery.Subject? {
         let count = events[event].orderCount
         return query(ofEvent: event, max(0, count - reach)..<count, status: nil, limit: reach)
     }
@@ -262,15 +267,15 @@ extension EventShard {
     fileprivate func query(
         ofEvent event: EventIndex, _ positions: Range<Int>, status: OrderStatus?, limit: Int,
         bytesMax: Int = .max
-    ) -> PastQuery.Subject? {
-        guard shelf.events[event.number] != nil else { return nil }
+    ) -> ColdOrderQuery.Subject? {
+        guard coldOrders.events[event.number] != nil else { return nil }
         guard events[event].unlistedOrderCount == 0 else { return .list(event: event.number) }
         var (left, bytesLeft, absent) = (limit, bytesMax, [UInt64]())
         for order in events[event].orders[positions] {
-            guard left > 0, bytesLeft > 0, absent.count < PastQuery.ordersMax else { break }
+            guard left > 0, bytesLeft > 0, absent.count < ColdOrderQuery.ordersMax else { break }
             let isPresent = orders.contains(order)
             if !isPresent { absent.append(order.number) }
-            bytesLeft -= isPresent ? bytes(ofOrder: order) : PastOrder.bytesMin
+            bytesLeft -= isPresent ? bytes(ofOrder: order) : ColdOrder.bytesMin
             if status == nil || isPresent && orders[order].row.status == status { left -= 1 }
         }
         return absent.isEmpty ? nil : .orders(absent)

@@ -7,7 +7,7 @@ package import Primitives
 // an example.
 
 /// An order of an archived event, with all rows that belong to it.
-package struct PastOrder: Sendable {
+package struct ColdOrder: Sendable {
     package var order: OrderRow
     package var payments: [PaymentRow] = []
     package var refunds: [RefundRow] = []
@@ -30,7 +30,7 @@ package struct PastOrder: Sendable {
     }
 
     /// The checksum that the file stores.
-    package func seal(digest: UInt64) -> UInt64 {
+    package func checksum(digest: UInt64) -> UInt64 {
         var hash = RowHash.start(81, digest)
         for number in linked { hash.combine(number) }
         return hash.value
@@ -45,24 +45,27 @@ package struct PastOrder: Sendable {
 
     /// The keys that find the order. Each comes with a *rank*, which sorts the orders that share
     /// the key.
-    package var keys: [(key: PastKey, rank: Int64)] {
+    package var keys: [(key: ColdOrderKey, rank: Int64)] {
         let ids =
-            [PastKey(order.id), PastKey(order.hold), PastKey(event: order.eventNumber)]
-            + payments.map { PastKey($0.id) } + refunds.map { PastKey($0.id) }
+            [
+                ColdOrderKey(order.id), ColdOrderKey(order.hold),
+                ColdOrderKey(event: order.eventNumber),
+            ]
+            + payments.map { ColdOrderKey($0.id) } + refunds.map { ColdOrderKey($0.id) }
         let seats = order.seats + order.cancelledSeats + order.moves.flatMap(\.seats)
         let ofSeats = Set(seats + (terms?.exchangedSeats ?? [])).map {
-            PastKey(event: order.eventNumber, seat: $0)
+            ColdOrderKey(event: order.eventNumber, seat: $0)
         }
         let ofSubjects = (terms?.allSubjects?.users ?? []).map {
-            (PastKey(.subject, $0), Int64(order.holdNumber))
+            (ColdOrderKey(.subject, $0), Int64(order.holdNumber))
         }
         return (ids + ofSeats).map { ($0, 0) } + ofSubjects
-            + [(PastKey(holder: order.holder), order.createdAt.rawValue)]
+            + [(ColdOrderKey(holder: order.holder), order.createdAt.rawValue)]
     }
 }
 
 /// A key of the index of cold orders.
-package struct PastKey: Hashable, Sendable {
+package struct ColdOrderKey: Hashable, Sendable {
     /// Raw values are those in the database column.
     package enum Kind: UInt8, Sendable {
         case order = 0
@@ -80,7 +83,7 @@ package struct PastKey: Hashable, Sendable {
         case movements = 8
     }
 
-    package static let movements = PastKey(.movements, 0)
+    package static let movements = ColdOrderKey(.movements, 0)
 
     package let kind: Kind
     package let bits: UInt128
@@ -98,7 +101,7 @@ package struct PastKey: Hashable, Sendable {
 }
 
 /// The totals of an event's cold orders. At startup, a node reads these instead of the orders.
-package struct PastEvent: Hashable, Sendable {
+package struct ColdOrderTotals: Hashable, Sendable {
     package var number: UInt32
     package var orderCount = 0
     package var digest: UInt64 = 0
@@ -133,7 +136,7 @@ package struct PastEvent: Hashable, Sendable {
     }
 
     /// The checksum that the file stores.
-    package var seal: UInt64 {
+    package var checksum: UInt64 {
         var hash = RowHash.start(82, UInt64(number))
         hash.combine(digest)
         for figure in figures + [Int64(orderCount)] { hash.combine(UInt64(bitPattern: figure)) }
@@ -143,28 +146,28 @@ package struct PastEvent: Hashable, Sendable {
 
 /// The orders that have become cold or hot since the last write. The file applies these changes
 /// after the rows of the same write.
-package struct PastChanges: Sendable {
+package struct ColdOrderChanges: Sendable {
     package enum Change: Sendable {
-        case shelve(PastOrder)
+        case makeCold(ColdOrder)
         /// The order is an ordinary one again. The payload has the rows as they were when it became
         /// cold.
-        case unshelve(PastOrder)
+        case makeHot(ColdOrder)
     }
 
     package var orders: [Change] = []
-    package var events: [PastEvent] = []
+    package var events: [ColdOrderTotals] = []
     /// Whether some orders become cold, so that the node must call `Inventory.didWriteColdOrders`
     /// after the write.
-    package var shelves = false
+    package var addsColdOrders = false
     /// Whether the file should index its cold orders by time, which earlier versions can't read.
-    package var needsTimes = false
+    package var needsTimeIndex = false
     package init() {}
 
     package var count: Int { orders.count + events.count }
 }
 
 /// A position among the orders that have a key.
-package struct PastCursor: Hashable, Comparable, Sendable {
+package struct ColdOrderCursor: Hashable, Comparable, Sendable {
     package var rank: Int64
     package var order: UInt64
     package init(rank: Int64, order: UInt64 = 0) { (self.rank, self.order) = (rank, order) }
@@ -173,21 +176,21 @@ package struct PastCursor: Hashable, Comparable, Sendable {
 }
 
 /// Asks for `count` orders with the key, from `first` on.
-package struct PastSearch: Hashable, Sendable {
-    package var key: PastKey
-    package var first: PastCursor
+package struct ColdOrderSearch: Hashable, Sendable {
+    package var key: ColdOrderKey
+    package var first: ColdOrderCursor
     package var count: Int
     /// If set, a file may leave out the orders of other organizations.
     package var organization: String?
-    package init(_ key: PastKey, from first: PastCursor, count: Int) {
+    package init(_ key: ColdOrderKey, from first: ColdOrderCursor, count: Int) {
         (self.key, self.first, self.count) = (key, first, count)
     }
 }
 
 /// A question for a shard's file.
-package struct PastQuery: Hashable, Sendable {
+package struct ColdOrderQuery: Hashable, Sendable {
     package enum Subject: Hashable, Sendable {
-        case search(PastSearch)
+        case search(ColdOrderSearch)
         /// These orders, which must be cold.
         case orders([UInt64])
         /// The numbers of the event's cold orders.
@@ -205,13 +208,13 @@ package struct PastQuery: Hashable, Sendable {
 }
 
 /// A file's answer.
-package struct PastAnswer: Sendable {
-    package var query: PastQuery
+package struct ColdOrderAnswer: Sendable {
+    package var query: ColdOrderQuery
     /// With all orders that are linked to them, by rising number.
-    package var orders: [PastOrder] = []
+    package var orders: [ColdOrder] = []
     /// For a list, rising.
     package var numbers: [UInt64] = []
     /// For a search, where the remaining orders begin. Nil if there are none.
-    package var next: PastCursor?
-    package init(_ query: PastQuery) { self.query = query }
+    package var next: ColdOrderCursor?
+    package init(_ query: ColdOrderQuery) { self.query = query }
 }

@@ -4,19 +4,19 @@ import Primitives
 // loads only when they are needed. `ColdOrderFile` is what a file must provide.
 
 /// The cold orders of a file that is only simulated in memory.
-struct PastTables: Sendable {
+struct ColdOrderTables: Sendable {
     /// By number.
-    private(set) var orders: [UInt64: PastOrder] = [:]
-    private var events: [UInt32: PastEvent] = [:]
+    private(set) var orders: [UInt64: ColdOrder] = [:]
+    private var events: [UInt32: ColdOrderTotals] = [:]
 
-    mutating func applyPastChanges(_ changes: RowChanges) {
-        for change in changes.past.orders {
+    mutating func applyColdOrderChanges(_ changes: RowChanges) {
+        for change in changes.coldOrders.orders {
             switch change {
-            case .shelve(let cold): orders[cold.order.number] = cold
-            case .unshelve(let cold): orders[cold.order.number] = nil
+            case .makeCold(let cold): orders[cold.order.number] = cold
+            case .makeHot(let cold): orders[cold.order.number] = nil
             }
         }
-        for row in changes.past.events { events[row.number] = row }
+        for row in changes.coldOrders.events { events[row.number] = row }
         for number in changes.forgottenEvents { events[number] = nil }
     }
 
@@ -30,26 +30,28 @@ struct PastTables: Sendable {
         image.refunds.removeAll { refunds.contains($0.number) }
         image.terms.holds.removeAll { holds.contains($0.holdNumber) }
         image.holdPrices.removeAll { holds.contains($0.holdNumber) }
-        image.pastEvents = events.values.sorted { $0.number < $1.number }
-        image.pastEventsOfFeed = image.feed.map { orders[$0.orderNumber]?.order.eventNumber ?? 0 }
+        image.coldOrderTotals = events.values.sorted { $0.number < $1.number }
+        image.coldOrderEventsOfFeed = image.feed.map {
+            orders[$0.orderNumber]?.order.eventNumber ?? 0
+        }
     }
 }
 
 /// A file's index and rows of cold orders.
-package protocol PastFile {
-    associatedtype Fault: Error
+package protocol ColdOrderFile {
+    associatedtype Failure: Error
     /// The positions of the orders that are found, rising.
-    func cursors(_ search: PastSearch) throws(Fault) -> [PastCursor]
+    func cursors(_ search: ColdOrderSearch) throws(Failure) -> [ColdOrderCursor]
     /// The numbers of the event's cold orders, rising.
-    func numbers(ofEvent event: UInt32) throws(Fault) -> [UInt64]
+    func numbers(ofEvent event: UInt32) throws(Failure) -> [UInt64]
     /// - Parameter numbers: of cold orders, rising.
-    func orders(_ numbers: [UInt64]) throws(Fault) -> [PastOrder]
+    func orders(_ numbers: [UInt64]) throws(Failure) -> [ColdOrder]
 }
 
-extension PastFile {
+extension ColdOrderFile {
     /// Finds the orders that the query asks for, and all orders that exchanges link them with.
-    package func answer(_ query: PastQuery) throws(Fault) -> PastAnswer {
-        var answer = PastAnswer(query)
+    package func answer(_ query: ColdOrderQuery) throws(Failure) -> ColdOrderAnswer {
+        var answer = ColdOrderAnswer(query)
         var wanted: Set<UInt64> = []
         switch query.subject {
         case .list(let event): answer.numbers = try numbers(ofEvent: event)
@@ -74,14 +76,14 @@ extension PastFile {
     }
 }
 
-extension PastTables: PastFile {
-    func cursors(_ search: PastSearch) -> [PastCursor] {
+extension ColdOrderTables: ColdOrderFile {
+    func cursors(_ search: ColdOrderSearch) -> [ColdOrderCursor] {
         let all = orders.flatMap { number, cold in
             let ranks =
                 search.key == .movements
                 ? cold.movementTimes.map(\.rawValue)
                 : cold.keys.filter { $0.key == search.key }.map(\.rank)
-            return ranks.map { PastCursor(rank: $0, order: number) }
+            return ranks.map { ColdOrderCursor(rank: $0, order: number) }
         }
         return Array(all.filter { $0 >= search.first }.sorted().prefix(search.count))
     }
@@ -90,7 +92,7 @@ extension PastTables: PastFile {
         orders.filter { $0.value.order.eventNumber == event }.keys.sorted()
     }
 
-    func orders(_ numbers: [UInt64]) -> [PastOrder] {
+    func orders(_ numbers: [UInt64]) -> [ColdOrder] {
         numbers.map { number in
             guard let cold = orders[number] else {
                 invariantFailure("order \(number) isn't shelved")

@@ -9,19 +9,19 @@ import Primitives
 extension Inventory {
     /// Adds the orders in a file's answer to memory. Nothing may have been evicted since the query
     /// was made, or the answer could be older than what was evicted.
-    package mutating func load(_ answer: PastAnswer) {
+    package mutating func load(_ answer: ColdOrderAnswer) {
         eventShards[shardIndex(answer.query.shard)].load(answer)
     }
 
     /// About how much memory `evict` could free.
     package var evictableBytes: Int {
-        eventShards.indices.reduce(0) { $0 + eventShards[$1].shelf.cachedBytes }
+        eventShards.indices.reduce(0) { $0 + eventShards[$1].coldOrders.cachedBytes }
     }
 
     /// Evicts the cold orders that have been in memory longest, from the shard whose cache is
     /// largest.
     package mutating func evict(atMost limit: Int) {
-        let sizes = eventShards.indices.map { eventShards[$0].shelf.cachedBytes }
+        let sizes = eventShards.indices.map { eventShards[$0].coldOrders.cachedBytes }
         guard let shardNumber = sizes.indices.max(by: { sizes[$0] < sizes[$1] }) else { return }
         eventShards[shardNumber].evict(atMost: limit)
     }
@@ -30,7 +30,7 @@ extension Inventory {
 extension EventShard {
     /// Adds only the orders that are missing. The file lags behind memory, so it may still have an
     /// order that was purged, or an older version of an order that is in memory.
-    fileprivate mutating func load(_ answer: PastAnswer) {
+    fileprivate mutating func load(_ answer: ColdOrderAnswer) {
         var loaded: [OrderIndex] = []
         for cold in answer.orders where isAbsent(cold.order.number, of: cold.order.eventNumber) {
             load(cold)
@@ -38,7 +38,7 @@ extension EventShard {
         }
         cache(loaded)
         switch answer.query.subject {
-        case .search(let search): shelf.answered[search] = .some(answer.next)
+        case .search(let search): coldOrders.completedSearches[search] = .some(answer.next)
         case .list(let event): list(answer.numbers.filter { isAbsent($0, of: event) }, in: event)
         case .orders: break
         }
@@ -51,19 +51,19 @@ extension EventShard {
             && !orders.contains(OrderIndex(number: order))
     }
 
-    private mutating func load(_ cold: PastOrder) {
+    private mutating func load(_ cold: ColdOrder) {
         let (index, hold) = (OrderIndex(number: cold.order.number), cold.order.holdNumber)
         insert(cold.order, holdSlot: nil)
         for row in cold.payments { insert(row, keyHash: purchaseKey(cold.order, row)) }
         for row in cold.refunds { insert(row) }
         for payment in orders[index].payments {
-            fileMovements(ofPayment: payment) { $0.insert($1) }
+            updateTimelines(ofPayment: payment) { $0.insert($1) }
         }
-        if let row = cold.terms { noteTerms(row, nil) }
+        if let row = cold.terms { insertTerms(row, nil) }
         if let row = cold.prices { holdPrices[hold] = row }
-        noteSuccessor(index)
-        noteLink(ofOrder: index)
-        shelf.copies[hold] = Shelf.Copy(order: index, isWritten: true)
+        indexSuccessor(index)
+        indexExchangeLink(ofOrder: index)
+        coldOrders.copies[hold] = ColdOrderCache.Copy(order: index, isWritten: true)
         changeList(ofEvent: cold.order.eventIndex) { list in
             let offset = list.partitionIndex { $0 >= index }
             if offset == list.count || list[offset] != index { list.insert(index, at: offset) }
@@ -81,7 +81,7 @@ extension EventShard {
         invariant(
             events[index].unlistedOrderCount == 0,
             "the file lacks \(events[index].unlistedOrderCount) orders of event \(event)")
-        shelf.addCached(.list(event: index))
+        coldOrders.addCached(.list(event: index))
     }
 
     private mutating func changeList(
@@ -100,28 +100,28 @@ extension EventShard {
     func bytes(ofOrder index: OrderIndex) -> Int {
         let paymentBytes =
             MemoryLayout<PaymentRecord>.size * max(0, orders[index].payments.count - 1)
-        return PastOrder.bytesMin + paymentBytes
+        return ColdOrder.bytesMin + paymentBytes
             + holdTerms.bytes(ofHold: orders[index].row.holdNumber)
     }
 
     /// Makes the orders evictable. Their events' lists are added after them, because a number can
     /// only leave a list once its order has left memory.
     mutating func cache(_ indices: [OrderIndex]) {
-        for index in indices { shelf.addCached(.order(index), bytes: bytes(ofOrder: index)) }
+        for index in indices { coldOrders.addCached(.order(index), bytes: bytes(ofOrder: index)) }
         for event in Set(indices.map { orders[$0].row.eventIndex }).sorted() {
-            shelf.addCached(.list(event: event))
+            coldOrders.addCached(.list(event: event))
         }
     }
 
     fileprivate mutating func evict(atMost limit: Int) {
         forgetCompletedSearches()
         var left = limit
-        while left > 0, let cached = shelf.takeOldestCached() {
+        while left > 0, let cached = coldOrders.takeOldestCached() {
             left -= 1
             switch cached {
             case .order(let first):
                 guard orders.contains(first), mayEvict(orders[first].row.eventIndex),
-                    shelf.copies[orders[first].row.holdNumber]?.isWritten == true
+                    coldOrders.copies[orders[first].row.holdNumber]?.isWritten == true
                 else { continue }
                 for index in withLinked(first) { unload(order: index) }
             case .list(let event):
@@ -131,13 +131,13 @@ extension EventShard {
                 changeList(ofEvent: event) { $0 = present }
             }
         }
-        shelf.copies.shrinkIfSparse()
+        coldOrders.copies.shrinkIfSparse()
     }
 
     /// A search only counts as complete while all of its orders are in memory.
     private mutating func forgetCompletedSearches() {
         if Mutant.evictedOrderUnknown.isPlanted { return }
-        shelf.answered = [:]
+        coldOrders.completedSearches = [:]
     }
 
     /// Going through this many numbers takes as long as evicting an order.

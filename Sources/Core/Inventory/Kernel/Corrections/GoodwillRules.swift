@@ -11,14 +11,16 @@ extension EventShard {
     func refusal(toRefund amount: Int64, ofOrder index: OrderIndex) -> Refusal? {
         let row = orders[index].row
         let worth = price(of: row.seats, ofHold: row.holdNumber, event: row.eventIndex)
-        let fees = feeKeepers(ofOrder: index).reduce(0) { $0 + keptFees(ofOrder: $1).total }
+        let fees = ordersWithRefundableFees(ofOrder: index).reduce(0) {
+            $0 + keptFees(ofOrder: $1).total
+        }
         let paid = fees + (row.status == .confirmed ? min(worth, row.amount) : 0)
         return 0 < amount && amount <= paid ? nil : .refundTooHigh(max: paid)
     }
 
     /// The orders whose fees a goodwill refund may return: this order, and the orders that it has
     /// replaced completely.
-    private func feeKeepers(ofOrder index: OrderIndex) -> [OrderIndex] {
+    private func ordersWithRefundableFees(ofOrder index: OrderIndex) -> [OrderIndex] {
         guard level.inheritsFees else { return [index] }
         return Array(
             lineage(ofOrder: index).prefix { $0 == index || orders[$0].row.seats.isEmpty })
@@ -43,7 +45,7 @@ extension EventShard {
         _ amount: Int64, key: UInt128, ofOrder index: OrderIndex, at now: WallTime
     ) {
         var (rebate, funds) = (amount, [Fund]())
-        for keeper in feeKeepers(ofOrder: index) {
+        for keeper in ordersWithRefundableFees(ofOrder: index) {
             var fees = keptFees(ofOrder: keeper)
             let part = min(rebate, fees.total)
             guard part > 0 else { continue }
@@ -64,7 +66,7 @@ extension EventShard {
         }
         let purpose = ReturnedSeats(seats: [], worth: amount, goodwill: key)
         for fund in funds { giveBack(fund, ofOrder: index, for: purpose, at: now) }
-        note(.orderChanged, ofOrder: index, at: now)
+        appendToFeed(.orderChanged, ofOrder: index, at: now)
     }
 
     /// Spreads a rebate over the order's seats in proportion to their prices, so that cancelling
@@ -98,7 +100,7 @@ extension EventShard {
 
     /// A value that changes whenever the order changes hands or its seats lose value. An exchange
     /// remembers it, because either change makes that exchange impossible.
-    func ownership(of order: OrderRow) -> UInt128 {
+    func ownershipDigest(of order: OrderRow) -> UInt128 {
         let rebates = holdTerms[forRules: order.holdNumber]?.rebates ?? []
         return KeyDigest.of(.holder, order.holder) &+ UInt128(rebates.reduce(0) { $0 + $1.amount })
     }

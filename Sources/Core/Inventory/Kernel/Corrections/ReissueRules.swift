@@ -15,7 +15,7 @@ extension EventShard {
         guard row.status == .confirmed, !events[event].isCancelled else { return .holdReleased }
         guard !events[event].isArchived else { return .eventArchived }
         let areIDsNew =
-            place(of: reissue.order) == nil && holds.place(ofID: reissue.hold) == nil
+            rawIndex(of: reissue.order) == nil && holds.slot(ofID: reissue.hold) == nil
             && paymentIndex(PaymentID(beside: reissue.order, bits: Self.paymentBits(of: reissue)))
                 == nil
         return areIDsNew ? nil : .idempotencyKeyReused
@@ -46,7 +46,7 @@ extension EventShard {
         updateOrder(former) { $0.changeTerms { $0.refundedElsewhere -= rebate } }
         updateOrder(order) { $0.changeTerms { $0.refundedElsewhere += rebate } }
         book(order, at: now)
-        noteReissue(order, of: former)
+        didReissue(order, of: former)
         return order
     }
 
@@ -77,7 +77,7 @@ extension EventShard {
             terms.firstIssue = former?.firstIssue ?? row.number
             terms.rebates = former?.rebates.filter { row.seats.contains($0.seat) } ?? []
         }
-        guard let slot = holds.place(ofID: reissue.hold) else {
+        guard let slot = holds.slot(ofID: reissue.hold) else {
             invariantFailure("INV-47: order \(row.number) is reissued without a hold")
         }
         return slot

@@ -70,9 +70,9 @@ package struct AmendEvent: Hashable, Sendable {
 
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added(1, "sellers_only_types", &sellersTypes, since: .eleventh)
-        try visitor.added(2, "public_types", &publicTypes, since: .eleventh, before: .omitted)
+    ) throws(Visitor.Failure) {
+        try visitor.added(1, "sellers_only_types", &sellersTypes, since: .v11)
+        try visitor.added(2, "public_types", &publicTypes, since: .v11, before: .omitted)
     }
 
     /// The same change without the removal of fields that no event has at this level. A client that
@@ -89,7 +89,7 @@ package struct AmendEvent: Hashable, Sendable {
 }
 
 /// Why an event can't be changed in this way.
-package enum EventFault: Hashable, Sendable {
+package enum EventChangeError: Hashable, Sendable {
     /// Another change came first.
     case changedSince
     /// The organizer's revision is from before a restore, or from an unknown history, so it can't
@@ -108,7 +108,7 @@ package enum EventFault: Hashable, Sendable {
     /// The new start isn't before the end, which the change leaves as it is.
     case startAfterEnd
     /// An error in the prices of the ticket type at this index.
-    case pricesOfType(UInt8, PriceFault)
+    case pricesOfType(UInt8, PriceError)
     /// The default ticket type would be for sellers only.
     case defaultTypeForSellers
     /// The sale would go on although the event is about to be cancelled.

@@ -40,13 +40,14 @@ extension EventShard {
         if terms?.status == .ended, changesSale, command.status != .cancelled {
             return .refuse(.eventInvalid(.final(.ended)))
         }
-        if let error = row.cancellationFault(at: now) ?? command.timeFault(in: row, level)
-            ?? command.ticketTypes?.fault(in: view.content.layout) ?? row.content.defaultTypeFault
+        if let error = row.cancellationError(at: now) ?? command.timeError(in: row, level)
+            ?? command.ticketTypes?.firstError(in: view.content.layout)
+            ?? row.content.defaultTypeError
         {
             return .refuse(.eventInvalid(error))
         }
         if command.prices != nil,
-            let error = row.content.prices.fault(in: view.content.layout, by: .seventh)
+            let error = row.content.prices.firstError(in: view.content.layout, by: .v7)
         {
             return .refuse(.pricesInvalid(error))
         }
@@ -62,7 +63,7 @@ extension EventShard {
         // closed its list of early buyers for a draw.
         row.closedLateAt = before.closedLateAt
         if level.storesDateHistory {
-            row.dateHistory = dateHistory(ofEvent: index).noting(row, after: before, at: now)
+            row.dateHistory = dateHistory(ofEvent: index).recording(row, after: before, at: now)
         }
         if level.keepsShowsAfterPauses {
             row.endedPause = endedPause(ofEvent: index, becoming: row, at: now)
@@ -74,23 +75,23 @@ extension EventShard {
         events[index].amend(row)
         digest &+= events[index].contentHash
         digest &+= RowHash.revision(eventNumber: before.number, row.revision)
-        markEvent(index)
+        markEventDirty(index)
         finishChange(ofEvent: index, from: before, at: now)
         if before.content.maxSeatsPerUser != nil {
             // Keep the users' claims, because rebuilding them is slow for an event with many
             // buyers.
-            events[index].findsHolds = true
-        } else if row.content.maxSeatsPerUser != nil, !events[index].findsHolds {
-            findClaims(ofEvent: index)
+            events[index].indexesHoldsByUser = true
+        } else if row.content.maxSeatsPerUser != nil, !events[index].indexesHoldsByUser {
+            rebuildClaims(ofEvent: index)
         }
-        noteSchedule(ofEvent: index)
+        indexScheduledCancellation(ofEvent: index)
         movePayLaterOrders(ofEvent: index, from: before, at: now)
-        if events[index].isCancelled { noteCancellation(ofEvent: index) }
+        if events[index].isCancelled { startWindingUp(ofEvent: index) }
         let hasMoved = level.reportsFormerStarts && row.content.startsAt != before.content.startsAt
         let hasNewEnd = level.reportsEndsAndVenues && row.content.endsAt != before.content.endsAt
         let mark = hasNewEnd ? EventMark.endChanged.rawValue : 0
         let formerStart = hasMoved ? before.content.startsAt.rawValue : 0
-        noteChange(ofEvent: index, numbers: (mark, formerStart), at: now)
+        appendToFeed(ofEvent: index, numbers: (mark, formerStart), at: now)
         return view(ofEvent: index).map { .event($0, .first) } ?? .refused(.notFound(.event))
     }
 }
@@ -161,17 +162,17 @@ extension AmendEvent {
 
     /// Checks the times only if one of them changes, because an event may have been created with
     /// times that break these rules.
-    fileprivate func timeFault(in row: EventRow, _ level: FeatureLevel) -> EventFault? {
+    fileprivate func timeError(in row: EventRow, _ level: FeatureLevel) -> EventChangeError? {
         if row.content.endsTooEarly { return endsAt == nil ? .startAfterEnd : .endBeforeStart }
         guard startsAt != nil || onSaleAt != nil || offSaleAt != nil else { return nil }
-        return row.content.timeFault(endingAt: row.terms?.offSaleAt, level)
+        return row.content.timeError(endingAt: row.terms?.offSaleAt, level)
     }
 }
 
 extension CreateEvent {
     var endsTooEarly: Bool { endsAt.map { $0 <= startsAt } ?? false }
 
-    func timeFault(endingAt end: WallTime?, _ level: FeatureLevel) -> EventFault? {
+    func timeError(endingAt end: WallTime?, _ level: FeatureLevel) -> EventChangeError? {
         if let onSaleAt, let end, onSaleAt >= end { return .saleWithoutTime }
         if let onSaleAt, onSaleAt > lastsUntil { return .saleAfterStart }
         if let end, end > startsAt, !level.keepsTillsOpen { return .offSaleAfterStart }

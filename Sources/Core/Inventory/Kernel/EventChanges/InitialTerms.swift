@@ -11,7 +11,7 @@ package struct InitialTerms: Hashable, Sendable {
 
     mutating func visitFields<Visitor: FieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("paused", &isPaused)
         try visitor.field("listed", &isListed)
         try visitor.field("off_sale_at", &offSaleAt)
@@ -55,13 +55,13 @@ extension CreateEvent {
 
     /// Checks the terms by the same rules as a change. The sale's times are only checked if the
     /// sale has an end.
-    func termsFault(in layout: Layout, _ level: FeatureLevel) -> EventFault? {
+    func termsError(in layout: Layout, _ level: FeatureLevel) -> EventChangeError? {
         if endsTooEarly { return .endBeforeStart }
-        return terms.offSaleAt.flatMap { timeFault(endingAt: $0, level) }
-            ?? ticketTypes.fault(in: layout) ?? defaultTypeFault
+        return terms.offSaleAt.flatMap { timeError(endingAt: $0, level) }
+            ?? ticketTypes.firstError(in: layout) ?? defaultTypeError
     }
 
-    var defaultTypeFault: EventFault? {
+    var defaultTypeError: EventChangeError? {
         sellersTypes?.contains { $0 == ticketTypes.first?.id } == true
             ? .defaultTypeForSellers : nil
     }

@@ -20,7 +20,7 @@ extension ScheduledCancellation: FieldValue {
     package static var blank: Self { ScheduledCancellation(at: .zero, resumesSale: false) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("cancel_at", &at)
         try visitor.field("resumes_sale", &resumesSale)
     }
@@ -56,7 +56,7 @@ extension EventRow {
     }
 
     /// Why the event can't have its scheduled cancellation after a change.
-    func cancellationFault(at now: WallTime) -> EventFault? {
+    func cancellationError(at now: WallTime) -> EventChangeError? {
         guard let scheduledCancellation else { return nil }
         if terms?.status == .onSale { return .cancellationScheduled }
         return scheduledCancellation.at <= now ? .cancellationInThePast : nil
@@ -65,7 +65,7 @@ extension EventRow {
 
 extension EventShard {
     /// Keeps `eventsToCancel` up to date. Called when the event is loaded or changed.
-    mutating func noteSchedule(ofEvent index: EventIndex) {
+    mutating func indexScheduledCancellation(ofEvent index: EventIndex) {
         _ =
             events[index].row.scheduledCancellation == nil
             ? eventsToCancel.remove(index) : eventsToCancel.insert(index)
@@ -88,7 +88,7 @@ extension EventShard {
         var change = AmendEvent(event: events[next.event].row.content.event)
         change.status = .cancelled
         endSchedule(ofEvent: next.event, as: .cancelled, at: now)
-        noteScheduled(change, at: now)
+        didApplyScheduled(change, at: now)
     }
 
     /// - Parameter status: nil to leave the event paused or ended.

@@ -21,7 +21,7 @@ extension TicketType: FieldValue {
     package static var blank: Self { TicketType(id: "", name: "") }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("id", &id)
         try visitor.field("name", &name)
         try visitor.field("prices", &prices)
@@ -30,9 +30,9 @@ extension TicketType: FieldValue {
 
 extension [TicketType] {
     /// The first price that applies to no seat, or is invalid otherwise.
-    func fault(in layout: Layout) -> EventFault? {
+    func firstError(in layout: Layout) -> EventChangeError? {
         for (index, type) in enumerated() {
-            if let error = type.prices.fault(in: layout, by: .ninth, mayBePartial: true) {
+            if let error = type.prices.firstError(in: layout, by: .v9, mayBePartial: true) {
                 return .pricesOfType(UInt8(clamping: index), error)
             }
         }
@@ -54,7 +54,7 @@ extension FormerTypes: FieldValue {
     package static var blank: Self { Self() }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("last_hold_no", &lastHold)
         try visitor.field("ticket_types", &types)
     }

@@ -17,27 +17,27 @@ struct Cancellation: Sendable {
 extension EventShard {
     /// Starts the searches for the event's holds and orders, or starts them again from the
     /// beginning.
-    mutating func noteCancellation(ofEvent index: EventIndex) {
-        let position = place(ofCancellation: index, from: 0)
+    mutating func startWindingUp(ofEvent index: EventIndex) {
+        let position = indexOrInsert(ofCancellation: index, from: 0)
         cancellations[position].seats.goBack(to: 0)
         cancellations[position].orders.goBack(to: 0)
     }
 
     /// Finds the cancelled events and the scheduled cancellations, once all rows are loaded.
-    mutating func noteCancellations() {
-        for index in events.places {
-            noteSchedule(ofEvent: index)
-            if events[index].isCancelled { noteCancellation(ofEvent: index) }
+    mutating func rebuildCancellations() {
+        for index in events.presentIndices {
+            indexScheduledCancellation(ofEvent: index)
+            if events[index].isCancelled { startWindingUp(ofEvent: index) }
         }
         _ = hasCancellations()
     }
 
     /// Called when a payment has ended and its hold is held or booked. If the event is cancelled,
     /// this hold must be wound up, too, and the searches may already have passed it.
-    mutating func noteReturn(ofHold slot: HoldSlot) {
+    mutating func revisitIfEventCancelled(ofHold slot: HoldSlot) {
         let event = holds[slot].row.eventIndex
         guard events[event].isCancelled else { return }
-        let position = place(ofCancellation: event, from: .max)
+        let position = indexOrInsert(ofCancellation: event, from: .max)
         if let seat = holds[slot].row.seats.min() {
             cancellations[position].seats.goBack(to: Int(seat.rawValue))
         }
@@ -47,7 +47,7 @@ extension EventShard {
         }
     }
 
-    private mutating func place(ofCancellation event: EventIndex, from start: Int) -> Int {
+    private mutating func indexOrInsert(ofCancellation event: EventIndex, from start: Int) -> Int {
         let position = cancellations.partitionIndex { $0.event >= event }
         if position == cancellations.count || cancellations[position].event != event {
             let search = ResumedSearch(from: start)

@@ -26,7 +26,7 @@ extension EventShard {
             guard exchange.changesHands || row.holder.hasSameUTF8(as: command.user) else {
                 throw .optionRefused(.seatsOfAnother)
             }
-            terms.formerHolder = ownership(of: row)
+            terms.formerHolder = ownershipDigest(of: row)
         }
         terms.exchangedOrder = row.number
         terms.exchangedSeats = exchange.seats
@@ -72,7 +72,7 @@ extension EventShard {
             orders.contains(order) && orders[order].row.status == .confirmed
             && terms.exchangedSeats.allSatisfy(orders[order].row.seats.contains)
             && !orders[order].row.hasPledged(anyOf: terms.exchangedSeats)
-            && hold.formerHolder.map { $0 == ownership(of: orders[order].row) } ?? true
+            && hold.formerHolder.map { $0 == ownershipDigest(of: orders[order].row) } ?? true
         plant(.exchangedTwice) { hasSeats = true }
         return hasSeats
     }
@@ -155,12 +155,12 @@ extension EventShard {
         updateOrder(order) { $0.changeTerms { $0.credits = credits } }
         for seat in holds[slot].row.seats where terms.exchangedSeats.contains(seat) {
             setSeat(seat, ofEvent: event, to: .booked, claim: slot)
-            noteKept(seat, from: former, to: order)
+            didKeep(seat, from: former, to: order)
         }
         takeSeats(
             terms.exchangedSeats, worth: oldWorth, fromOrder: former, for: .exchanged(order),
             at: now)
-        noteExchange(of: terms.exchangedSeats, ofOrder: former, for: order, at: now)
+        didExchange(of: terms.exchangedSeats, ofOrder: former, for: order, at: now)
     }
 
     /// Removes seats from an order. An order that loses its last seat is cancelled.
@@ -187,7 +187,7 @@ extension EventShard {
             }
         }
         let isOver = orders[index].row.status == .cancelled
-        note(
+        appendToFeed(
             isOver ? .orderCancelled : .orderChanged, ofOrder: index,
             subject: level.retainsOrderHistory ? mark.subject : 0, at: now)
     }
@@ -219,7 +219,7 @@ extension SeatExchange: FieldValue {
     package static var blank: Self { SeatExchange(order: .blank, seats: []) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("exchanged_order_id", &order)
         try visitor.seats("exchanged_seat_ids", &seats)
     }

@@ -31,7 +31,7 @@ extension EventShard {
             else {
                 return .answer(.order(view(ofOrder: index), .replayed))
             }
-            if level.managesPayLaterOrders, laterPayment(ofOrder: index) != nil {
+            if level.managesPayLaterOrders, payLaterPayment(ofOrder: index) != nil {
                 return .perform(index)
             }
             // The annotations are sent to the provider, and must be the same in every attempt.
@@ -74,12 +74,12 @@ extension EventShard {
             hold: row.holdNumber, of: orders[index].row.holder, eventNumber: row.eventNumber,
             with: change)
         if row.status == .pending {
-            note(.orderReserved, ofOrder: index, at: now)
+            appendToFeed(.orderReserved, ofOrder: index, at: now)
         } else if let new = change?.holder?.email, email?.hasSameUTF8(as: new) != true {
-            noteNewAddress(ofOrder: index)
-            noteNewTickets(ofOrder: index, at: now)
+            didChangeAddress(ofOrder: index)
+            appendTicketChangeToFeed(ofOrder: index, at: now)
         } else {
-            note(.orderChanged, ofOrder: index, at: now)
+            appendToFeed(.orderChanged, ofOrder: index, at: now)
         }
         advanceRevisions()
         return .order(view(ofOrder: index), .first)
@@ -98,17 +98,17 @@ extension EventShard {
 
     private mutating func handOver(_ index: OrderIndex, to holder: String, at now: WallTime) {
         ordersByUser.remove(index, for: KeyHash.of(.user, orders[index].row.holder))
-        let moment = PastMoment(.handedOver(orders[index].row.holder), at: now)
+        let moment = OrderHistoryEntry(.handedOver(orders[index].row.holder), at: now)
         let history = level.retainsOrderHistory ? [moment] : []
         updateOrder(index) { row in
             let isBuyer = row.user.hasSameUTF8(as: holder)
             row.changeTerms { terms in
                 terms.holder = isBuyer ? nil : holder
-                terms.past += history
+                terms.history += history
             }
         }
         indexByHolder(order: index)
-        noteHandover(of: orders[index].row)
+        didHandOver(of: orders[index].row)
         endImpossibleExchanges(ofOrder: index, at: now)
     }
 }

@@ -15,7 +15,7 @@ extension Annotations {
     /// Sixteen bits of the digest of each field, from the highest bits down: the reference, the
     /// metadata, the name and the email address. They show which field has changed, but are too few
     /// to confirm a guessed name.
-    var marks: UInt64 {
+    var fingerprints: UInt64 {
         [
             reference.fieldsDigest, metadata.fieldsDigest, (holder?.name).fieldsDigest,
             (holder?.email).fieldsDigest,
@@ -26,7 +26,7 @@ extension Annotations {
     /// - Parameter copied: the source's `fingerprints` when these annotations were copied.
     fileprivate func corrections(in source: Annotations, since copied: UInt64) -> Annotations? {
         // A field's bits are zero if it is still as it was copied.
-        let (ownChanges, sourceChanges) = (marks ^ copied, source.marks ^ copied)
+        let (ownChanges, sourceChanges) = (fingerprints ^ copied, source.fingerprints ^ copied)
         // For each field, in the order of `fingerprints`: whether only the source has changed it.
         let follows = [48, 32, 16, 0].map {
             ownChanges >> $0 & 0xFFFF == 0 && sourceChanges >> $0 & 0xFFFF != 0
@@ -59,15 +59,15 @@ extension EventShard {
         let source =
             orders.contains(former)
             ? annotations(inheritedFrom: orders[former].row, by: hold.user) : inherited
-        guard let source, source.marks != marks else { return }
+        guard let source, source.fingerprints != marks else { return }
         annotate(hold, with: terms.annotations.corrections(in: source, since: marks))
-        updateTerms(ofHold: hold.number) { $0.inheritedMarks = source.marks }
+        updateTerms(ofHold: hold.number) { $0.inheritedMarks = source.fingerprints }
     }
 
     /// The hold that the command pays for.
     fileprivate func hold(paidBy command: ShardCommand) -> HoldSlot? {
-        if case .beginPayment(let payment) = command { return holdPlace(payment.hold) }
-        if case .bookPaid(let payment) = command { return holdPlace(payment.hold) }
+        if case .beginPayment(let payment) = command { return findHold(payment.hold) }
+        if case .bookPaid(let payment) = command { return findHold(payment.hold) }
         if Mutant.reportLacksCorrection.isPlanted { return nil }
         var id: PaymentID?
         if case .settlePayment(let report) = command, report.isPaid { id = report.payment }
@@ -86,7 +86,7 @@ extension Inventory {
     package func inheritance(of command: Command, after changes: @autoclosure () -> [Command])
         -> Annotations?
     {
-        guard case .shard(let id, let command) = command.unsigned else { return nil }
+        guard case .shard(let id, let command) = command.unattributed else { return nil }
         let move = read(id) { shard -> (user: String, order: OrderID)? in
             guard !shard.holdTerms.isEmpty, let slot = shard.hold(paidBy: command) else {
                 return nil
@@ -99,7 +99,7 @@ extension Inventory {
         guard let move, let (shardNumber, index) = locate(move.order) else { return nil }
         let former = eventShards[shardNumber].orders[index].row
         var all = eventShards[shardNumber].annotations(inheritedFrom: former, by: move.user)
-        for case .shard(former.id.shard, let change) in changes().map(\.unsigned) {
+        for case .shard(former.id.shard, let change) in changes().map(\.unattributed) {
             // An order with pledged seats can't be handed over.
             if case .giveOrder(let change) = change, change.order == former.id,
                 change.user?.hasSameUTF8(as: former.holder) != false
@@ -123,15 +123,15 @@ extension Command {
     /// to take it into account.
     @inline(__always) package var changesInheritance: Bool {
         if case .shard(_, .hold) = self { return false }
-        if case .shard(_, .giveOrder) = unsigned { return true }
-        if case .shard(_, .erasePersonalData) = unsigned { return true }
+        if case .shard(_, .giveOrder) = unattributed { return true }
+        if case .shard(_, .erasePersonalData) = unattributed { return true }
         return false
     }
 
     /// No rule can see an order of another event. So the leader adds that order's annotations to
     /// each command that pays for the exchange.
     package func inheriting(_ annotations: Annotations?) -> Command {
-        guard case .shard(let shard, var command) = unsigned else { return self }
+        guard case .shard(let shard, var command) = unattributed else { return self }
         if case .beginPayment(var payment) = command {
             payment.inherited = annotations
             command = .beginPayment(payment)
@@ -145,7 +145,7 @@ extension Command {
             report.inherited = annotations
             command = .observePayment(report)
         }
-        guard case .signed(let key, _, _) = self else { return .shard(shard, command) }
-        return .signed(by: key, shard, command)
+        guard case .attributed(let key, _, _) = self else { return .shard(shard, command) }
+        return .attributed(by: key, shard, command)
     }
 }

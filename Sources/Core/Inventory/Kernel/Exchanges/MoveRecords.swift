@@ -17,7 +17,7 @@ package struct RemoteID<Kind: ResourceKind>: Hashable, Sendable, FieldValue {
     }
     package mutating func visit<Visitor: FieldVisitor>(
         _ name: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         var text = id.text
         try visitor.text(name, &text)
         let found = ResourceID<Kind>(text)
@@ -56,7 +56,7 @@ extension MoveSource: FieldValue {
     }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("exchanged_order_id", &order)
         var numbers = seats.map(\.rawValue)
         try visitor.field("exchanged_seat_nos", &numbers)
@@ -73,9 +73,9 @@ package struct Move: Hashable, Sendable {
     package var hold: RemoteID<HoldKind>
     package var seats: [SeatIndex]
     /// The digest of the hold's user.
-    package var taker: UInt128
+    package var newHolder: UInt128
     /// The key that sent the hold's commit. Nil if a buyer did.
-    var signer: String?
+    var requestingKey: String?
     /// The hold's order. Nil while the seats are only pledged.
     package var successor: RemoteID<OrderKind>?
     package var movedAt: WallTime?
@@ -88,14 +88,14 @@ package struct Move: Hashable, Sendable {
 }
 
 extension Move: FieldValue {
-    package static var blank: Self { Move(hold: .blank, seats: [], taker: 0) }
+    package static var blank: Self { Move(hold: .blank, seats: [], newHolder: 0) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("hold_id", &hold)
         try visitor.seats("seats", &seats)
-        try visitor.field("user", &taker)
-        try visitor.field("key", &signer)
+        try visitor.field("user", &newHolder)
+        try visitor.field("key", &requestingKey)
         try visitor.field("moved_to", &successor)
         try visitor.field("moved_at", &movedAt)
         try visitor.field("funds", &funds)
@@ -120,7 +120,7 @@ extension LatePayment: FieldValue {
     package static var blank: Self { LatePayment(hold: .blank, payment: .blank, reference: "") }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("late_hold_id", &hold)
         try visitor.field("payment_id", &payment)
         try visitor.field("reference", &reference)
@@ -137,7 +137,7 @@ struct PassedRefund: Hashable, Sendable {
 
 extension PassedRefund: FieldValue {
     static var blank: Self { PassedRefund(hold: .blank, number: 0, refunds: []) }
-    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Fault) {
+    mutating func visit<V: FieldVisitor>(_: StaticString, _ visitor: inout V) throws(V.Failure) {
         try visitor.field("hold_id", &hold)
         try visitor.field("refund_no", &number)
         try visitor.field("made_by", &refunds)
@@ -148,7 +148,7 @@ extension OrderCredit: FieldValue {
     package static var blank: Self { OrderCredit(paymentNumber: 0, amount: 0) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("payment_no", &paymentNumber)
         try visitor.field("amount", &amount)
     }
@@ -190,8 +190,8 @@ package struct MoveStep: Hashable, Sendable {
 
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added(1, "bounced", &hasBounced, since: .twelfth)
+    ) throws(Visitor.Failure) {
+        try visitor.added(1, "bounced", &hasBounced, since: .v12)
     }
 }
 

@@ -20,7 +20,7 @@ extension EventShard {
         // A bounce must also reach the orders of a forgotten event, which `orderIndex` hides.
         guard
             let index = step.hasBounced == true
-                ? self.place(of: step.order) : orderIndex(step.order)
+                ? self.rawIndex(of: step.order) : orderIndex(step.order)
         else { return .refuse(.notFound(.order)) }
         let row = orders[index].row
         let moveIndex = row.moves.firstIndex { $0.hold.id == step.hold }
@@ -33,7 +33,7 @@ extension EventShard {
                 && orderIndex(ofPayment: refunds[refund].row.paymentIndex) == index
             return wasConfirmed ? .perform((index, 0)) : .answer(.done)
         case (.pledge(let seats, let holder, _), nil):
-            guard canMove(seats, ofOrder: index), holder == ownership(of: row) else {
+            guard canMove(seats, ofOrder: index), holder == ownershipDigest(of: row) else {
                 return .refuse(.holdReleased)
             }
             if row.hasPledged(anyOf: seats) { return .refuse(.optionRefused(.seatsPledged)) }
@@ -64,7 +64,8 @@ extension EventShard {
         switch step.action {
         case .pledge(let seats, _, let taker):
             let move = Move(
-                hold: RemoteID(step.hold), seats: seats, taker: taker, signer: signer)
+                hold: RemoteID(step.hold), seats: seats, newHolder: taker,
+                requestingKey: requestingKey)
             updateMoves(ofOrder: plan.order) { $0.append(move) }
             if let late = step.latePayment {
                 updateOrder(plan.order) { $0.changeTerms { $0.latePayments.append(late) } }
@@ -105,7 +106,7 @@ extension EventShard {
             moves.insert(move, at: finished)
         }
         takeSeats(seats, worth: oldWorth, fromOrder: index, for: .moved(finished), at: now)
-        noteMove(orders[index].row.moves[finished], ofOrder: index, at: now)
+        didFinishMove(orders[index].row.moves[finished], ofOrder: index, at: now)
         endImpossibleExchanges(ofOrder: index, at: now)
     }
 
@@ -137,16 +138,16 @@ extension EventShard {
                 terms.latePayments.removeAll { !pledged.contains($0.hold) }
             }
         }
-        notePledges(ofOrder: index)
+        indexPledges(ofOrder: index)
         // A cancelled event skips orders with pledged seats when it cancels its orders, so that
         // search must begin again.
         let event = orders[index].row.eventIndex
-        if events[event].isCancelled { noteCancellation(ofEvent: event) }
+        if events[event].isCancelled { startWindingUp(ofEvent: event) }
     }
 
     /// Keeps `pledgedOrders` up to date. It also counts the order as awaited, so that its event
     /// isn't archived or purged while seats are pledged.
-    mutating func notePledges(ofOrder index: OrderIndex) {
+    mutating func indexPledges(ofOrder index: OrderIndex) {
         let row = orders[index].row
         events[row.eventIndex].awaitedCount +=
             row.hasPledge ? pledgedOrders.insert(index) : pledgedOrders.remove(index)

@@ -45,7 +45,7 @@ extension Inventory {
             worth: eventShards[shardNumber].price(
                 of: exchange.seats, ofHold: row.holdNumber, event: row.eventIndex),
             holder: row.holder)
-        source.holder = eventShards[shardNumber].ownership(of: row)
+        source.holder = eventShards[shardNumber].ownershipDigest(of: row)
         source.seller = eventShards[shardNumber].onlySeller(ofOrder: index)
         return (source, eventShards[shardNumber].annotations(inheritedFrom: row, by: hold.user))
     }
@@ -63,14 +63,14 @@ extension Inventory {
     private func hasHold(of user: String, key: String, at id: EventID) -> Bool {
         guard let (shardNumber, event) = locate(id) else { return false }
         let hash = KeyHash.of(.hold, eventNumber: event.number, user, key)
-        return eventShards[shardNumber].holds.place(ofKey: hash) != nil
+        return eventShards[shardNumber].holds.slot(ofKey: hash) != nil
     }
 
     /// The step that pledges the old seats, which must come before the hold is paid for. Nil if the
     /// hold isn't a move, or is no longer held.
     package func pledge(for id: HoldID) -> MoveStep? {
         read(id.shard) { shard in
-            guard !shard.holdTerms.isEmpty, let slot = shard.holdPlace(id) else { return nil }
+            guard !shard.holdTerms.isEmpty, let slot = shard.findHold(id) else { return nil }
             let hold = shard.holds.row(at: slot)
             return hold.status == .held ? shard.pledge(for: hold) : nil
         }
@@ -81,8 +81,10 @@ extension Inventory {
     package mutating func pledge(forLate id: PaymentID, reference: String, by level: FeatureLevel)
         -> MoveStep?
     {
-        guard level.pledgesForLatePayments, let shardNumber = place(id.shard) else { return nil }
-        return eventShards[shardNumber].ask(by: level) { shard in
+        guard level.pledgesForLatePayments, let shardNumber = shardNumber(id.shard) else {
+            return nil
+        }
+        return eventShards[shardNumber].withLevel(level) { shard in
             guard let index = shard.paymentIndex(id),
                 let slot = shard.orders[shard.orderIndex(ofPayment: index)].holdSlot,
                 !shard.holds[slot].row.status.isLive,
@@ -100,7 +102,7 @@ extension Inventory {
 
     /// The step that ends one of the order's pledges. Nil while their holds can still be paid for.
     package func settlement(ofPledgeOf id: OrderID) -> Command? {
-        guard let shardNumber = place(id.shard),
+        guard let shardNumber = shardNumber(id.shard),
             !eventShards[shardNumber].pledgedOrders.numbers.isEmpty,
             let index = eventShards[shardNumber].orderIndex(id)
         else { return nil }
@@ -112,7 +114,7 @@ extension Inventory {
             {
                 return .shard(hold.shard, .observePayment(report))
             }
-            let action = self.place(hold.shard).map { eventShards[$0].end(ofMoveTo: hold) }
+            let action = self.shardNumber(hold.shard).map { eventShards[$0].end(ofMoveTo: hold) }
             if let action = action ?? .release {
                 return MoveStep(order: id, hold: hold, action).command
             }
@@ -126,7 +128,7 @@ extension Inventory {
         let payer = eventShards[shardNumber].orderIndex(ofPayment: refund.paymentIndex)
         let order = eventShards[shardNumber].orders[payer].row
         guard let source = eventShards[shardNumber].moveSource(ofHold: order.holdNumber)?.order.id,
-            let other = self.place(source.shard)
+            let other = self.shardNumber(source.shard)
         else { return nil }
         if let settlement = settlement(ofPledgeOf: source) { return settlement }
         var step = MoveStep(
@@ -147,7 +149,7 @@ extension Inventory {
         var wasPassedOn = others != nil || refund.wait == .payout
         plant(.forgottenRefundFails) { wasPassedOn = false }
         var report = ObserveRefund(refund: refund.id, reference: "")
-        if case .refused = outcome, !wasPassedOn { report.word = .failed }
+        if case .refused = outcome, !wasPassedOn { report.status = .failed }
         return .shard(refund.id.shard, .observeRefund(report))
     }
 
@@ -157,8 +159,8 @@ extension Inventory {
     private func step(forBounced index: RefundIndex, in shardNumber: Int) -> Command? {
         if Mutant.bounceNotPassedBack.isPlanted { return nil }
         guard appliedLevel.keepsCreditors,
-            let (move, refund) = eventShards[shardNumber].request(behind: index),
-            let order = move.successor?.id, let other = self.place(order.shard)
+            let (move, refund) = eventShards[shardNumber].originalRequest(behind: index),
+            let order = move.successor?.id, let other = self.shardNumber(order.shard)
         else { return nil }
         var step = MoveStep(
             order: order, hold: move.hold.id, .refund(number: refund.number, amount: 0))
@@ -182,7 +184,7 @@ extension Inventory {
                     }
                     // The old order may be cold, so its event is unknown, and the purge waits. A
                     // cold order has no due refund, so that wait is short.
-                    guard let order = eventShards[shardNumber].place(of: source.id) else {
+                    guard let order = eventShards[shardNumber].rawIndex(of: source.id) else {
                         return true
                     }
                     return eventShards[shardNumber].orders[order].row.eventIndex == event
@@ -196,7 +198,7 @@ extension Inventory {
     package func moveStep(afterLoadingFor command: Command) -> Command? {
         guard case .shard(_, .moveStep(let waiting)) = command,
             waiting.hasBounced == nil, case .refund(let number, _) = waiting.action,
-            let shardNumber = place(waiting.hold.shard),
+            let shardNumber = shardNumber(waiting.hold.shard),
             eventShards[shardNumber].refundsToPassOn.numbers.contains(RefundIndex(number: number))
         else { return nil }
         return step(forRefund: RefundIndex(number: number), in: shardNumber)
@@ -208,7 +210,7 @@ extension Inventory {
         if let source = order.terms?.move, let step = settlement(ofPledgeOf: source.order) {
             return step
         }
-        guard let shardNumber = place(order.id.shard),
+        guard let shardNumber = shardNumber(order.id.shard),
             !eventShards[shardNumber].refundsToPassOn.numbers.isEmpty,
             let index = eventShards[shardNumber].orderIndex(order.id),
             let first = eventShards[shardNumber].lineage(ofOrder: index).last
@@ -299,7 +301,7 @@ extension EventShard {
 
     /// How the move to this hold has ended. Nil if the hold can still be paid for.
     fileprivate func end(ofMoveTo id: HoldID) -> MoveStep.Action? {
-        let hold = holds.place(ofID: id).map { holds.row(at: $0) }
+        let hold = holds.slot(ofID: id).map { holds.row(at: $0) }
         let order = hold?.orderIndex ?? self.order(ofArchivedHold: id)
         guard let order, orders[order].row.confirmedAt != nil else {
             return hold?.status.isLive == true ? nil : .release

@@ -32,15 +32,16 @@ extension Inventory {
     /// Marks the old order of an exchange as somebody else's, so that buyers don't see its id. That
     /// is done if its holder isn't `own`, and always after a reissue, whose purpose is to separate
     /// the two orders.
-    func hideFormerOrder(in terms: inout HoldTermsView?, from own: @autoclosure () -> HolderMarks?)
-    {
+    func hideFormerOrder(
+        in terms: inout HoldTermsView?, from own: @autoclosure () -> HolderIdentity?
+    ) {
         guard let former = terms?.exchange?.order ?? terms?.move?.order else { return }
         let isHidden = terms?.isReissue == true || own().map { $0 != holder(of: former) } ?? true
         terms?.exchange?.changesHands = isHidden
         terms?.move?.changesHands = isHidden
     }
 
-    private func holder(of id: OrderID) -> HolderMarks? {
+    private func holder(of id: OrderID) -> HolderIdentity? {
         read(id.shard) { shard in
             shard.orderIndex(id).flatMap { index in
                 let row = shard.orders[index].row
@@ -80,12 +81,12 @@ extension Inventory {
 /// Who has an order: the user's id, the name and the email address, in a form that can be compared.
 /// A buyer's link only leads to orders with the same identity. The user alone isn't enough, because
 /// staff also hand tickets on by changing only a name or an address.
-typealias HolderMarks = [[UInt8]]
+typealias HolderIdentity = [[UInt8]]
 
 extension EventShard {
     /// The identity of the person who has the hold or its order. Nil if an erasure has made it
     /// impossible to tell.
-    func holder(ofHold number: UInt64, user: String) -> HolderMarks? {
+    func holder(ofHold number: UInt64, user: String) -> HolderIdentity? {
         let named = annotations(ofHold: number).holder
         if named?.namesSomebody != true, holdTerms[forRules: number]?.isHolderErased == true {
             return nil
@@ -107,7 +108,7 @@ extension EventShard {
 
     /// The order of another event from which the order's seats, or those before them, have moved.
     func moveSource(behind id: OrderID) -> OrderID? {
-        place(of: id).flatMap { lineage(ofOrder: $0).last }
+        rawIndex(of: id).flatMap { lineage(ofOrder: $0).last }
             .flatMap { moveSource(ofHold: orders[$0].row.holdNumber)?.order.id }
     }
 }

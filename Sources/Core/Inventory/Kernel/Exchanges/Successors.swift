@@ -19,7 +19,7 @@ extension EventShard {
     /// Records the order as a successor of the order whose seats it replaces. Called when the order
     /// is confirmed or loaded. The times of confirmation are compared, because orders are loaded in
     /// the order of their creation, which may be different.
-    mutating func noteSuccessor(_ index: OrderIndex) {
+    mutating func indexSuccessor(_ index: OrderIndex) {
         let row = orders[index].row
         guard let time = row.confirmedAt, let former = formerOrder(ofHold: row.holdNumber),
             orders.contains(former)
@@ -77,7 +77,7 @@ extension EventShard {
             }
             return Successor(
                 order: order.id,
-                changesHands: moves[moveIndex].taker
+                changesHands: moves[moveIndex].newHolder
                     != KeyDigest.of(.holder, orders[index].row.holder))
         }
     }

@@ -11,13 +11,13 @@ struct ChangeFeed: Sendable {
     /// The entry whose changes are being recorded. Nil while none are kept.
     var openEntry: LogIndex?
 
-    var count: Int { changes.places.count }
+    var count: Int { changes.offsets.count }
 
     mutating func append(_ change: KeptChange) { changes.append(change) }
 
     /// The number of the entry's next change.
     func nextStep(in index: LogIndex) -> UInt32 {
-        guard let last = changes.places.last.map(changes.head), last.index == index else {
+        guard let last = changes.offsets.last.map(changes.head), last.index == index else {
             return 0
         }
         return last.step + 1
@@ -25,7 +25,9 @@ struct ChangeFeed: Sendable {
 
     /// When the oldest change must be forgotten.
     func nextDue(for command: ExpireDue) -> WallTime? {
-        guard let window = command.feedSeconds, let first = changes.places.first else { return nil }
+        guard let window = command.feedSeconds, let first = changes.offsets.first else {
+            return nil
+        }
         if count > Self.countMax { return .zero }
         return changes.head(at: first).at + .seconds(Int64(window))
     }
@@ -33,9 +35,9 @@ struct ChangeFeed: Sendable {
     /// Removes and returns the changes of the oldest entry, if they are due.
     mutating func removeOldest(for command: ExpireDue, at now: WallTime) -> [KeptChange] {
         guard let due = nextDue(for: command), due <= now else { return [] }
-        let index = changes.head(at: changes.places.lowerBound).index
+        let index = changes.head(at: changes.offsets.lowerBound).index
         var removed: [KeptChange] = []
-        while let first = changes.places.first, changes.head(at: first).index == index {
+        while let first = changes.offsets.first, changes.head(at: first).index == index {
             removed.append(changes[first])
             changes.removeFirst()
         }
@@ -43,8 +45,8 @@ struct ChangeFeed: Sendable {
     }
 
     /// The index of the first change at or after this step of an entry.
-    func place(of index: LogIndex, _ step: UInt32) -> Int {
-        changes.places.partitionIndex {
+    func firstOffset(of index: LogIndex, _ step: UInt32) -> Int {
+        changes.offsets.partitionIndex {
             let head = changes.head(at: $0)
             return (head.index, head.step) >= (index, step)
         }
@@ -52,7 +54,7 @@ struct ChangeFeed: Sendable {
 
     /// The position in the whole feed of a change in this shard. Nil after the last change.
     func position(_ offset: Int, in shard: Int) -> FeedPosition? {
-        guard offset < changes.places.upperBound else { return nil }
+        guard offset < changes.offsets.upperBound else { return nil }
         let head = changes.head(at: offset)
         return FeedPosition(index: head.index, shard: ShardID(UInt8(shard)), step: head.step)
     }
@@ -61,12 +63,12 @@ struct ChangeFeed: Sendable {
 extension EventShard {
     /// Records a change of an order, with the order's current state.
     /// - Parameter subject: the number of the payment or refund that the change is about.
-    mutating func note(
+    mutating func appendToFeed(
         _ kind: FeedKind, ofOrder order: OrderIndex, subject: UInt64 = 0, at now: WallTime
     ) {
         guard let index = feed.openEntry else { return }
         let row = orders[order].row
-        tell(
+        storeFeedRow(
             FeedRow(
                 index: index, step: feed.nextStep(in: index), at: now, kind: kind,
                 orderNumber: row.number, subjectNumber: subject, status: row.status,
@@ -77,12 +79,12 @@ extension EventShard {
 
     /// Records a change of an event.
     /// - Parameter numbers: the row's `amount` and `refunded`.
-    mutating func noteChange(
+    mutating func appendToFeed(
         ofEvent event: EventIndex, _ kind: FeedKind = .eventChanged, seats: [SeatIndex] = [],
         numbers: (Int64, Int64) = (0, 0), at now: WallTime
     ) {
         guard let index = feed.openEntry else { return }
-        tell(
+        storeFeedRow(
             FeedRow(
                 index: index, step: feed.nextStep(in: index), at: now, kind: kind,
                 orderNumber: 0, subjectNumber: UInt64(event.number), status: .pending, seats: seats,
@@ -91,25 +93,25 @@ extension EventShard {
 
     /// Records that the order's tickets have changed, because it has lost seats or has another
     /// email address.
-    mutating func noteNewTickets(ofOrder index: OrderIndex, at now: WallTime) {
+    mutating func appendTicketChangeToFeed(ofOrder index: OrderIndex, at now: WallTime) {
         let mark = level.marksChangedTickets ? ExchangeMark.ticketsChanged : 0
-        note(.orderChanged, ofOrder: index, subject: mark, at: now)
+        appendToFeed(.orderChanged, ofOrder: index, subject: mark, at: now)
     }
 
-    private mutating func tell(_ change: FeedRow) {
-        keep(change)
+    private mutating func storeFeedRow(_ change: FeedRow) {
+        loadFeedRow(change)
         digest &+= RowHash.feed(change)
         journal.changes.feed.append(change)
     }
 
     /// Adds a change to the feed in memory, without changing the digest or the journal.
     /// - Parameter eventOfColdOrder: the number of the order's event, if the order isn't in memory.
-    mutating func keep(_ row: FeedRow, pastEvent: UInt32 = 0) {
+    mutating func loadFeedRow(_ row: FeedRow, eventOfColdOrder: UInt32 = 0) {
         let order = OrderIndex(number: row.orderNumber)
         let event =
             row.kind.isOfEvent
             ? UInt32(clamping: row.subjectNumber)
-            : orders.contains(order) ? orders[order].row.eventNumber : pastEvent
+            : orders.contains(order) ? orders[order].row.eventNumber : eventOfColdOrder
         feed.append((row, event))
         countFeedReferences((row, event), 1)
     }

@@ -17,7 +17,7 @@ extension Inventory {
             shardNumber, kept, at in
             // The feed no longer shows orders that were purged.
             guard var change = eventShards[shardNumber].view(of: kept.row, at: at) else { return 0 }
-            change.event = change.event.map(withPlace)
+            change.event = change.event.map(withVenueLocation)
             change.order = change.order.map(withLinks)
             if change.refund != nil {
                 let refund = RefundIndex(number: kept.row.subjectNumber)
@@ -44,7 +44,7 @@ extension Inventory {
         var next = eventShards.indices.map { shardNumber in
             let (index, step) =
                 position.map { $0.next(in: eventShards[shardNumber].id) } ?? (.zero, 0)
-            return eventShards[shardNumber].feed.place(of: index, step)
+            return eventShards[shardNumber].feed.firstOffset(of: index, step)
         }
         var heads = eventShards.indices.map { eventShards[$0].feed.position(next[$0], in: $0) }
         let start = position ?? heads.lazy.compactMap(\.self).min()
@@ -56,7 +56,7 @@ extension Inventory {
         }
         var last: FeedPosition?
         var (count, weight) = (0, 0)
-        while count < limit, weight < Self.partsShownMax, let position = nextPosition() {
+        while count < limit, weight < Self.responseItemsMax, let position = nextPosition() {
             let shardNumber = Int(position.shard.rawValue)
             let change: KeptChange
             if derived.first?.position == position {
@@ -83,7 +83,7 @@ extension Inventory {
         // event. Otherwise each poll would search for that venue's events again.
         let amended = FeedPosition.end(of: system.lastAmendedIndex)
         if following == nil, let reached = last ?? position, reached < amended { last = amended }
-        return (last, weight >= Self.partsShownMax)
+        return (last, weight >= Self.responseItemsMax)
     }
 
     /// Skipping a change takes about as long as writing this many seats.

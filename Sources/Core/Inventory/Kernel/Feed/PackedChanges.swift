@@ -18,7 +18,7 @@ struct PackedChanges: Sendable {
 
     private var full = Ring<Piece>()
     private var newest = Piece()
-    private(set) var places = 0..<0
+    private(set) var offsets = 0..<0
 
     mutating func append(_ change: KeptChange) {
         if newest.starts.count == Self.pieceSize {
@@ -29,12 +29,12 @@ struct PackedChanges: Sendable {
         }
         newest.starts.append(UInt32(newest.writer.count))
         newest.writer.change(change)
-        places = places.lowerBound..<places.upperBound + 1
+        offsets = offsets.lowerBound..<offsets.upperBound + 1
     }
 
     mutating func removeFirst() {
-        places.removeFirst()
-        guard places.lowerBound % Self.pieceSize == 0, full.popFirst() == nil else { return }
+        offsets.removeFirst()
+        guard offsets.lowerBound % Self.pieceSize == 0, full.popFirst() == nil else { return }
         newest = Piece()
     }
 
@@ -50,7 +50,7 @@ struct PackedChanges: Sendable {
     private func read<Value>(
         _ offset: Int, _ body: (inout ByteReader) throws(ByteReaderError) -> Value
     ) -> Value {
-        let number = offset / Self.pieceSize - places.lowerBound / Self.pieceSize
+        let number = offset / Self.pieceSize - offsets.lowerBound / Self.pieceSize
         let piece = number < full.count ? full[number] : newest
         let start = Int(piece.starts[offset % Self.pieceSize])
         var reader = ByteReader(piece.writer.bytes, range: start..<piece.writer.count)

@@ -18,7 +18,7 @@ extension VenueAmendment: FieldValue {
     package static var blank: Self { VenueAmendment(index: .zero, at: .zero) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("index", &index.rawValue)
         try visitor.field("at", &at)
     }
@@ -41,7 +41,7 @@ extension Inventory {
 extension EventShard {
     fileprivate func changes(causedBy amendments: [VenueID: VenueAmendment]) -> [DerivedChange] {
         var changes: [DerivedChange] = []
-        for index in events.places {
+        for index in events.presentIndices {
             guard !events[index].isArchived, !events[index].isCancelled,
                 let amendment = amendments[events[index].row.content.venue],
                 events[index].row.createdAt < amendment.at,

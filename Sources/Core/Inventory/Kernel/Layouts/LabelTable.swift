@@ -6,7 +6,7 @@ struct LabelTable: Sendable {
     /// Positions in the row. At most three of four slots are in use.
     private var slots: [UInt32]
     /// For labels whose appearance differs from their spelling.
-    private var looks = LookalikeTable()
+    private var lookalikes = LookalikeTable()
     private static let vacant = UInt32.max
 
     /// An empty table for this many labels. Ranges have none.
@@ -38,7 +38,7 @@ struct LabelTable: Sendable {
         while slots[slot] != Self.vacant { slot = (slot + 1) & (slots.count - 1) }
         slots[slot] = UInt32(position)
         if let appearance = label.appearanceIfDifferent {
-            looks.insert(appearance, at: position, of: labels, slotCount: slots.count)
+            lookalikes.insert(appearance, at: position, of: labels, slotCount: slots.count)
         }
     }
 
@@ -59,7 +59,7 @@ struct LabelTable: Sendable {
     func positions(lookingLike appearance: [UInt8], in labels: [String]) -> [Int] {
         // Labels that are spelled as they look are found by their bytes.
         let exact = appearance.withUnsafeBufferPointer { position(of: $0, in: labels) }
-        return (exact.map { [$0] } ?? []) + looks.positions(of: appearance, in: labels)
+        return (exact.map { [$0] } ?? []) + lookalikes.positions(of: appearance, in: labels)
     }
 
     private func firstSlot(of label: UnsafeBufferPointer<UInt8>) -> Int {
@@ -97,7 +97,7 @@ private struct LookalikeTable: Sendable {
         var alike: [Int] = []
         while slots[slot] != Self.vacant, alike.count < 2 {
             let position = Int(slots[slot] & 0xFFFF_FFFF)
-            if slots[slot] >> 32 == hash >> 32, labels[position].look == appearance {
+            if slots[slot] >> 32 == hash >> 32, labels[position].appearance == appearance {
                 alike.append(position)
             }
             slot = (slot + 1) & (slots.count - 1)

@@ -75,7 +75,7 @@ package final class Layout: Sendable {
     private let sectionStarts: [UInt32]
     /// The first of `rows` in each section, then their count.
     private let sectionRowStarts: [Int]
-    let rows: [RowPlace]
+    let rows: [RowEntry]
     /// The first seat of each of `rows`, in one array, because it is searched.
     private let rowStarts: [UInt32]
     /// The rising hashes of the rows' prefixes, and the row in `rows` that each belongs to.
@@ -97,22 +97,22 @@ package final class Layout: Sendable {
     /// Uses the sections without checking them. For a request's sections, `LayoutError` says
     /// whether they are valid.
     package convenience init(sections: [LayoutSection], hash: UInt128) {
-        var entries: [RowPlace] = []
+        var entries: [RowEntry] = []
         var seat: UInt32 = 0
         for (index, section) in sections.enumerated() {
             for (position, row) in section.rows.enumerated() {
                 entries.append(
-                    RowPlace(
+                    RowEntry(
                         row, at: position, in: section, at: index, start: seat,
                         labels: LabelTable(of: row.seats)))
                 seat += UInt32(row.seats.count)
             }
         }
-        self.init(sections: sections, places: entries, hash: hash)
+        self.init(sections: sections, entries: entries, hash: hash)
     }
 
     /// - Parameter entries: one for each row, in order.
-    init(sections: [LayoutSection], places: [RowPlace], hash: UInt128) {
+    init(sections: [LayoutSection], entries: [RowEntry], hash: UInt128) {
         self.sections = sections
         self.hash = hash
         var starts: [UInt32] = []
@@ -126,29 +126,29 @@ package final class Layout: Sendable {
         sectionStarts = starts + [seat]
         sectionRowStarts = rowCounts
         seatCount = Int(seat)
-        rows = places
-        rowStarts = places.map(\.start)
-        let hashes = places.map { entry in
+        rows = entries
+        rowStarts = entries.map(\.start)
+        let hashes = entries.map { entry in
             entry.prefix.withUnsafeBufferPointer { Self.prefixHash($0, in: hash) }
         }
-        rowsByHash = places.indices.map(UInt32.init).sorted { hashes[Int($0)] < hashes[Int($1)] }
+        rowsByHash = entries.indices.map(UInt32.init).sorted { hashes[Int($0)] < hashes[Int($1)] }
         prefixHashes = rowsByHash.map { hashes[Int($0)] }
         var lengths: Set<Int> = []
-        for entry in places {
+        for entry in entries {
             lengths.insert(entry.prefix.count)
-            if let appearance = entry.look { lengths.insert(appearance.count) }
+            if let appearance = entry.appearance { lengths.insert(appearance.count) }
         }
         prefixLengths = lengths.sorted(by: >)
         rowsByAppearance = Dictionary(
-            grouping: places.indices.filter { places[$0].look != nil },
-            by: { SeatPrefix(bytes: places[$0].look ?? []) })
+            grouping: entries.indices.filter { entries[$0].appearance != nil },
+            by: { SeatPrefix(bytes: entries[$0].appearance ?? []) })
         sectionsByID = Dictionary(
             zip(sections.map { SeatPrefix(bytes: Array($0.id.utf8)) }, sections.indices),
             uniquingKeysWith: { first, _ in first })
         sectionsByAppearance = Dictionary(
-            grouping: sections.indices, by: { SeatPrefix(bytes: sections[$0].id.look) })
-        accessibleRows = places.indices.filter { row in
-            places[row].marks.contains { $0.contains(.accessible) }
+            grouping: sections.indices, by: { SeatPrefix(bytes: sections[$0].id.appearance) })
+        accessibleRows = entries.indices.filter { row in
+            entries[row].marks.contains { $0.contains(.accessible) }
         }
         let seated = sections.indices.filter { !sections[$0].rows.contains(where: \.isStanding) }
         seatedSections = seated.isEmpty ? Array(sections.indices) : seated
@@ -215,10 +215,10 @@ package final class Layout: Sendable {
         if case .labels(let labels) = seats { text.appendUTF8(of: labels[Int(position)]) }
     }
 
-    func seats(of entry: RowPlace) -> RowSeats { sections[entry.section].rows[entry.row].seats }
+    func seats(of entry: RowEntry) -> RowSeats { sections[entry.section].rows[entry.row].seats }
 
     /// The section, row and label of a seat of this layout.
-    package func place(
+    package func location(
         of seat: SeatIndex
     ) -> (section: LayoutSection, row: LayoutRow, label: String) {
         let entry = rows[row(of: seat)]
@@ -285,7 +285,7 @@ extension Layout: Hashable {
 }
 
 /// A row's position, and how its seats are found by label.
-struct RowPlace: Sendable {
+struct RowEntry: Sendable {
     let section: Int
     let row: Int
     /// The row's first seat.
@@ -293,7 +293,7 @@ struct RowPlace: Sendable {
     /// The beginning of its seats' names, without the last `-`.
     let prefix: [UInt8]
     /// How the prefix looks, if that differs from its spelling.
-    let look: [UInt8]?
+    let appearance: [UInt8]?
     /// Empty for ranges.
     let labels: LabelTable
     /// One for each seat, or empty.
@@ -311,7 +311,7 @@ struct RowPlace: Sendable {
         self.labels = labels
         let name = [section.id, row.id].filter { !$0.isEmpty }.joined(separator: "-")
         prefix = Array(name.utf8)
-        look = name.appearanceIfDifferent
+        appearance = name.appearanceIfDifferent
         marks = row.marks
         isStanding = row.isStanding
     }
@@ -402,6 +402,6 @@ extension Layout {
     /// The index of the section whose id looks like this one. Nil if there is none.
     package func section(lookingLike id: String) -> Int? {
         sectionsByID[SeatPrefix(bytes: Array(id.utf8))]
-            ?? sectionsByAppearance[SeatPrefix(bytes: id.look)]?.first
+            ?? sectionsByAppearance[SeatPrefix(bytes: id.appearance)]?.first
     }
 }

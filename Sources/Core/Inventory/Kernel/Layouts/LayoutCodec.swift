@@ -104,7 +104,7 @@ extension ImportVenuePart {
     private static let bytesUsual = 32 * 1_024
 
     /// Splits an encoded layout into parts, in order.
-    package static func cut(_ layout: [UInt8], of venue: VenueID) -> [ImportVenuePart] {
+    package static func split(_ layout: [UInt8], of venue: VenueID) -> [ImportVenuePart] {
         parts(pieces(of: layout), of: venue)
     }
 

@@ -22,14 +22,14 @@ struct LayoutReader: Sendable {
     private var sectionsLeft: UInt64 = 0
     private var rowsLeft: UInt64 = 0
     private var sections: [LayoutSection] = []
-    private var places: [RowPlace] = []
+    private var rowEntries: [RowEntry] = []
     private var seatCount = 0
     /// The row of labels that is being read.
     private var row = RowOfLabels(id: "", labelCount: 0, hasMarks: false)
     /// The beginning of an item whose end has not arrived yet.
     private var rest: [UInt8] = []
     /// Why there is no layout. If only bytes are missing, this may change.
-    private var fault: LayoutCodecError? = .bytes(.truncated(needed: 1, remaining: 0))
+    private var lastError: LayoutCodecError? = .bytes(.truncated(needed: 1, remaining: 0))
 
     private struct RowOfLabels: Sendable {
         let id: String
@@ -50,7 +50,7 @@ struct LayoutReader: Sendable {
 
     /// Reads the next bytes.
     mutating func read(_ bytes: [UInt8]) {
-        if let fault, !fault.isTruncation { return }
+        if let lastError, !lastError.isTruncation { return }
         let bytes = rest.isEmpty ? bytes : rest + bytes
         var reader = ByteReader(bytes)
         var start = 0
@@ -60,9 +60,9 @@ struct LayoutReader: Sendable {
                 start = reader.offset
             }
             do { try reader.requireEnd() } catch { throw .bytes(error) }
-            fault = nil
+            lastError = nil
         } catch {
-            fault = error
+            lastError = error
         }
         rest = Array(bytes[start...])
     }
@@ -70,8 +70,8 @@ struct LayoutReader: Sendable {
     /// The layout, once all its bytes have been read.
     /// - Parameter hash: the hash of all the bytes.
     func layout(hash: UInt128) throws(LayoutCodecError) -> Layout {
-        if let fault { throw fault }
-        return Layout(sections: sections, places: places, hash: hash)
+        if let lastError { throw lastError }
+        return Layout(sections: sections, entries: rowEntries, hash: hash)
     }
 
     /// Changes nothing until the whole item is read, so that it can be tried again.
@@ -157,8 +157,8 @@ struct LayoutReader: Sendable {
 
     private mutating func append(_ row: LayoutRow, _ table: LabelTable) {
         let section = sections.count - 1
-        places.append(
-            RowPlace(
+        rowEntries.append(
+            RowEntry(
                 row, at: sections[section].rows.count, in: sections[section], at: section,
                 start: UInt32(seatCount), labels: table))
         sections[section].rows.append(row)

@@ -4,7 +4,7 @@ import Primitives
 
 /// An error in a request's layout. `field` is the path of the part at fault, such as
 /// `sections[3].rows[2].seats[1]`.
-package struct LayoutFault: Error, Hashable, Sendable {
+package struct LayoutError: Error, Hashable, Sendable {
     /// The kind of error.
     package enum Kind: Hashable, Sendable {
         /// Not 1…`Layout.textBytesMax` bytes of printable UTF-8.
@@ -47,10 +47,10 @@ extension Layout {
     package static let textBytesMax = 128
 
     /// Checks a client's sections. Sizes are checked first, so that the check itself is bounded.
-    package static func validate(_ sections: [LayoutSection]) throws(LayoutFault) {
-        guard !sections.isEmpty else { throw LayoutFault(field: "sections", kind: .empty) }
+    package static func validate(_ sections: [LayoutSection]) throws(LayoutError) {
+        guard !sections.isEmpty else { throw LayoutError(field: "sections", kind: .empty) }
         guard sections.count <= sectionCountMax else {
-            throw LayoutFault(field: "sections", kind: .tooMany(max: sectionCountMax))
+            throw LayoutError(field: "sections", kind: .tooMany(max: sectionCountMax))
         }
         var counts = Counts()
         for (index, section) in sections.enumerated() {
@@ -60,15 +60,15 @@ extension Layout {
             if let color = section.color { try check(color, "\(field).color") }
             counts.rows += section.rows.count
             guard !section.rows.isEmpty else {
-                throw LayoutFault(field: "\(field).rows", kind: .empty)
+                throw LayoutError(field: "\(field).rows", kind: .empty)
             }
             guard counts.rows <= rowCountMax else {
-                throw LayoutFault(field: "\(field).rows", kind: .tooMany(max: rowCountMax))
+                throw LayoutError(field: "\(field).rows", kind: .tooMany(max: rowCountMax))
             }
             for (position, row) in section.rows.enumerated() {
                 // Standing places are named only by their section.
                 if row.isStanding, section.rows.count > 1 || section.id.isEmpty {
-                    throw LayoutFault(field: "\(field).rows[\(position)].id", kind: .text)
+                    throw LayoutError(field: "\(field).rows[\(position)].id", kind: .text)
                 }
                 try check(row, "\(field).rows[\(position)]", &counts)
             }
@@ -85,18 +85,18 @@ extension Layout {
 
     private static func check(
         _ row: LayoutRow, _ field: String, _ counts: inout Counts
-    ) throws(LayoutFault) {
+    ) throws(LayoutError) {
         if !row.isStanding { try check(row.id, "\(field).id") }
         switch row.seats {
         case .range(let first, let last):
-            guard first <= last else { throw LayoutFault(field: "\(field).seats", kind: .range) }
+            guard first <= last else { throw LayoutError(field: "\(field).seats", kind: .range) }
         case .labels(let labels):
             guard !labels.isEmpty else {
-                throw LayoutFault(field: "\(field).seats", kind: .empty)
+                throw LayoutError(field: "\(field).seats", kind: .empty)
             }
             counts.labels += labels.count
             guard counts.labels <= labelCountMax else {
-                throw LayoutFault(
+                throw LayoutError(
                     field: "\(field).seats", kind: .tooManyLabels(max: labelCountMax))
             }
             for (index, label) in labels.enumerated() {
@@ -105,27 +105,27 @@ extension Layout {
         }
         counts.seats += row.seats.count
         guard counts.seats <= seatCountMax else {
-            throw LayoutFault(field: "\(field).seats", kind: .tooMany(max: seatCountMax))
+            throw LayoutError(field: "\(field).seats", kind: .tooMany(max: seatCountMax))
         }
     }
 
     private static func check(
         _ text: String, _ field: @autoclosure () -> String
-    ) throws(LayoutFault) {
+    ) throws(LayoutError) {
         let isPrintable = text.unicodeScalars.allSatisfy {
             $0.value >= 0x20 && !(0x7F...0x9F ~= $0.value)
         }
         guard isPrintable, 1...textBytesMax ~= text.utf8.count else {
-            throw LayoutFault(field: field(), kind: .text)
+            throw LayoutError(field: field(), kind: .text)
         }
     }
 
     /// Prices refer to sections by id, so no two sections may have the same id.
-    private static func checkSectionsDiffer(_ sections: [LayoutSection]) throws(LayoutFault) {
+    private static func checkSectionsDiffer(_ sections: [LayoutSection]) throws(LayoutError) {
         var seen: Set<[UInt8]> = []
         for (index, section) in sections.enumerated()
         where !seen.insert(Array(section.id.utf8)).inserted {
-            throw LayoutFault(field: "sections[\(index)].id", kind: .repeatedSection)
+            throw LayoutError(field: "sections[\(index)].id", kind: .repeatedSection)
         }
     }
 }

@@ -10,7 +10,7 @@ package import Primitives
 extension String {
     /// The form in which ids are compared: normalized, and without blanks beside dashes, because
     /// the parts of a seat's name may have had blanks at their ends.
-    var look: [UInt8] {
+    var appearance: [UInt8] {
         if isPlain { return Array(utf8) }
         var bytes: [UInt8] = []
         for byte in normalized.utf8 {
@@ -24,7 +24,7 @@ extension String {
     /// The same, if it differs from the text's bytes. Nil for nearly every text.
     var appearanceIfDifferent: [UInt8]? {
         if isPlain { return nil }
-        let bytes = look
+        let bytes = appearance
         return utf8.elementsEqual(bytes) ? nil : bytes
     }
 
@@ -67,7 +67,7 @@ extension RowSeats {
 extension Layout {
     /// The one seat whose name looks like this one. Nil if there is none, or more than one.
     package func seat(lookingLike name: String) -> SeatIndex? {
-        let appearance = name.look
+        let appearance = name.appearance
         var found: SeatIndex?
         for dash in prefixLengths
         where dash < appearance.count && appearance[dash] == UInt8(ascii: "-") {
@@ -107,7 +107,7 @@ extension Layout {
     fileprivate func spelling(ofPriced id: String) -> String? {
         let bytes = Array(id.utf8)
         guard !isPriced(asSection: bytes), rows(withPrefix: bytes).isEmpty else { return nil }
-        let appearance = id.look
+        let appearance = id.appearance
         let sections =
             (sectionsByAppearance[SeatPrefix(bytes: appearance)] ?? []).prefix(2).map {
                 self.sections[$0].id

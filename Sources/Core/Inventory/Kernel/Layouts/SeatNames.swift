@@ -25,7 +25,7 @@ struct SeatPrefix: Hashable {
 extension Layout {
     /// Checks that each seat can be requested by name: no name is longer than any id may be, and no
     /// two are the same. Ranges are checked as a whole, because one can have a million seats.
-    func checkSeatNames() throws(LayoutFault) {
+    func checkSeatNames() throws(LayoutError) {
         let ranges = try numberedRows()
         if let seat = ranges.values.lazy.compactMap(Self.repetition).min() { throw repeated(seat) }
         var seen: [SeatPrefix: UInt32] = [:]
@@ -47,7 +47,7 @@ extension Layout {
     }
 
     /// The rows that are ranges, by their prefix, each list by rising first number.
-    private func numberedRows() throws(LayoutFault) -> [SeatPrefix: [NumberedRow]] {
+    private func numberedRows() throws(LayoutError) -> [SeatPrefix: [NumberedRow]] {
         var ranges: [SeatPrefix: [NumberedRow]] = [:]
         for entry in rows {
             guard case .range(let first, let last) = seats(of: entry) else { continue }
@@ -82,13 +82,13 @@ extension Layout {
         return rows[index].seat(numbered: number)
     }
 
-    private func checkLength(_ count: Int, of seat: UInt32) throws(LayoutFault) {
+    private func checkLength(_ count: Int, of seat: UInt32) throws(LayoutError) {
         guard count > Self.textBytesMax else { return }
-        throw LayoutFault(field: field(of: SeatIndex(seat)), kind: .longSeat)
+        throw LayoutError(field: field(of: SeatIndex(seat)), kind: .longSeat)
     }
 
-    private func repeated(_ seat: UInt32) -> LayoutFault {
+    private func repeated(_ seat: UInt32) -> LayoutError {
         let seat = SeatIndex(seat)
-        return LayoutFault(field: field(of: seat), kind: .repeatedSeat(name: seatName(seat)))
+        return LayoutError(field: field(of: seat), kind: .repeatedSeat(name: seatName(seat)))
     }
 }

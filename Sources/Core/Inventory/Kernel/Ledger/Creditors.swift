@@ -39,7 +39,7 @@ extension FormerHolder: FieldValue {
     package static var blank: Self { Self() }
     package mutating func visit<V: FieldVisitor>(
         _: StaticString, _ visitor: inout V
-    ) throws(V.Fault) {
+    ) throws(V.Failure) {
         try visitor.field("user_id", &user)
         try visitor.field("holder", &holder)
         try visitor.field("until", &until)
@@ -54,7 +54,7 @@ extension Inventory {
     func creditor(ofRefund index: RefundIndex, in id: ShardID) -> Creditor? {
         read(id) { shard in
             guard shard.refunds.contains(index) else { return nil }
-            let request = shard.request(behind: index)
+            let request = shard.originalRequest(behind: index)
             if let (move, refund) = request,
                 let found = creditor(ofRefund: refund, in: move.hold.id.shard)
             {
@@ -65,7 +65,7 @@ extension Inventory {
             var own = shard.creditor(ofRefund: index, for: order)
             // The other event is forgotten. If somebody else had its seats, their name is gone, and
             // this order's holder must not be named instead.
-            if let request, request.move.taker != KeyDigest.of(.holder, own.user) {
+            if let request, request.move.newHolder != KeyDigest.of(.holder, own.user) {
                 own.holder = nil
             }
             return own
@@ -75,7 +75,7 @@ extension Inventory {
     /// The order's own refunds, and those that it still owes for orders of forgotten events.
     func refunds(countedBy id: OrderID, settledToo: Bool = false) -> [RefundIndex] {
         read(id.shard) { shard in
-            guard let index = shard.place(of: id) else { return nil }
+            guard let index = shard.rawIndex(of: id) else { return nil }
             // Below level 12, the other order may stay cold while its refund is owed.
             var ofForgottenEvents = shard.openRefunds(passedOnTo: index).filter {
                 creditor(ofRefund: $0, in: id.shard)?.order == id
@@ -87,8 +87,8 @@ extension Inventory {
         } ?? []
     }
 
-    func queries(forCreditorOf index: RefundIndex, in id: ShardID) -> [PastQuery] {
-        guard let (move, refund) = read(id, { $0.request(behind: index) }),
+    func queries(forCreditorOf index: RefundIndex, in id: ShardID) -> [ColdOrderQuery] {
+        guard let (move, refund) = read(id, { $0.originalRequest(behind: index) }),
             let order = move.successor?.id
         else { return [] }
         return queries(for: order) + queries(forCreditorOf: refund, in: order.shard)
@@ -98,7 +98,7 @@ extension Inventory {
 extension EventShard {
     /// If another event has passed this refund on, returns the move to that event, and that event's
     /// own refund. Otherwise nil.
-    func request(behind index: RefundIndex) -> (move: Move, refund: RefundIndex)? {
+    func originalRequest(behind index: RefundIndex) -> (move: Move, refund: RefundIndex)? {
         guard refunds.contains(index) else { return nil }
         let order = orders[beneficiary(ofRefund: index)].row
         guard
@@ -115,7 +115,7 @@ extension EventShard {
         let former = holdTerms[forRules: row.holdNumber]?.formerHolders
             .first { $0.lastRefund >= refund.number }
         // Below level 12, a handover left only the user's id.
-        for moment in row.terms?.past ?? []
+        for moment in row.terms?.history ?? []
         where refund.createdAt < moment.at && moment.at < former?.until ?? WallTime(.max) {
             guard case .handedOver(let user) = moment.change else { continue }
             return Creditor(order: row.id, user: user, isFormerHolder: true)
@@ -176,7 +176,7 @@ extension EventShard {
         }
         if refund.id == payments[refund.paymentIndex].row.id.refund(of: order.seats) { return 2 }
         var changes = terms.moves.map(\.movedAt) + [order.cancelledAt]
-        changes += terms.past.map { $0.at }
+        changes += terms.history.map { $0.at }
         if orders.contains(next) { changes.append(orders[next].row.confirmedAt) }
         return changes.contains(refund.createdAt) ? 1 : 0
     }
@@ -198,7 +198,7 @@ extension EventShard {
         lineage(ofOrder: index).flatMap { orders[$0].payments }.flatMap { payments[$0].refunds }
             .filter {
                 (settledToo || mayBeOwed($0))
-                    && beneficiary(ofRefund: $0) == index && request(behind: $0) == nil
+                    && beneficiary(ofRefund: $0) == index && originalRequest(behind: $0) == nil
             }
     }
 }

@@ -71,15 +71,15 @@ package struct LedgerPage: Sendable {
 extension Inventory {
     /// How many payments one step takes from each shard.
     private func stepCount(for page: LedgerPage) -> Int {
-        max(16, min(page.limit, PastQuery.ordersMax / shardCount))
+        max(16, min(page.limit, ColdOrderQuery.ordersMax / shardCount))
     }
 
     /// The cold orders that must be loaded for the page's next step.
-    package func queries(for page: LedgerPage, in organization: String?) -> [PastQuery] {
+    package func queries(for page: LedgerPage, in organization: String?) -> [ColdOrderQuery] {
         guard let time = page.next?.at, time < page.end else { return [] }
         return queriesInEachShard { shard in
             let end = shard.endOfLoadedMovements(from: time, in: organization)
-            var search = PastSearch(.movements, from: end, count: stepCount(for: page))
+            var search = ColdOrderSearch(.movements, from: end, count: stepCount(for: page))
             search.organization = organization
             return end.rank > time.rawValue ? nil : .search(search)
         }
@@ -102,14 +102,14 @@ extension Inventory {
 extension EventShard {
     /// The first position from `time` on whose cold orders may not be in memory.
     fileprivate func endOfLoadedMovements(from time: WallTime, in organization: String?)
-        -> PastCursor
+        -> ColdOrderCursor
     {
-        let last = PastCursor(rank: .max)
-        guard !shelf.events.isEmpty else { return last }
-        return shelf.answered.lazy
+        let last = ColdOrderCursor(rank: .max)
+        guard !coldOrders.events.isEmpty else { return last }
+        return coldOrders.completedSearches.lazy
             .filter { $0.key.key == .movements && $0.key.organization == organization }
             .sorted { $0.key.first < $1.key.first }
-            .reduce(PastCursor(rank: time.rawValue)) { end, search in
+            .reduce(ColdOrderCursor(rank: time.rawValue)) { end, search in
                 search.key.first <= end ? max(end, search.value ?? last) : end
             }
     }

@@ -46,7 +46,7 @@ extension Movement: FieldValue {
     package static var blank: Self { Self() }
     package mutating func visit<V: FieldVisitor>(
         _: StaticString, _ visitor: inout V
-    ) throws(V.Fault) {
+    ) throws(V.Failure) {
         try visitor.field("type", &kind)
         try visitor.field("at", &at)
         try visitor.field("amount", &amount)
@@ -94,7 +94,7 @@ extension PaymentRow {
     func hasDispute(_ reference: String) -> Bool { disputes.contains { $0.reference == reference } }
 }
 
-extension PastOrder {
+extension ColdOrder {
     /// The times of the order's movements, rising and without duplicates.
     package var movementTimes: [WallTime] {
         let all = payments.flatMap { payment in

@@ -77,7 +77,7 @@ extension Inventory {
                     let lost = shard.payments[refund.paymentIndex].row.disputes
                         .last { $0.status == .lost }
                     return ObserveRefund(
-                        refund: refund.id, reference: lost?.reference ?? "", word: .paidOut)
+                        refund: refund.id, reference: lost?.reference ?? "", status: .paidOut)
                 }
             } ?? []
         }
@@ -98,8 +98,8 @@ extension Inventory {
     }
 
     /// Orders with due refunds are never cold, but their creditors' orders may be.
-    package func queries(for query: OpenRefundQuery, in organization: String?) -> [PastQuery] {
-        var found: [PastQuery] = []
+    package func queries(for query: OpenRefundQuery, in organization: String?) -> [ColdOrderQuery] {
+        var found: [ColdOrderQuery] = []
         _ = walkOpenRefunds(query, in: organization) { found += queries(forCreditorOf: $0, in: $1) }
         return found
     }
@@ -114,7 +114,7 @@ extension Inventory {
             let isFull = read(id) { shard -> Bool? in
                 let due = shard.dueRefunds.numbers
                 for index in due[due.partitionIndex { $0.number > seen }...] {
-                    if count == query.limit || scanned == Self.partsShownMax { return true }
+                    if count == query.limit || scanned == Self.responseItemsMax { return true }
                     (last, scanned) = ((id, index.number), scanned + 1)
                     let payment = shard.payments[shard.refunds[index].row.paymentIndex].row
                     guard
@@ -158,8 +158,8 @@ extension Inventory {
             guard shard.needsPassingOn(refund) else { return nil }
             let order = shard.orders[shard.orderIndex(ofPayment: refund.paymentIndex)].row
             guard let source = shard.moveSource(ofHold: order.holdNumber)?.order.id,
-                let shardNumber = place(source.shard),
-                let former = eventShards[shardNumber].place(of: source)
+                let shardNumber = shardNumber(source.shard),
+                let former = eventShards[shardNumber].rawIndex(of: source)
             else { return nil }
             return eventShards[shardNumber].orders[former].row.terms?.passedRefunds
                 .first { $0.hold.id == order.hold && $0.number == refund.number }?

@@ -45,7 +45,7 @@ extension Inventory {
     package func withHistory(_ order: OrderView) -> OrderView {
         var order = order
         order.history = read(order.id.shard) { shard in
-            guard let index = shard.place(of: order.id) else { return nil }
+            guard let index = shard.rawIndex(of: order.id) else { return nil }
             let terms = shard.orders[index].row.terms
             return OrderHistory(
                 removals: terms?.removals ?? [],
@@ -84,7 +84,7 @@ extension Inventory {
 extension OrderTerms {
     fileprivate var removals: [OrderHistory.Removal] {
         var all: [OrderHistory.Removal] = []
-        for moment in past {
+        for moment in history {
             guard case .seatsCancelled(let seats) = moment.change else { continue }
             all.append(.init(at: moment.at, seats: seats))
         }

@@ -16,12 +16,13 @@ extension EventShard {
     mutating func postCapture(of amount: Int64, to index: PaymentIndex, at now: WallTime) {
         guard amount > 0 else { return }
         let new = Movement(at: now, amount: amount)
-        file(now, of: index) { $0.insert($1) }
+        updateTimelines(now, of: index) { $0.insert($1) }
         let isPlain =
             payments[index].row.disputes.isEmpty
             && payments[index].row.status == .succeeded && payments[index].row.amount == amount
         if !isPlain {
-            keep(movements(ofPayment: index).filter { $0.kind != .payment }, and: new, of: index)
+            storeMovementsIfNeeded(
+                movements(ofPayment: index).filter { $0.kind != .payment }, and: new, of: index)
         } else if level.keepsLedger, now <= clock {
             let entry = Int64(clamping: feed.openEntry?.rawValue ?? 0)
             updatePayment(index) { $0.paidEntry = entry }
@@ -36,11 +37,13 @@ extension EventShard {
     ) {
         let earlier = movements(ofPayment: index)
         change(&self)
-        keep(earlier, and: new?.amount == 0 ? nil : new, of: index)
-        fileMovements(ofPayment: index) { $0.insert($1) }
+        storeMovementsIfNeeded(earlier, and: new?.amount == 0 ? nil : new, of: index)
+        updateTimelines(ofPayment: index) { $0.insert($1) }
     }
 
-    private mutating func keep(_ earlier: [Movement], and new: Movement?, of index: PaymentIndex) {
+    private mutating func storeMovementsIfNeeded(
+        _ earlier: [Movement], and new: Movement?, of index: PaymentIndex
+    ) {
         guard level.keepsLedger else { return }
         if Mutant.ledgerRewritten.isPlanted { return }
         var all = earlier
@@ -52,12 +55,15 @@ extension EventShard {
     }
 
     /// Adds the payment's movements to the timelines, or removes them.
-    mutating func fileMovements(ofPayment index: PaymentIndex, _ change: Timeline.Change) {
-        for movement in movements(ofPayment: index) { file(movement.at, of: index, change) }
+    mutating func updateTimelines(ofPayment index: PaymentIndex, _ change: Timeline.Change) {
+        for movement in movements(ofPayment: index) {
+            updateTimelines(movement.at, of: index, change)
+        }
     }
 
-    private mutating func file(_ time: WallTime, of index: PaymentIndex, _ change: Timeline.Change)
-    {
+    private mutating func updateTimelines(
+        _ time: WallTime, of index: PaymentIndex, _ change: Timeline.Change
+    ) {
         let mark = Timeline.Mark(at: time, payment: index)
         change(&timeline, mark)
         guard let owner = owner(ofOrder: orderIndex(ofPayment: index)),
@@ -85,14 +91,14 @@ struct Timeline: Sendable {
     private static let chunkCountMax = 510
 
     /// Where the mark is or belongs. There must be a chunk.
-    private func place(of mark: Mark) -> (chunk: Int, slot: Int) {
+    private func location(of mark: Mark) -> (chunk: Int, slot: Int) {
         let chunk = max(0, chunks.partitionIndex { $0[0] > mark } - 1)
         return (chunk, chunks[chunk].partitionIndex { $0 >= mark })
     }
 
     mutating func insert(_ mark: Mark) {
         guard !chunks.isEmpty else { return chunks.append([mark]) }
-        let (chunk, slot) = place(of: mark)
+        let (chunk, slot) = location(of: mark)
         if slot < chunks[chunk].count, chunks[chunk][slot] == mark { return }
         chunks[chunk].insert(mark, at: slot)
         guard chunks[chunk].count == Self.chunkCountMax else { return }
@@ -102,7 +108,7 @@ struct Timeline: Sendable {
 
     mutating func remove(_ mark: Mark) {
         guard !chunks.isEmpty else { return }
-        let (chunk, slot) = place(of: mark)
+        let (chunk, slot) = location(of: mark)
         guard slot < chunks[chunk].count, chunks[chunk][slot] == mark else { return }
         chunks[chunk].remove(at: slot)
         if chunks[chunk].isEmpty { chunks.remove(at: chunk) }

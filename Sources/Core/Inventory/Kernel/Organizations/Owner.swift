@@ -37,20 +37,20 @@ extension Inventory {
     package func owner(of id: VenueID) -> String? { system.venues[id]?.row.content.owner }
 
     package func owner(of id: EventID) -> String? {
-        place(id.shard).flatMap { shardNumber in
-            eventShards[shardNumber].place(of: id).flatMap {
+        shardNumber(id.shard).flatMap { shardNumber in
+            eventShards[shardNumber].rawIndex(of: id).flatMap {
                 eventShards[shardNumber].owner(ofEvent: $0)
             }
         }
     }
 
     package func owner(of id: HoldID) -> String? {
-        place(id.shard).flatMap { eventShards[$0].owner(of: id) }
+        shardNumber(id.shard).flatMap { eventShards[$0].owner(of: id) }
     }
 
     package func owner(of id: OrderID) -> String? {
-        place(id.shard).flatMap { shardNumber in
-            eventShards[shardNumber].place(of: id).flatMap {
+        shardNumber(id.shard).flatMap { shardNumber in
+            eventShards[shardNumber].rawIndex(of: id).flatMap {
                 eventShards[shardNumber].owner(ofOrder: $0)
             }
         }
@@ -82,7 +82,7 @@ extension EventShard {
     }
 
     fileprivate func owner(of id: HoldID) -> String? {
-        if let slot = holds.place(ofID: id) {
+        if let slot = holds.slot(ofID: id) {
             return owner(ofEvent: holds.row(at: slot).eventIndex)
         }
         return order(ofArchivedHold: id).flatMap { owner(ofOrder: $0) }

@@ -6,7 +6,7 @@ import Primitives
 
 extension EventShard {
     /// Called after a command that names its API key has added a payment.
-    mutating func noteSeller(_ owner: String, ofPayment index: PaymentIndex) {
+    mutating func recordSeller(_ owner: String, ofPayment index: PaymentIndex) {
         // Money from another event keeps the seller that it had there.
         if payments[index].row.isMoved { return }
         updatePayment(index) { $0.seller = owner }
@@ -53,12 +53,12 @@ extension Inventory {
 
     /// Whether the order is still to be paid later.
     package func isReserved(_ id: OrderID) -> Bool {
-        read(id.shard) { $0.laterPayment(ofOrder: $0.orderIndex(id)) } != nil
+        read(id.shard) { $0.payLaterPayment(ofOrder: $0.orderIndex(id)) } != nil
     }
 
     /// Whether a seller with this key may pay the refund out. Nil if there is no such refund.
     package func mayBePaidOut(_ id: RefundID, by owner: String) -> Bool? {
-        guard let shardNumber = place(id.shard),
+        guard let shardNumber = shardNumber(id.shard),
             let index = eventShards[shardNumber].refundIndex(id)
         else {
             return nil
@@ -84,8 +84,12 @@ extension PaymentRow {
 
 extension Command {
     /// The same command without its key.
-    package var unsigned: Command {
-        if case .signed(_, let shard, let command) = self { .shard(shard, command) } else { self }
+    package var unattributed: Command {
+        if case .attributed(_, let shard, let command) = self {
+            .shard(shard, command)
+        } else {
+            self
+        }
     }
 }
 
@@ -99,17 +103,17 @@ extension Inventory {
         let (digest, payment) = (
             eventShards[shardNumber].digest, eventShards[shardNumber].payments.endIndex
         )
-        let intent = eventShards[shardNumber].prepareSigned(command)
-        eventShards[shardNumber].signer = owner
-        defer { eventShards[shardNumber].signer = nil }
+        let intent = eventShards[shardNumber].prepareAttributed(command)
+        eventShards[shardNumber].requestingKey = owner
+        defer { eventShards[shardNumber].requestingKey = nil }
         let outcome = apply(.shard(shard, command))
         // Refusals, repeated requests, and entries that were already applied leave no trace.
         guard eventShards[shardNumber].digest != digest else { return outcome }
         if eventShards[shardNumber].payments.endIndex > payment, !command.isCorrection {
-            eventShards[shardNumber].noteSeller(owner, ofPayment: payment)
+            eventShards[shardNumber].recordSeller(owner, ofPayment: payment)
         }
         let now = max(eventShards[shardNumber].clock, stamp)
-        eventShards[shardNumber].finishSigned(command, intent, outcome, at: now)
+        eventShards[shardNumber].finishAttributed(command, intent, outcome, at: now)
         return outcome
     }
 }

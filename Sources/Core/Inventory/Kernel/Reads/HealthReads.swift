@@ -5,7 +5,7 @@ extension Inventory {
     package var sellingOrganizations: [String?] {
         var owners: Set<String> = []
         for shard in eventShards.indices {
-            for event in eventShards[shard].events.places
+            for event in eventShards[shard].events.presentIndices
             where !eventShards[shard].events[event].isArchived {
                 owners.insert(eventShards[shard].owner(ofEvent: event) ?? "")
             }

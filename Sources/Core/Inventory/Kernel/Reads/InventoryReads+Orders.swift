@@ -36,13 +36,13 @@ package struct OrderedSeat: Hashable, Sendable {
 
 extension Inventory {
     /// The most seats and prices in one response, because encoding them takes time.
-    static let partsShownMax = 10_000
+    static let responseItemsMax = 10_000
 
     /// Makes the event's live holds searchable by user, as long as this node runs.
-    package mutating func findHolds(ofEvent id: EventID) {
+    package mutating func indexHoldsByUser(ofEvent id: EventID) {
         guard let (shard, event) = locate(id) else { return }
-        if !eventShards[shard].events[event].findsHolds {
-            eventShards[shard].findHolds(ofEvent: event)
+        if !eventShards[shard].events[event].indexesHoldsByUser {
+            eventShards[shard].indexHoldsByUser(ofEvent: event)
         }
     }
 
@@ -111,7 +111,7 @@ extension EventShard {
             let status = status(ofHold: slot, at: clock)
             if status == .held || status == .paymentPending { slots[holds[slot].row.number] = slot }
         }
-        var partsLeft = Inventory.partsShownMax
+        var partsLeft = Inventory.responseItemsMax
         let page = slots.sorted { $0.key < $1.key }.prefix(limit).prefix { _, slot in
             defer { partsLeft -= holds[slot].row.seats.count }
             return partsLeft > 0
@@ -123,7 +123,7 @@ extension EventShard {
     static let ordersScannedMax = 10_000
     /// The orders that a page of an archived event goes through must be in memory together, so the
     /// page ends once they take this much.
-    static let pastBytesScannedMax = 4 << 20
+    static let coldBytesScannedMax = 4 << 20
 
     /// See `Inventory.orders`.
     fileprivate func orders(
@@ -136,9 +136,9 @@ extension EventShard {
         // If a status is rare, a single read must not go through a whole stadium's orders.
         let end = min(all.count, next + max(limit, Self.ordersScannedMax))
         // A seat with its price takes as long to encode as ten seats that are only named.
-        var partsLeft = hasSeats ? Inventory.partsShownMax / 10 : Inventory.partsShownMax
+        var partsLeft = hasSeats ? Inventory.responseItemsMax / 10 : Inventory.responseItemsMax
         var pass = search?.pass(overEvent: event, in: self)
-        var bytesLeft = Self.pastBytesScannedMax
+        var bytesLeft = Self.coldBytesScannedMax
         while next < end, found.count < limit, partsLeft > 0, bytesLeft > 0,
             pass?.effortLeft ?? 1 > 0
         {

@@ -5,24 +5,28 @@ package import Primitives
 extension Inventory {
     /// The index in `eventShards` of the shard that a client's id names. Nil if there is no such
     /// shard.
-    func place(_ id: ShardID) -> Int? {
+    func shardNumber(_ id: ShardID) -> Int? {
         id.rawValue < shardCount ? Int(id.rawValue) : nil
     }
 
     /// Where the event is. Nil if it isn't known.
     @inline(__always) func locate(_ id: EventID) -> (shard: Int, event: EventIndex)? {
-        place(id.shard).flatMap { shard in eventShards[shard].eventIndex(id).map { (shard, $0) } }
+        shardNumber(id.shard).flatMap { shard in
+            eventShards[shard].eventIndex(id).map { (shard, $0) }
+        }
     }
 
     func locate(_ id: OrderID) -> (shard: Int, order: OrderIndex)? {
-        place(id.shard).flatMap { shard in eventShards[shard].orderIndex(id).map { (shard, $0) } }
+        shardNumber(id.shard).flatMap { shard in
+            eventShards[shard].orderIndex(id).map { (shard, $0) }
+        }
     }
 
     /// Reads the shard that a client's id names, if there is one. Swift copies an element of an
     /// array to call its methods, which takes 4,000 instructions for a shard. It doesn't copy what
     /// is passed `inout`, and `body` still can't change the shard.
     func read<Result>(_ id: ShardID, _ body: (EventShard) -> Result?) -> Result? {
-        guard let shardNumber = place(id) else { return nil }
+        guard let shardNumber = shardNumber(id) else { return nil }
         func lend(_ shard: inout EventShard) -> Result? { body(shard) }
         return eventShards.withUnsafeBufferPointer {
             lend(&UnsafeMutableBufferPointer(mutating: $0)[shardNumber])
@@ -44,13 +48,13 @@ extension Inventory {
     /// The event, once its venue is known here.
     package func event(_ id: EventID) -> EventView? {
         read(id.shard) { shard in shard.eventIndex(id).flatMap { shard.view(ofEvent: $0) } }
-            .map(withPlace)
+            .map(withVenueLocation)
     }
 
     /// The event's layout, once it is known here. Every hold needs it. Only `mutating` because
     /// Swift copies the whole shard for calls that can't change it.
     package mutating func layout(ofEvent id: EventID) -> Layout? {
-        guard let shardNumber = place(id.shard) else { return nil }
+        guard let shardNumber = shardNumber(id.shard) else { return nil }
         return eventShards[shardNumber].layout(ofEvent: id)
     }
 
@@ -65,7 +69,7 @@ extension Inventory {
     package func hold(_ id: HoldID, at now: WallTime = .zero) -> HoldView? {
         read(id.shard) { shard in
             let time = max(now, shard.clock)
-            guard let slot = shard.holdPlace(id) else { return nil }
+            guard let slot = shard.findHold(id) else { return nil }
             var hold = shard.view(ofHold: slot, at: time)
             if hold.terms != nil {
                 let row = shard.holds.row(at: slot)
@@ -119,7 +123,7 @@ extension Inventory {
     /// The open payment that was started by a purchase with this key.
     package func openPayment(ofHold id: HoldID, key: String) -> PaymentID? {
         read(id.shard) { shard in
-            guard let hold = shard.holdPlace(id) else { return nil }
+            guard let hold = shard.findHold(id) else { return nil }
             let row = shard.holds.row(at: hold)
             guard row.status == .paymentPending,
                 let index = shard.paymentIndex(
@@ -133,7 +137,7 @@ extension Inventory {
     /// The number of payments that were started for the hold.
     package func paymentCount(ofHold id: HoldID) -> Int {
         read(id.shard) { shard -> Int? in
-            guard let hold = shard.holdPlace(id), let order = shard.holds.row(at: hold).orderIndex
+            guard let hold = shard.findHold(id), let order = shard.holds.row(at: hold).orderIndex
             else { return nil }
             return shard.orders[order].payments.count
         } ?? 0
@@ -181,7 +185,7 @@ extension Inventory {
     /// The next payment whose outcome a provider has not reported yet. Nil at the end of the walk,
     /// and after many payments that have no provider to ask.
     package func nextOpenPayment(_ walk: inout ShardWalk) -> PaymentDetails? {
-        for _ in 0..<Self.looksMax {
+        for _ in 0..<Self.rowsScannedMax {
             let next = walk.next(of: shardCount) { eventShards[$0].openPayments.next(after: $1) }
             guard let (shardNumber, index) = next else { return nil }
             let payment = eventShards[shardNumber].view(ofPayment: index)
@@ -192,7 +196,7 @@ extension Inventory {
 
     /// The same for refunds that a provider has not confirmed yet.
     package func nextDueRefund(_ walk: inout ShardWalk) -> RefundID? {
-        for _ in 0..<Self.looksMax {
+        for _ in 0..<Self.rowsScannedMax {
             let next = walk.next(of: shardCount) { eventShards[$0].dueRefunds.next(after: $1) }
             guard let (shardNumber, index) = next else { return nil }
             let refund = eventShards[shardNumber].view(ofRefund: index)
@@ -202,15 +206,15 @@ extension Inventory {
     }
 
     /// The most payments or refunds that one call skips.
-    private static let looksMax = 256
+    private static let rowsScannedMax = 256
 
     /// The refunds that became due since the last call, and whose ids a rule has derived. The
     /// caller already knows those that a command names.
-    package mutating func takeFurtherRefunds(of shard: ShardID) -> [RefundID] {
+    package mutating func takeDerivedRefunds(of shard: ShardID) -> [RefundID] {
         let shardNumber = shardIndex(shard)
-        guard !eventShards[shardNumber].furtherRefunds.isEmpty else { return [] }
-        defer { eventShards[shardNumber].furtherRefunds = [] }
-        return eventShards[shardNumber].furtherRefunds
+        guard !eventShards[shardNumber].derivedRefunds.isEmpty else { return [] }
+        defer { eventShards[shardNumber].derivedRefunds = [] }
+        return eventShards[shardNumber].derivedRefunds
     }
 
     /// The number of due refunds.
@@ -258,7 +262,7 @@ extension Inventory {
             let view = eventShards[shardNumber].view(ofEvent: index)
         else { return nil }
         var map = SeatMapView(
-            event: withPlace(view), asOf: eventShards[shardNumber].clock,
+            event: withVenueLocation(view), asOf: eventShards[shardNumber].clock,
             states: eventShards[shardNumber].events[index].states)
         eventShards[shardNumber].describe(event: index, in: &map.features)
         return map
@@ -286,7 +290,7 @@ extension Inventory {
 
     /// Why `hold` doesn't find this hold: its event is archived, or there is no such hold.
     package func refusal(ofMissing id: HoldID) -> Refusal {
-        place(id.shard).map { eventShards[$0].refusal(ofMissing: id) } ?? .notFound(.hold)
+        shardNumber(id.shard).map { eventShards[$0].refusal(ofMissing: id) } ?? .notFound(.hold)
     }
 
     /// The events of all shards.

@@ -17,7 +17,7 @@ package struct OrderSearch: Sendable {
     /// Nil unless the text may be an email address.
     private let addressKey: String?
     /// The ways to split and spell the text as words. All words of one of them must be found.
-    private let readings: [[[UInt8]]]
+    private let tokenizations: [[[UInt8]]]
     /// Nil unless the text may be a part of a phone number.
     private let digits: [UInt8]?
     private let code: TicketCode?
@@ -27,7 +27,8 @@ package struct OrderSearch: Sendable {
         self.text = text.normalized
         addressKey = text.contains("@") ? EmailAddress.key(of: self.text) : nil
         let (bare, spelled) = (Inventory.words(of: text), Catalog.words(of: text, .spelled))
-        readings = Set([bare, [bare.joined()], spelled.isEmpty ? bare : spelled]).map { words in
+        tokenizations = Set([bare, [bare.joined()], spelled.isEmpty ? bare : spelled]).map {
+            words in
             words.map { Array($0.utf8) }
         }
         let typed = Self.digits(of: text)
@@ -54,7 +55,7 @@ package struct OrderSearch: Sendable {
         return Pass(search: self, seat: seat, orderOfCode: order)
     }
 
-    fileprivate func names(_ id: String) -> Bool {
+    fileprivate func matchesID(_ id: String) -> Bool {
         id.utf8.starts(with: text.utf8)
             && (text.utf8.count >= Self.idPrefixBytesMin || id.utf8.count == text.utf8.count)
     }
@@ -95,7 +96,7 @@ package struct OrderSearch: Sendable {
             }
         }
         let name = SearchableName(texts)
-        return readings.contains { $0.allSatisfy(name.hasWord) }
+        return tokenizations.contains { $0.allSatisfy(name.hasWord) }
     }
 }
 
@@ -103,7 +104,7 @@ extension OrderSearch.Pass {
     mutating func finds(order index: OrderIndex, in shard: borrowing some KernelView) -> Bool {
         let row = shard.orders[index].row
         effortLeft -= OrderSearch.effortPerOrder
-        if index == orderOfCode || search.names(row.holder) || search.names(row.id.text) {
+        if index == orderOfCode || search.matchesID(row.holder) || search.matchesID(row.id.text) {
             return true
         }
         if search.number == OrderNumber(row.id) { return true }

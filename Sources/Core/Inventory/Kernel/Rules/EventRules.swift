@@ -5,7 +5,7 @@ import Primitives
 extension EventShard {
     /// The plan is the venue's layout. A repeated request gets the event that it created before.
     func decideCreation(_ command: CreateEvent, _ scope: EntryScope) -> Decision<Layout> {
-        if let index = place(of: command.event) {
+        if let index = rawIndex(of: command.event) {
             let hash = events[index].row.content.bodyHash
             guard hash == command.bodyHash || hash == command.storedHash else {
                 return .refuse(.idempotencyKeyReused)
@@ -14,10 +14,10 @@ extension EventShard {
             return .answer(.event(view, .replayed))
         }
         guard let venue = scope.venue(command.venue) else { return .refuse(.notFound(.venue)) }
-        if let reason = command.prices.fault(in: venue.layout, by: level) {
+        if let reason = command.prices.firstError(in: venue.layout, by: level) {
             return .refuse(.pricesInvalid(reason))
         }
-        if let reason = command.termsFault(in: venue.layout, level) {
+        if let reason = command.termsError(in: venue.layout, level) {
             return .refuse(.eventInvalid(reason))
         }
         return .perform(venue.layout)
@@ -38,7 +38,7 @@ extension EventShard {
         digest &+= event.contentHash &+ RowHash.revision(eventNumber: row.number, .zero)
         events.append(event)
         eventCounts.live += 1
-        markEvent(index)
+        markEventDirty(index)
         return event.content.map { content in
             .event(EventView(content: content, revision: .zero), .first)
         } ?? .refused(.notFound(.event))
@@ -114,8 +114,8 @@ extension EventShard {
             }
             setSeat(seat, ofEvent: index, to: plan.state, claim: nil)
         }
-        noteMoved(moved, toPool: plan.pool, by: command, ofEvent: index)
-        noteBlocking(of: count, as: command.target, ofEvent: index)
+        didMoveSeats(moved, toPool: plan.pool, by: command, ofEvent: index)
+        didChangeBlocking(of: count, as: command.target, ofEvent: index)
         advanceRevisions()
     }
 }

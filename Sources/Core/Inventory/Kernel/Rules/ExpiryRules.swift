@@ -131,7 +131,7 @@ extension EventShard {
             failOrder(ofPayment: index, at: now)
         case .report:
             updatePayment(index) { $0.deadlineRule = .reported }
-            note(
+            appendToFeed(
                 .paymentOverdue, ofOrder: orderIndex(ofPayment: index),
                 subject: payments[index].row.number, at: now)
         case .reported: break

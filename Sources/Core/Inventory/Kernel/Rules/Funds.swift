@@ -96,7 +96,7 @@ extension EventShard {
         plant(.feeTakesAll) { amount = amount.map { _ in 0 } }
         // Older levels recorded fees even for an order that nobody had paid for.
         if let amount, orders[index].row.confirmedAt != nil || !level.tracesMoney {
-            noteFees(for: seats.seats, refunding: amount, ofOrder: index)
+            recordFees(for: seats.seats, refunding: amount, ofOrder: index)
         }
         var rest = amount ?? .max
         for (offset, fund) in funds.enumerated() {
@@ -127,7 +127,7 @@ extension EventShard {
 
     /// Records the fee of each cancelled seat. The refund counts for the first seats. For example,
     /// if two seats cost 50 EUR each and 70 EUR are refunded, only the second has a fee, of 30 EUR.
-    private mutating func noteFees(
+    private mutating func recordFees(
         for seats: [SeatIndex], refunding amount: Int64, ofOrder index: OrderIndex
     ) {
         let row = orders[index].row
@@ -159,7 +159,7 @@ extension EventShard {
             }
         }
         let refund = refundID(of: fund, for: seats, as: id)
-        if refund != id { furtherRefunds.append(refund) }
+        if refund != id { derivedRefunds.append(refund) }
         let reason: RefundReason = seats.goodwill == nil ? .orderCancelled : .goodwill
         oweRefund(refund, of: fund.payment, fund.amount, reason, to: index, at: now)
     }

@@ -20,7 +20,7 @@ extension EventShard {
     // MARK: release
 
     func decideRelease(of hold: HoldID, at now: WallTime) -> Decision<HoldSlot> {
-        guard let slot = holdPlace(hold) else { return .refuse(refusal(ofMissing: hold)) }
+        guard let slot = findHold(hold) else { return .refuse(refusal(ofMissing: hold)) }
         guard let refusal = refusal(toChange: slot, at: now) else { return .perform(slot) }
         return refusal == .holdReleased ? .answer(.released) : .refuse(refusal)
     }
@@ -42,7 +42,7 @@ extension EventShard {
         /// Seats that the hold must remember in addition to those it was requested with.
         var furtherSeats: [SeatIndex] = []
         /// Seats that are released now and were added after the hold was created.
-        var addedSeatsLeft: [SeatIndex] = []
+        var releasedAddedSeats: [SeatIndex] = []
         /// The hashes of the request's idempotency key and body, for recognising a repetition. Nil
         /// if the request had no key.
         var record: AmendmentRecord?
@@ -50,7 +50,7 @@ extension EventShard {
         var fares: [Fare]?
         var annotations: Annotations?
         /// What the features want to remember in the hold's row. Only used if seats are added.
-        var noteOfFeatures: AmendmentRecord?
+        var featureRecord: AmendmentRecord?
         /// The open payment, if the hold belongs to a pay-later order. That order and its payment
         /// must then get the hold's new seats and amount.
         var laterPayment: PaymentIndex?
@@ -67,7 +67,7 @@ extension EventShard {
     }
 
     func decideHoldChange(_ command: AmendHold, at now: WallTime) -> Decision<AmendPlan> {
-        guard let slot = holdPlace(command.hold) else {
+        guard let slot = findHold(command.hold) else {
             return .refuse(refusal(ofMissing: command.hold))
         }
         let record = command.key.map { key in
@@ -86,7 +86,7 @@ extension EventShard {
         }
         let laterPayment =
             command.isBySeller && level.managesPayLaterOrders
-            ? laterPayment(ofOrder: row.orderIndex) : nil
+            ? payLaterPayment(ofOrder: row.orderIndex) : nil
         if laterPayment == nil, let refusal = refusal(toChange: slot, at: now) {
             return .refuse(refusal)
         }
@@ -114,7 +114,7 @@ extension EventShard {
             return .refuse(error)
         }
         if !added.isEmpty {
-            plan.noteOfFeatures = note(
+            plan.featureRecord = featureRecord(
                 forGrowing: row, adding: added, having: plan.seats.count,
                 isBySeller: command.isBySeller)
             if let end = end(ofGrowing: row, at: now) {
@@ -125,7 +125,7 @@ extension EventShard {
         if level.remembersSeats {
             plan.furtherSeats = (row.seats + added).filter { !row.requestedSeats.contains($0) }
             let left = row.seats.filter { !plan.seats.contains($0) }
-            plan.addedSeatsLeft = left.filter { !row.firstSeats.contains($0) }
+            plan.releasedAddedSeats = left.filter { !row.firstSeats.contains($0) }
         }
         let altersOrder = plan.seats != row.seats || plan.fares != nil || plan.annotations != nil
         if altersOrder { plan.laterPayment = laterPayment }
@@ -145,7 +145,7 @@ extension EventShard {
         }
         let pool = pool(ofHold: row.number)
         let kept = level.keepsSeatsInExchanges ? holdTerms.keptSeats(of: row) : []
-        try checkPrecedence(
+        try checkNobodyIsAhead(
             toAdd: seats, keeping: kept, to: row, having: plan.seats,
             isBySeller: command.isBySeller, at: now)
         if let refusal = refusal(
@@ -197,7 +197,7 @@ extension EventShard {
             setSeat(seat, ofEvent: index, to: state, claim: slot)
         }
         changePrices(
-            ofHold: holds[slot].row.number, adding: added, dropping: plan.addedSeatsLeft,
+            ofHold: holds[slot].row.number, adding: added, dropping: plan.releasedAddedSeats,
             event: index)
         if let fares = plan.fares {
             updateTerms(ofHold: holds[slot].row.number) { $0.fares = fares }
@@ -206,7 +206,7 @@ extension EventShard {
         let amount = amount(ofSeats: plan.seats, ofHold: holds[slot].row.number, event: index)
         let isExtended = plan.expiresAt != holds[slot].row.expiresAt
         updateHold(slot) { row in
-            row.request(further: plan.furtherSeats)
+            row.recordRequest(forMore: plan.furtherSeats)
             var seats = plan.seats
             plant(.releasedSeatsKept) { seats = row.seats }
             row.seats = seats
@@ -214,7 +214,7 @@ extension EventShard {
             row.expiresAt = plan.expiresAt
             row.extensions = plan.extensions
             if let record = plan.record { row.amendments.append(record) }
-            if !added.isEmpty { row.setNoteOfFeatures(plan.noteOfFeatures) }
+            if !added.isEmpty { row.setFeatureRecord(plan.featureRecord) }
         }
         if let payment = plan.laterPayment { followHold(ofLaterPayment: payment, at: now) }
         var finalSlot = slot

@@ -43,7 +43,7 @@ extension EventShard {
             && !content.isOpenAtTill(isBySeller: command.isBySeller, level)
         plant(.closedEventSold) { isClosed = false }
         if isClosed { throw .saleClosed(content.status) }
-        try checkPrecedence(of: command, plan, at: now)
+        try checkNobodyIsAhead(of: command, plan, at: now)
     }
 
     /// Seats can't be held before their sale opens.
@@ -81,7 +81,7 @@ extension EventShard {
     /// Stores the hold's rows, and makes it findable by its id and its key.
     @inline(__always)
     mutating func insertHold(
-        _ command: HoldSeats, _ plan: HoldPlan, noting featureRecord: AmendmentRecord?,
+        _ command: HoldSeats, _ plan: HoldPlan, featureRecord: AmendmentRecord?,
         at now: WallTime
     ) -> HoldSlot {
         let index = plan.eventIndex
@@ -92,7 +92,7 @@ extension EventShard {
             number: holds.lastNumber + 1, eventNumber: events[index].row.number, for: command,
             plan.details, createdAt: now, expiresAt: now + plan.ttl,
             amount: amount - (plan.terms?.amountGivenBack ?? 0))
-        if let records = plan.terms?.notes, !records.isEmpty { row.amendments = records }
+        if let records = plan.terms?.amendmentRecords, !records.isEmpty { row.amendments = records }
         if let featureRecord { row.amendments.append(featureRecord) }
         if let amounts = command.amounts { setPrices(amounts, of: row) }
         let slot = holds.insert(HoldRecord(row: row), key: plan.keyHash)
@@ -100,8 +100,8 @@ extension EventShard {
             setTerms(plan.terms, command.annotations, of: row, in: slot)
         }
         holds.openCount += 1
-        noteHold(slot)
-        noteClaims(of: slot)
+        recordHold(slot)
+        updateClaims(of: slot)
         return slot
     }
 

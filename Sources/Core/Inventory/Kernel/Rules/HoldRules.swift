@@ -22,11 +22,11 @@ extension EventShard {
         guard !events[index].isArchived else { return .refuse(.eventArchived) }
 
         let key = KeyHash.of(command.details, eventNumber: index.number)
-        var earlier = holds.place(ofKey: key)
+        var earlier = holds.slot(ofKey: key)
         plant(.retryAppliedTwice) { earlier = nil }
         if let earlier { return .answer(replay(command, ofHold: earlier, at: now)) }
         // Ids are random, so only a damaged or forged command has an id that already exists.
-        guard holds.place(ofID: command.hold) == nil else { return .refuse(.idempotencyKeyReused) }
+        guard holds.slot(ofID: command.hold) == nil else { return .refuse(.idempotencyKeyReused) }
 
         var plan = HoldPlan(command, key: key, ofEvent: index, content.event.ttl)
         do throws(Refusal) {
@@ -48,7 +48,7 @@ extension EventShard {
         let (index, seats) = (plan.eventIndex, plan.details.seatList)
         let featureRecord = prepareHold(command, plan, isRequested: isRequested, at: now)
         for seat in seats { freeLapsed(seat, ofEvent: index, at: now) }
-        let slot = insertHold(command, plan, noting: featureRecord, at: now)
+        let slot = insertHold(command, plan, featureRecord: featureRecord, at: now)
         for seat in seats where plan.takes(seat) {
             setSeat(seat, ofEvent: index, to: .held, claim: slot)
         }

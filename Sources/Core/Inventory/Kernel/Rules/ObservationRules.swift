@@ -183,7 +183,7 @@ extension EventShard {
             row.amount = amount
         }
         if let former = formerOrder(ofHold: holds[slot].row.number) {
-            noteSuccessor(order)
+            indexSuccessor(order)
             endImpossibleExchanges(ofOrder: former, at: now)
         }
         for payment in orders[order].payments where payments[payment].row.status == .pending {
@@ -194,9 +194,9 @@ extension EventShard {
             }
             updatePayment(payment) { $0.status = .cancelling }
         }
-        noteBooking(ofHold: slot, order: order, event: event)
-        noteReturn(ofHold: slot)
-        note(.orderConfirmed, ofOrder: order, at: now)
+        didBook(ofHold: slot, order: order, event: event)
+        revisitIfEventCancelled(ofHold: slot)
+        appendToFeed(.orderConfirmed, ofOrder: order, at: now)
     }
 
     /// Called when a payment has failed. Unless another payment has paid for the order, a declined
@@ -206,7 +206,7 @@ extension EventShard {
         guard orders[order].row.status == .pending else { return }
         let slot = holdSlot(ofOrder: order)
         updateOrder(order) { $0.status = .failed }
-        noteRelease(of: index, at: now)
+        reportPayLaterRelease(of: index, at: now)
         guard payments[index].row.status == .declined, now < holds[slot].row.expiresAt,
             canExchange(for: holds[slot].row)
         else {
@@ -216,6 +216,6 @@ extension EventShard {
         claimSeats(ofHold: slot, as: .held)
         updateHold(slot) { $0.status = .held }
         schedule(slot)
-        noteReturn(ofHold: slot)
+        revisitIfEventCancelled(ofHold: slot)
     }
 }

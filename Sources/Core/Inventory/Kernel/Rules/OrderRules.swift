@@ -50,7 +50,7 @@ extension EventShard {
         cancelling named: [SeatIndex]?, ofOrder index: OrderIndex, for amount: Int64?
     ) -> Outcome {
         let row = orders[index].row
-        var batches = (row.terms?.past ?? []).compactMap { moment in
+        var batches = (row.terms?.history ?? []).compactMap { moment in
             if case .seatsCancelled(let seats) = moment.change { seats } else { nil }
         }
         if row.status == .cancelled, row.confirmedAt != nil { batches.append(row.seats) }
@@ -88,7 +88,7 @@ extension EventShard {
         }
         endImpossibleExchanges(ofOrder: index, at: now)
         refundCancelledOrder(command, index, at: now)
-        note(.orderCancelled, ofOrder: index, at: now)
+        appendToFeed(.orderCancelled, ofOrder: index, at: now)
         advanceRevisions()
         return .order(view(ofOrder: index), .first)
     }
@@ -184,19 +184,19 @@ extension EventShard {
         var owed = share
         plant(.partNotOwed) { owed = 0 }
         let funds = takeFunds(owed, ofOrder: index)
-        let moment = PastMoment(.seatsCancelled(plan.seats), at: now)
+        let moment = OrderHistoryEntry(.seatsCancelled(plan.seats), at: now)
         let keepsPast = level.retainsOrderHistory
         updateOrder(index) { row in
             row.seats.removeAll { plan.seats.contains($0) }
             row.cancelledSeats += plan.seats
-            if keepsPast { row.changeTerms { $0.past.append(moment) } }
+            if keepsPast { row.changeTerms { $0.history.append(moment) } }
             row.amount -= share
         }
         endImpossibleExchanges(ofOrder: index, at: now)
         giveBack(
             funds, upTo: command.amount, ofOrder: index,
             for: ReturnedSeats(seats: plan.seats, worth: share), as: command.refund, at: now)
-        noteNewTickets(ofOrder: index, at: now)
+        appendTicketChangeToFeed(ofOrder: index, at: now)
         advanceRevisions()
         return .order(view(ofOrder: index), .first)
     }

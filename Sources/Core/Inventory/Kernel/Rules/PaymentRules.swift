@@ -28,7 +28,7 @@ extension EventShard {
         of hold: HoldID, key: String, _ payment: PaymentID, _ order: OrderID,
         expecting amount: Int64?, lacksProvider: Bool = false, at now: WallTime
     ) -> Decision<PaymentPlan> {
-        guard let slot = holdPlace(hold) else { return .refuse(refusal(ofMissing: hold)) }
+        guard let slot = findHold(hold) else { return .refuse(refusal(ofMissing: hold)) }
         let row = holds.row(at: slot)
         let keyHash = KeyHash.of(.purchase, eventNumber: row.eventNumber, row.user, key)
         var earlier = paymentIndex(ofPurchase: keyHash)
@@ -60,7 +60,7 @@ extension EventShard {
             // Ids are random, so a known id means that the request was sent again with another key.
             let isNew =
                 paymentIndex(payment) == nil
-                && (row.orderNumber != nil || self.place(of: order) == nil)
+                && (row.orderNumber != nil || self.rawIndex(of: order) == nil)
             return isNew
                 ? .perform(PaymentPlan(slot: slot, keyHash: keyHash))
                 : .refuse(.idempotencyKeyReused)
@@ -69,7 +69,7 @@ extension EventShard {
 
     /// The payment that a purchase with this hashed idempotency key has started.
     func paymentIndex(ofPurchase key: UInt128) -> PaymentIndex? {
-        purchaseKeys.place(of: key) { index in
+        purchaseKeys.index(of: key) { index in
             purchaseKey(orders[orderIndex(ofPayment: index)].row, payments[index].row)
         }
     }
@@ -158,7 +158,7 @@ extension EventShard {
     mutating func addPayment(_ row: PaymentRow, keyHash: UInt128) -> PaymentIndex {
         let index = payments.endIndex
         changeMoney(ofOrder: row.orderIndex) { $0.insert(row, keyHash: keyHash) }
-        notePayment(index)
+        recordPayment(index)
         schedule(payment: index)
         return index
     }
@@ -183,7 +183,7 @@ extension EventShard {
                 status: .pending, amount: hold.amountToPay, createdAt: now, confirmedAt: nil,
                 cancelledAt: nil), holdSlot: slot)
         events[hold.eventIndex].orders.append(index)
-        noteOrder(index)
+        recordOrder(index)
         return index
     }
 

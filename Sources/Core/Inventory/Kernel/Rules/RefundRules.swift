@@ -30,14 +30,14 @@ extension EventShard {
         let (index, payment) = (refunds.endIndex, row.paymentIndex)
         let order = orderIndex(ofPayment: payment)
         changeMoney(ofOrder: order) { $0.insert(row) }
-        noteRefund(index)
+        recordRefund(index)
         if needsPassingOn(refunds[index].row) { return }
-        note(.refundDue, ofOrder: order, subject: index.number, at: now)
+        appendToFeed(.refundDue, ofOrder: order, subject: index.number, at: now)
         confirmChargedBack(ofPayment: payment, at: now)
         // If a lost dispute has given the buyer a part of the money, the provider would still
         // refund all of it. So the refund is marked as failed, and a person pays the rest.
         if level.keepsLedger, let rest = openRefund(index)?.amount, rest < row.amount {
-            let report = ObserveRefund(refund: row.id, reference: "", word: .failed)
+            let report = ObserveRefund(refund: row.id, reference: "", status: .failed)
             _ = performRefundReport(report, index, at: now)
         }
     }
@@ -66,10 +66,10 @@ extension EventShard {
         }
         if let refusal = refusal(ofPayout: command, index) { return .refuse(refusal) }
         let changesRefund =
-            switch command.word {
+            switch command.status {
             case .succeeded:
                 row.failedAt == nil
-                    && (row.status == .due || isSettledOtherwise(row) && !has(.refund, row))
+                    && (row.status == .due || isSettledOtherwise(row) && !hasMovement(.refund, row))
             case .failed: row.failedAt == nil
             // This report names a lost dispute. It only confirms the refund if the dispute has
             // covered all of it.
@@ -79,7 +79,7 @@ extension EventShard {
             // confirmed, but the payout must still be recorded.
             case .paidOut:
                 row.status == .due
-                    || isSettledOtherwise(row) && !has(.payout, row)
+                    || isSettledOtherwise(row) && !hasMovement(.payout, row)
                         && command.reference != row.reference
             case .delayed:
                 row.status == .due && row.failedAt == nil && row.wait ?? .provider != command.wait
@@ -93,14 +93,14 @@ extension EventShard {
     private func refusal(ofPayout report: ObserveRefund, _ index: RefundIndex) -> Refusal? {
         if Mutant.payoutAmountIgnored.isPlanted { return nil }
         let row = refunds[index].row
-        guard let expected = report.expectedAmount, !has(.payout, row) else { return nil }
+        guard let expected = report.expectedAmount, !hasMovement(.payout, row) else { return nil }
         let owed = openRefund(index)?.amount
         return owed == expected
             ? nil : .amountChanged(owed ?? 0, currency(ofPayment: row.paymentIndex))
     }
 
     private func outcome(of report: ObserveRefund, _ row: RefundRow, _ replay: Replay) -> Outcome {
-        guard report.word == .paidOut else { return .done }
+        guard report.status == .paidOut else { return .done }
         return .paidOut(amount: -(movement(.payout, of: row)?.amount ?? 0), replay)
     }
 
@@ -109,10 +109,10 @@ extension EventShard {
     /// references.
     private func isSecondPayout(_ report: ObserveRefund, of row: RefundRow) -> Bool {
         if Mutant.paidOutTwice.isPlanted { return false }
-        guard report.word == .paidOut, let signer, let first = movement(.payout, of: row)
+        guard report.status == .paidOut, let requestingKey, let first = movement(.payout, of: row)
         else { return false }
-        let payer = first.seller ?? payments[row.paymentIndex].row.seller ?? signer
-        return !Owner(payer).name.hasSameUTF8(as: Owner(signer).name)
+        let payer = first.seller ?? payments[row.paymentIndex].row.seller ?? requestingKey
+        return !Owner(payer).name.hasSameUTF8(as: Owner(requestingKey).name)
             || !first.reference.isEmpty && !report.reference.isEmpty
                 && !first.reference.hasSameUTF8(as: report.reference)
     }
@@ -124,7 +124,7 @@ extension EventShard {
         let isSettled = isSettledOtherwise(row)
         let money = movement(for: command, index, at: now)
         post(money, to: row.paymentIndex) { shard in
-            switch command.word {
+            switch command.status {
             case .delayed: shard.updateRefund(index) { $0.wait = command.wait }
             case .succeeded where isSettled, .paidOut where isSettled: break
             case .succeeded, .paidOut: shard.settle(refund: index, command.reference, at: now)
@@ -134,7 +134,7 @@ extension EventShard {
                     (row.status, row.settledAt, row.failedAt) = (.due, nil, now)
                     (row.reference, row.wait) = (command.reference, command.wait)
                 }
-                shard.note(.refundFailed, ofRefund: index, at: now)
+                shard.appendToFeed(.refundFailed, ofRefund: index, at: now)
             }
         }
         if let method = command.method { updateRefund(index) { $0.payoutMethod = method } }
@@ -166,16 +166,16 @@ extension EventShard {
         let row = refunds[index].row
         let payment = payments[row.paymentIndex].row
         var movement = Movement(at: now, reference: command.reference, refund: row.number)
-        switch command.word {
+        switch command.status {
         case .succeeded where !needsPassingOn(row):
             (movement.kind, movement.amount) = (.refund, -row.amount)
-        case .failed where has(.refund, row):
+        case .failed where hasMovement(.refund, row):
             if Mutant.bounceNotPosted.isPlanted { return nil }
             (movement.kind, movement.amount) = (.refundReturned, row.amount)
         case .paidOut where !payment.hasDispute(command.reference):
             let amount = openRefund(index)?.amount ?? amountBeforeLastDispute(of: row)
             (movement.kind, movement.amount) = (.payout, -amount)
-            movement.seller = signer == payment.seller ? nil : signer
+            movement.seller = requestingKey == payment.seller ? nil : requestingKey
         case .succeeded, .failed, .paidOut, .delayed: return nil
         }
         return movement
@@ -199,10 +199,11 @@ extension EventShard {
     /// on the refund, and its reports then only concern the ledger.
     private func isSettledOtherwise(_ row: RefundRow) -> Bool {
         level.keepsLedger && row.status == .confirmed && !needsPassingOn(row)
-            && (has(.payout, row) || has(.refundReturned, row) || !has(.refund, row))
+            && (hasMovement(.payout, row) || hasMovement(.refundReturned, row)
+                || !hasMovement(.refund, row))
     }
 
-    private func has(_ kind: Movement.Kind, _ row: RefundRow) -> Bool {
+    private func hasMovement(_ kind: Movement.Kind, _ row: RefundRow) -> Bool {
         movement(kind, of: row) != nil
     }
 
@@ -214,12 +215,15 @@ extension EventShard {
         updateRefund(index) { row in
             (row.status, row.settledAt, row.reference, row.wait) = (.confirmed, now, reference, nil)
         }
-        note(.refundSucceeded, ofRefund: index, at: now)
+        appendToFeed(.refundSucceeded, ofRefund: index, at: now)
     }
 
-    private mutating func note(_ kind: FeedKind, ofRefund index: RefundIndex, at now: WallTime) {
+    private mutating func appendToFeed(
+        _ kind: FeedKind, ofRefund index: RefundIndex, at now: WallTime
+    ) {
         let row = refunds[index].row
         if needsPassingOn(row) { return }
-        note(kind, ofOrder: orderIndex(ofPayment: row.paymentIndex), subject: row.number, at: now)
+        appendToFeed(
+            kind, ofOrder: orderIndex(ofPayment: row.paymentIndex), subject: row.number, at: now)
     }
 }

@@ -36,13 +36,13 @@ extension EventShard {
     }
 
     /// Starts to keep `claimsByUser`, even if the event has no seat limit.
-    mutating func findHolds(ofEvent index: EventIndex) {
-        events[index].findsHolds = true
-        if events[index].row.content.maxSeatsPerUser == nil { findClaims(ofEvent: index) }
+    mutating func indexHoldsByUser(ofEvent index: EventIndex) {
+        events[index].indexesHoldsByUser = true
+        if events[index].row.content.maxSeatsPerUser == nil { rebuildClaims(ofEvent: index) }
     }
 
     /// Builds `claimsByUser` from the event's seats. Only events that need it have this index.
-    mutating func findClaims(ofEvent index: EventIndex) {
+    mutating func rebuildClaims(ofEvent index: EventIndex) {
         let event = events[index]
         // Goes through the event's own seats, because the shard may have a million other holds. An
         // archived event has no seats.

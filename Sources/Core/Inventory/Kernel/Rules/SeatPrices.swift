@@ -88,9 +88,9 @@ extension [SectionPrice] {
 
     /// The list's first error, or nil if it is valid. Every price must apply to a seat. Every seat
     /// needs a price, unless the list may be partial.
-    func fault(
+    func firstError(
         in layout: Layout, by level: FeatureLevel, mayBePartial: Bool = false
-    ) -> PriceFault? {
+    ) -> PriceError? {
         var list = PriceList(capacity: count)
         for price in self {
             guard 0...SectionPrice.amountMax ~= price.amount else {

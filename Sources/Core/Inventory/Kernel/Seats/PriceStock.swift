@@ -51,7 +51,9 @@ struct PriceStock: Sendable {
 
 extension EventState {
     /// Counts the free seats by price, and keeps the counts up to date from now on.
-    mutating func keepStock() { stock = content.map { PriceStock($0, states) } ?? PriceStock() }
+    mutating func startCountingStock() {
+        stock = content.map { PriceStock($0, states) } ?? PriceStock()
+    }
 
     /// Counts again if the prices have changed.
     /// - Parameter before: the event until now. Nil if its layout wasn't known.
@@ -60,10 +62,10 @@ extension EventState {
             before?.event.prices != row.content.prices
                 || before?.ticketTypes.first?.prices != row.content.ticketTypes.first?.prices
         else { return }
-        keepStock()
+        startCountingStock()
     }
 
-    mutating func noteStock(of seat: SeatIndex, from former: SeatState, to state: SeatState) {
+    mutating func updateStock(of seat: SeatIndex, from former: SeatState, to state: SeatState) {
         guard (former == .available) != (state == .available),
             let row = content?.layout.row(of: seat)
         else { return }

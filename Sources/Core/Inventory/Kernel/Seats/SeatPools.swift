@@ -44,7 +44,7 @@ struct SeatPools: Sendable {
     }
 
     /// Updates the counts when a seat is taken or given back.
-    mutating func note(_ seat: SeatIndex, wasFree: Bool, isFree: Bool) {
+    mutating func updateFreeCount(_ seat: SeatIndex, wasFree: Bool, isFree: Bool) {
         guard !counts.isEmpty, wasFree != isFree else { return }
         counts[Int(numbers[Int(seat.rawValue)])].free += isFree ? 1 : -1
     }
@@ -56,7 +56,7 @@ extension EventShard {
     mutating func move(_ seat: SeatIndex, ofEvent index: EventIndex, toPool pool: UInt8) {
         let (state, count) = (events[index].state(of: seat), events[index].states.count)
         events[index].pools.give(seat, to: pool, isFree: state == .blocked, seatCount: count)
-        events[index].noteVacancy(of: seat)
+        events[index].updateVacancies(of: seat)
     }
 
     func pool(ofHold number: UInt64) -> UInt8 { holdTerms[forRules: number]?.pool ?? 0 }

@@ -13,11 +13,11 @@ extension EventShard {
         updatePayment(index) { $0.reservedUntil = $0.deadline }
         moveDeadline(ofLaterPayment: index, at: now)
         guard level.managesPayLaterOrders else { return }
-        note(.orderReserved, ofOrder: orderIndex(ofPayment: index), at: now)
+        appendToFeed(.orderReserved, ofOrder: orderIndex(ofPayment: index), at: now)
     }
 
     /// The order's open payment, if the order is still to be paid later. Otherwise nil.
-    func laterPayment(ofOrder index: OrderIndex?) -> PaymentIndex? {
+    func payLaterPayment(ofOrder index: OrderIndex?) -> PaymentIndex? {
         guard let index, orders[index].row.status == .pending,
             let last = orders[index].payments.last
         else { return nil }
@@ -32,11 +32,11 @@ extension EventShard {
         if hold.seats.isEmpty {
             settle(index, as: .cancelled, "", at: now)
             updateOrder(order) { $0.status = .failed }
-            return noteRelease(of: index, at: now)
+            return reportPayLaterRelease(of: index, at: now)
         }
         updateOrder(order) { ($0.seats, $0.amount) = (hold.seats, hold.amountToPay) }
         setAmount(hold.amountToPay, ofLaterPayment: index)
-        note(.orderReserved, ofOrder: order, at: now)
+        appendToFeed(.orderReserved, ofOrder: order, at: now)
     }
 
     private mutating func setAmount(_ amount: Int64, ofLaterPayment index: PaymentIndex) {
@@ -45,10 +45,10 @@ extension EventShard {
     }
 
     /// Called when a payment's order has failed. Tells the feed if it was a pay-later order.
-    mutating func noteRelease(of index: PaymentIndex, at now: WallTime) {
+    mutating func reportPayLaterRelease(of index: PaymentIndex, at now: WallTime) {
         guard level.managesPayLaterOrders, payments[index].row.reservedUntil != nil else { return }
         if Mutant.releaseNotTold.isPlanted { return }
-        note(.orderReleased, ofOrder: orderIndex(ofPayment: index), at: now)
+        appendToFeed(.orderReleased, ofOrder: orderIndex(ofPayment: index), at: now)
     }
 
     /// Why a till must not take the money of a pay-later order. Nil unless its show is cancelled.
@@ -90,13 +90,13 @@ extension EventShard {
     /// because two tills may use the same receipt number.
     func isRepeated(_ report: SettlePayment, of paid: PaymentRow) -> Bool {
         (paid.reference, paid.method) == (report.reference, report.method ?? "")
-            && signer?.hasSameUTF8(as: paid.seller ?? "") != false
+            && requestingKey?.hasSameUTF8(as: paid.seller ?? "") != false
     }
 
     /// Records how the payment was made. A pay-later order also gets the till that collects it as
     /// its seller. Call this before the money enters the ledger.
-    mutating func noteTill(of index: PaymentIndex, method: String?) {
-        let till = payments[index].row.reservedUntil == nil ? nil : signer
+    mutating func recordTill(of index: PaymentIndex, method: String?) {
+        let till = payments[index].row.reservedUntil == nil ? nil : requestingKey
         guard till != nil || method != nil else { return }
         updatePayment(index) { ($0.seller, $0.method) = (till ?? $0.seller, method ?? $0.method) }
     }

@@ -35,7 +35,7 @@ extension RefusedReport: FieldValue {
     package static var blank: Self { RefusedReport(reference: "", cause: .seatsUnavailable) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("reference", &reference)
         try visitor.field("cause", &cause)
     }

@@ -37,10 +37,10 @@ package struct BookPaid: Hashable, Sendable {
 
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.added(
-            1, "expected_amount", &expectedAmount, since: .twelfth, before: .ignoredWithWarning)
-        try visitor.added(2, "inherited", &inherited, since: .twelfth)
+            1, "expected_amount", &expectedAmount, since: .v12, before: .ignoredWithWarning)
+        try visitor.added(2, "inherited", &inherited, since: .v12)
     }
 }
 
@@ -64,10 +64,10 @@ package struct SettlePayment: Hashable, Sendable {
 
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added(1, "method", &method, since: .eleventh, before: .omitted)
+    ) throws(Visitor.Failure) {
+        try visitor.added(1, "method", &method, since: .v11, before: .omitted)
         try visitor.added(
-            2, "expected_amount", &expectedAmount, since: .twelfth, before: .ignoredWithWarning)
-        try visitor.added(3, "inherited", &inherited, since: .twelfth)
+            2, "expected_amount", &expectedAmount, since: .v12, before: .ignoredWithWarning)
+        try visitor.added(3, "inherited", &inherited, since: .v12)
     }
 }

@@ -33,7 +33,7 @@ extension EventShard {
 
     /// Whether a payment for the hold has the same key.
     private func isRepeated(_ command: BookPaid) -> Bool {
-        guard let slot = holdPlace(command.hold) else { return false }
+        guard let slot = findHold(command.hold) else { return false }
         let hold = holds.row(at: slot)
         let key = KeyHash.of(.purchase, eventNumber: hold.eventNumber, hold.user, command.key)
         return paymentIndex(ofPurchase: key) != nil
@@ -156,7 +156,7 @@ extension EventShard {
             failOrder(ofPayment: index, at: now)
             let refund = freeRefundID(of: payments[index].row.id.refund)
             oweRefund(refund, of: index, payments[index].row.amount, reason, at: now)
-            furtherRefunds.append(refund)
+            derivedRefunds.append(refund)
         case .refuse(let payment, let refusal, let cause):
             let report = RefusedReport(reference: command.reference, cause: cause)
             updatePayment(payment) { $0.refusedReports.append(report) }
@@ -170,7 +170,7 @@ extension EventShard {
     private mutating func capture(
         _ index: PaymentIndex, as report: SettlePayment, at now: WallTime
     ) {
-        noteTill(of: index, method: report.method)
+        recordTill(of: index, method: report.method)
         // An earlier report of a failure may have left its reference. A repetition of this report
         // would then look like another till's.
         var forgetsReference = level.hasFinalReports

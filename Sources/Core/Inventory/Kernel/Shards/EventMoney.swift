@@ -120,18 +120,18 @@ extension EventShard {
 extension Inventory {
     /// The event's money. Nil if the event isn't known.
     package func money(of id: EventID) -> EventMoney? {
-        read(id.shard) { shard in shard.place(of: id).map { shard.events[$0].money } }
+        read(id.shard) { shard in shard.rawIndex(of: id).map { shard.events[$0].money } }
     }
 
     /// The order's money. Nil if the order isn't known.
     package func money(of id: OrderID) -> EventMoney? {
-        read(id.shard) { shard in shard.place(of: id).map { shard.money(ofOrder: $0) } }
+        read(id.shard) { shard in shard.rawIndex(of: id).map { shard.money(ofOrder: $0) } }
     }
 
     /// The shard's first order whose money does not balance. There must be none.
     package func unbalancedOrder(in shard: ShardID) -> (order: OrderID, money: EventMoney)? {
-        guard let shardNumber = place(shard) else { return nil }
-        for index in eventShards[shardNumber].orders.places {
+        guard let shardNumber = shardNumber(shard) else { return nil }
+        for index in eventShards[shardNumber].orders.presentIndices {
             let money = eventShards[shardNumber].money(ofOrder: index)
             if !money.isBalanced { return (eventShards[shardNumber].orders[index].row.id, money) }
         }
@@ -143,7 +143,7 @@ extension Inventory {
     package func ledger() -> (total: EventMoney, unbalancedEvents: Int) {
         var ledger = (total: EventMoney(), unbalancedEvents: 0)
         for shard in eventShards.indices {
-            for event in eventShards[shard].events.places {
+            for event in eventShards[shard].events.presentIndices {
                 let money = eventShards[shard].events[event].money
                 ledger.total += money
                 // `carried` only adds up to zero while the event has all of its orders, and an
@@ -161,7 +161,7 @@ extension Inventory {
     package func moneyByCurrency() -> [(currency: String, money: EventMoney)] {
         var sums: [String: EventMoney] = [:]
         for shard in eventShards.indices {
-            for index in eventShards[shard].events.places {
+            for index in eventShards[shard].events.presentIndices {
                 let event = eventShards[shard].events[index]
                 sums[event.row.content.currency, default: EventMoney()] += event.money
             }

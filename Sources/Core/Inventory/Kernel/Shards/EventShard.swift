@@ -28,7 +28,7 @@ struct EventShard: Rules, Sendable {
     var events = RecordTable<EventIndex, EventState>()
     var eventsByID = IDTable<EventIndex>()
     /// Events whose layout isn't known yet.
-    var unnamedEventCount = 0
+    var eventsWithoutLayoutCount = 0
     var holds = HoldSlab()
     var orders = SparseTable<OrderIndex, OrderRecord>()
     var ordersByID = IDTable<OrderIndex>()
@@ -50,7 +50,7 @@ struct EventShard: Rules, Sendable {
     /// The highest numbers of deleted rows, so that they aren't used again.
     var retired = RetiredNumbers()
     /// The orders of archived events that the shard's file can give back.
-    var shelf = Shelf()
+    var coldOrders = ColdOrderCache()
     /// Prices that sellers have set, by hold number.
     var holdPrices: [UInt64: HoldPricesRow] = [:]
     var holdTerms = HoldTermsTable()
@@ -79,33 +79,33 @@ struct EventShard: Rules, Sendable {
     var dueRefunds = SortedNumbers<RefundIndex>()
     /// Refunds whose ids a rule has derived, so that no command names them. `takeDerivedRefunds`
     /// collects them.
-    var furtherRefunds: [RefundID] = []
+    var derivedRefunds: [RefundID] = []
     /// Settled payments that still have their token, rising.
     var spentTokens = SortedNumbers<PaymentIndex>()
     var timers = BinaryHeap<ShardTimer>()
 
     /// The feature level of the command that is being decided or applied. Rules have no other
     /// source of it.
-    private(set) var level = FeatureLevel.first
+    private(set) var level = FeatureLevel.v1
     /// The API key that asked for the current command, if the command names one.
-    var signer: String?
+    var requestingKey: String?
     var journal = Journal()
     /// Events whose seats the current command has changed.
-    var touched: [EventIndex] = []
+    var touchedEvents: [EventIndex] = []
 
     init(id: ShardID) { self.id = id }
 
     /// The command's answer at `now` if it changes nothing. Nil if it would change something. Only
     /// mutating because Swift would otherwise copy the shard for the call.
-    mutating func judge(
+    mutating func dryRun(
         _ command: ShardCommand, at now: WallTime, _ scope: EntryScope
     ) -> Outcome? {
         switch command {
         case .createEvent(let command): decideCreation(command, scope).answer
         case .amendEvent(let command): decideEventChange(command, at: now).answer
         case .setBlocked(let command): decideBlocking(command, at: now).answer
-        case .feature(let command): judge(command, at: now)
-        case .hold(let command): judge(command, at: now)
+        case .feature(let command): dryRun(command, at: now)
+        case .hold(let command): dryRun(command, at: now)
         case .amendHold(let command): decideHoldChange(command, at: now).answer
         case .releaseHold(let hold): decideRelease(of: hold, at: now).answer
         case .beginPayment(let command): decidePayment(command, at: now).answer
@@ -128,7 +128,7 @@ struct EventShard: Rules, Sendable {
         }
     }
 
-    private mutating func judge(_ command: HoldSeats, at now: WallTime) -> Outcome? {
+    private mutating func dryRun(_ command: HoldSeats, at now: WallTime) -> Outcome? {
         let answer = decideHold(command, at: now).answer
         return mayFindSeats(after: answer, at: now) ? nil : answer
     }
@@ -193,8 +193,8 @@ struct EventShard: Rules, Sendable {
     /// leader may call this in the middle of an entry, and the rest of that entry must use the
     /// entry's own level, as it does on the followers.
     @inline(__always)
-    mutating func ask<Answer>(
-        by other: FeatureLevel, _ question: (inout EventShard) -> Answer
+    mutating func withLevel<Answer>(
+        _ other: FeatureLevel, _ question: (inout EventShard) -> Answer
     ) -> Answer {
         let own = level
         level = other
@@ -217,7 +217,7 @@ struct EventShard: Rules, Sendable {
     }
 
     private mutating func amendHold(_ command: AmendHold, at now: WallTime) -> Outcome {
-        if !command.addSeats.isEmpty, let slot = holdPlace(command.hold) {
+        if !command.addSeats.isEmpty, let slot = findHold(command.hold) {
             let index = holds.row(at: slot).eventIndex
             prepareTaking(command.addSeats, ofEvent: { _ in index }, at: now)
         }

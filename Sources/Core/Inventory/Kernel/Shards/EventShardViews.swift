@@ -4,13 +4,13 @@ import Primitives
 /// and neither is anything that belongs to it.
 extension EventShard {
     /// Finds any event, even if its layout isn't known.
-    func place(of id: EventID) -> EventIndex? {
-        eventsByID.place(of: id.bits) { events[$0].row.content.event.bits }
+    func rawIndex(of id: EventID) -> EventIndex? {
+        eventsByID.index(of: id.bits) { events[$0].row.content.event.bits }
     }
 
     /// Finds any order, even if its event's layout isn't known.
-    func place(of id: OrderID) -> OrderIndex? {
-        ordersByID.place(of: id.bits) { orders[$0].row.id.bits }
+    func rawIndex(of id: OrderID) -> OrderIndex? {
+        ordersByID.index(of: id.bits) { orders[$0].row.id.bits }
     }
 
     /// Whether clients may see the event at this index, and everything that belongs to it.
@@ -19,20 +19,20 @@ extension EventShard {
     }
 
     func eventIndex(_ id: EventID) -> EventIndex? {
-        guard let index = place(of: id), events[index].content != nil else { return nil }
+        guard let index = rawIndex(of: id), events[index].content != nil else { return nil }
         return index
     }
 
     /// Only marked as mutating for speed. See `Inventory.layout(ofEvent:)`.
     mutating func layout(ofEvent id: EventID) -> Layout? {
-        let index = eventsByID.place(of: id.bits) { events[$0].row.content.event.bits }
+        let index = eventsByID.index(of: id.bits) { events[$0].row.content.event.bits }
         return index.flatMap { events[$0].content?.layout }
     }
 
     /// Where the hold is stored. Nil if there is no such hold, and also if its event is archived.
     /// `refusal(ofMissing:)` tells the two cases apart.
-    func holdPlace(_ id: HoldID) -> HoldSlot? {
-        guard let slot = holds.place(ofID: id) else { return nil }
+    func findHold(_ id: HoldID) -> HoldSlot? {
+        guard let slot = holds.slot(ofID: id) else { return nil }
         let event = holds.row(at: slot).eventIndex
         // An ended hold without an order may outlive its event.
         guard events.contains(event), events[event].content != nil, !events[event].isArchived
@@ -44,25 +44,25 @@ extension EventShard {
     func refusal(ofMissing id: HoldID) -> Refusal {
         let event =
             order(ofArchivedHold: id).map { orders[$0].row.eventIndex }
-            ?? holds.place(ofID: id).map { holds.row(at: $0).eventIndex }
+            ?? holds.slot(ofID: id).map { holds.row(at: $0).eventIndex }
         let isArchived = event.map { isKnown(event: $0) && events[$0].isArchived }
         return isArchived == true ? .eventArchived : .notFound(.hold)
     }
 
     /// The order's index. Nil if it isn't known.
     func orderIndex(_ id: OrderID) -> OrderIndex? {
-        guard let index = place(of: id),
+        guard let index = rawIndex(of: id),
             isKnown(event: orders[index].row.eventIndex)
         else { return nil }
         return index
     }
 
     func paymentIndex(_ id: PaymentID) -> PaymentIndex? {
-        paymentsByID.place(of: id.bits) { payments[$0].row.id.bits }
+        paymentsByID.index(of: id.bits) { payments[$0].row.id.bits }
     }
 
     func refundIndex(_ id: RefundID) -> RefundIndex? {
-        refundsByID.place(of: id.bits) { refunds[$0].row.id.bits }
+        refundsByID.index(of: id.bits) { refunds[$0].row.id.bits }
     }
 
     /// The slot of the order's hold. The event must not be archived.

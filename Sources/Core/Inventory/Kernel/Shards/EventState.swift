@@ -45,7 +45,7 @@ struct EventState: Sendable {
     var vacancies: [Vacancies] = []
     /// Whether a client has asked for a user's holds, so that `claimsByUser` is kept even without a
     /// seat limit.
-    var findsHolds = false
+    var indexesHoldsByUser = false
     /// The free seats by price. Nil unless a feature has asked for them.
     var stock: PriceStock?
 
@@ -92,10 +92,10 @@ struct EventState: Sendable {
     var isCancelled: Bool { row.terms?.status == .cancelled }
 
     /// Whether the sale's opening time has come, even if the sale is paused or over.
-    func isOpening(at now: WallTime) -> Bool { row.content.onSaleAt.map { $0 <= now } ?? true }
+    func hasOpened(at now: WallTime) -> Bool { row.content.onSaleAt.map { $0 <= now } ?? true }
 
     /// Whether `claimsByUser` is kept.
-    var keepsClaims: Bool { findsHolds || row.content.maxSeatsPerUser != nil }
+    var keepsClaims: Bool { indexesHoldsByUser || row.content.maxSeatsPerUser != nil }
 
     /// Removes everything that is kept by seat.
     mutating func archive(at now: WallTime) {
@@ -143,11 +143,11 @@ struct EventState: Sendable {
         let former = states[index]
         states[index] = state
         claims[index] = claim.map { UInt32($0.position) } ?? Self.noClaim
-        pools.note(seat, wasFree: former == .blocked, isFree: state == .blocked)
+        pools.updateFreeCount(seat, wasFree: former == .blocked, isFree: state == .blocked)
         var updatesVacancies = true
         plant(.takenSeatChosen) { updatesVacancies = state == .available }
-        if updatesVacancies { noteVacancy(of: seat) }
-        if stock != nil { noteStock(of: seat, from: former, to: state) }
+        if updatesVacancies { updateVacancies(of: seat) }
+        if stock != nil { updateStock(of: seat, from: former, to: state) }
     }
 }
 

@@ -49,7 +49,7 @@ extension Inventory {
         -> Int64
     {
         guard let (shardNumber, event) = locate(id) else { return 0 }
-        let hold = eventShards[shardNumber].holds.place(
+        let hold = eventShards[shardNumber].holds.slot(
             ofKey: KeyHash.of(.hold, eventNumber: event.number, user, key))
         let number = hold.map { eventShards[shardNumber].holds.row(at: $0).number }
         return eventShards[shardNumber].events[event].content?.price(

@@ -38,7 +38,7 @@ struct OptionTerms {
     var amount: Int64? { fares.isEmpty ? nil : fares.reduce(0) { $0 + $1.amount } }
 
     /// The parts that the hold's own row remembers.
-    var notes: [AmendmentRecord] {
+    var amendmentRecords: [AmendmentRecord] {
         [
             digest.map { AmendmentRecord(optionsDigest: $0) },
             formerHolder.map { AmendmentRecord(formerHolder: $0) },
@@ -62,7 +62,7 @@ extension EventShard {
             (row.exchangedSeats, row.exchangedTypes) = (terms.exchangedSeats, terms.exchangedTypes)
             (row.moveSource, row.fares) = (terms.moveSource, terms.fares)
             row.annotations = terms.inherited ?? Annotations()
-            if level.followsCorrections { row.inheritedMarks = terms.inherited?.marks }
+            if level.followsCorrections { row.inheritedMarks = terms.inherited?.fingerprints }
         }
         row.annotations = row.annotations.changed(by: annotations)
         row.firstAnnotations = annotations?.fieldsDigest
@@ -70,14 +70,14 @@ extension EventShard {
             row.subjects = DataSubjects(
                 eventNumber: hold.eventNumber, users: [KeyDigest.of(.holder, hold.user)])
         }
-        noteTerms(row, slot)
+        insertTerms(row, slot)
         digest &+= RowHash.holdTerms(row)
         journal.changes.terms.holds.append(row)
     }
 
     /// Changes a hold's fares or annotations. The hold gets a row if it has none.
     mutating func updateTerms(ofHold number: UInt64, _ change: (inout HoldTermsRow) -> Void) {
-        unshelve(hold: number)
+        makeOrderHot(hold: number)
         let before = holdTerms[number]
         var row =
             before
@@ -91,7 +91,7 @@ extension EventShard {
 
     /// Puts the row into memory and into the indexes. Doesn't change the digest or the journal.
     /// - Parameter slot: the hold's slot. Nil if the hold has ended.
-    mutating func noteTerms(_ row: HoldTermsRow, _ slot: HoldSlot?) {
+    mutating func insertTerms(_ row: HoldTermsRow, _ slot: HoldSlot?) {
         holdTerms.set(row)
         indexSubjects(ofHold: row.holdNumber, from: nil, to: row.allSubjects)
         guard row.exchangedOrder > 0 else { return }

@@ -92,7 +92,7 @@ extension Annotations {
 }
 
 private struct AddedFieldCount: AddedFieldVisitor {
-    typealias Fault = Never
+    typealias Failure = Never
     var count = 0
 
     mutating func added<Value: FieldValue>(

@@ -84,10 +84,10 @@ extension EventShard {
         events[index].seatsHash &+= change
         journal.changes.seats.append(
             SeatChange(eventNumber: number, seat: seat, before: before, after: after))
-        if state == .available { noteFree(seat, ofEvent: index) }
+        if state == .available { didFree(seat, ofEvent: index) }
         guard !events[index].isTouched else { return }
         events[index].isTouched = true
-        touched.append(index)
+        touchedEvents.append(index)
     }
 
     func image(of seat: SeatIndex, ofEvent index: EventIndex) -> SeatImage {
@@ -101,16 +101,16 @@ extension EventShard {
     /// Increments the revision of each event whose seats the command changed, once for all of its
     /// seats. Call this before creating a view of an event.
     mutating func advanceRevisions() {
-        for index in touched {
+        for index in touchedEvents {
             let number = events[index].row.number
             let revision = events[index].row.revision
             digest &-= RowHash.revision(eventNumber: number, revision)
             digest &+= RowHash.revision(eventNumber: number, revision.next)
             events[index].row.revision = revision.next
             events[index].isTouched = false
-            markEvent(index)
+            markEventDirty(index)
         }
-        touched.removeAll(keepingCapacity: true)
+        touchedEvents.removeAll(keepingCapacity: true)
     }
 
     /// Changes the event's row in a way that clients don't see, so its revision stays as it is.
@@ -120,10 +120,10 @@ extension EventShard {
         digest &-= events[index].contentHash
         events[index].amend(row)
         digest &+= events[index].contentHash
-        markEvent(index)
+        markEventDirty(index)
     }
 
-    mutating func markEvent(_ index: EventIndex) {
+    mutating func markEventDirty(_ index: EventIndex) {
         guard !events[index].isDirty else { return }
         events[index].isDirty = true
         journal.events.append(index)
@@ -134,14 +134,14 @@ extension EventShard {
         let seatsBefore = countedSeats(ofHold: slot)
         subtractHash(ofHold: slot)
         change(&holds[slot].row)
-        noteHold(slot)
+        recordHold(slot)
         let status = holds[slot].row.status
         if wasOpen != status.isOpen { holds.openCount += wasOpen ? -1 : 1 }
-        noteClaims(of: slot, seatsBefore: seatsBefore)
+        updateClaims(of: slot, seatsBefore: seatsBefore)
     }
 
     /// Adds a hold's row to the digest and the journal.
-    mutating func noteHold(_ slot: HoldSlot) {
+    mutating func recordHold(_ slot: HoldSlot) {
         addHash(ofHold: slot)
         guard !holds[slot].isDirty else { return }
         holds[slot].isDirty = true
@@ -169,7 +169,7 @@ extension EventShard {
     }
 
     /// Updates the claims of the hold's user, if the event keeps claims.
-    mutating func noteClaims(of slot: HoldSlot, seatsBefore: Int = 0) {
+    mutating func updateClaims(of slot: HoldSlot, seatsBefore: Int = 0) {
         let seats = countedSeats(ofHold: slot)
         guard seats != seatsBefore else { return }
         let index = holds[slot].row.eventIndex
@@ -189,12 +189,14 @@ extension EventShard {
         let seats = orders[index].row.soldSeats
         digest &-= RowHash.order(orders[index].row)
         changeMoney(ofOrder: index) { change(&$0.orders[index].row) }
-        if seats != orders[index].row.soldSeats { noteSoldSeats(ofOrder: index, before: seats) }
-        noteOrder(index)
+        if seats != orders[index].row.soldSeats {
+            didChangeSoldSeats(ofOrder: index, before: seats)
+        }
+        recordOrder(index)
     }
 
     /// Adds an order's row to the digest and the journal.
-    mutating func noteOrder(_ index: OrderIndex) {
+    mutating func recordOrder(_ index: OrderIndex) {
         digest &+= RowHash.order(orders[index].row)
         guard !orders[index].isDirty else { return }
         orders[index].isDirty = true
@@ -204,17 +206,17 @@ extension EventShard {
     mutating func updatePayment(_ index: PaymentIndex, _ change: (inout PaymentRow) -> Void) {
         digest &-= RowHash.payment(payments[index].row)
         changeMoney(ofOrder: orderIndex(ofPayment: index)) { change(&$0.payments[index].row) }
-        notePayment(index)
+        recordPayment(index)
     }
 
     /// Adds a payment's row to the digest, the journal and the lists of open payments.
-    mutating func notePayment(_ index: PaymentIndex) {
+    mutating func recordPayment(_ index: PaymentIndex) {
         digest &+= RowHash.payment(payments[index].row)
-        noteAwaited(
+        adjustAwaitedCount(
             payments[index].row.status.isOpen
                 ? openPayments.insert(index) : openPayments.remove(index),
             payment: index)
-        noteToken(of: index)
+        trackSpentToken(of: index)
         guard !payments[index].isDirty else { return }
         payments[index].isDirty = true
         journal.payments.append(index)
@@ -222,41 +224,41 @@ extension EventShard {
 
     /// Keeps `spentTokens` up to date. It lists the settled payments that still have a payment
     /// token, which they no longer need.
-    mutating func noteToken(of index: PaymentIndex) {
+    mutating func trackSpentToken(of index: PaymentIndex) {
         _ =
             payments[index].row.status.isOpen || payments[index].row.token.isEmpty
             ? spentTokens.remove(index) : spentTokens.insert(index)
     }
 
     /// Adds `change` to the number of open payments and due refunds of the payment's event.
-    mutating func noteAwaited(_ change: Int, payment index: PaymentIndex) {
+    mutating func adjustAwaitedCount(_ change: Int, payment index: PaymentIndex) {
         guard change != 0 else { return }
         events[orders[orderIndex(ofPayment: index)].row.eventIndex].awaitedCount += change
     }
 
     /// Lists a due refund in `dueRefunds` if it waits for its provider or a person, and in
     /// `refundsToPassOn` if a payment of another event has the money.
-    mutating func noteDue(_ row: RefundRow) {
+    mutating func trackDueRefund(_ row: RefundRow) {
         let (isDue, needsPassingOn) = (row.status == .due, needsPassingOn(row))
         let index = RefundIndex(number: row.number)
         var change = isDue && !needsPassingOn ? dueRefunds.insert(index) : dueRefunds.remove(index)
         change +=
             isDue && needsPassingOn ? refundsToPassOn.insert(index) : refundsToPassOn.remove(index)
-        noteAwaited(change, payment: row.paymentIndex)
+        adjustAwaitedCount(change, payment: row.paymentIndex)
     }
 
     mutating func updateRefund(_ index: RefundIndex, _ change: (inout RefundRow) -> Void) {
         let payment = refunds[index].row.paymentIndex
         digest &-= RowHash.refund(refunds[index].row)
         changeMoney(ofOrder: orderIndex(ofPayment: payment)) { change(&$0.refunds[index].row) }
-        noteRefund(index)
+        recordRefund(index)
     }
 
     /// Adds a refund's row to the digest, the journal and the lists of due refunds.
-    mutating func noteRefund(_ index: RefundIndex) {
+    mutating func recordRefund(_ index: RefundIndex) {
         let row = refunds[index].row
         digest &+= RowHash.refund(row)
-        noteDue(row)
+        trackDueRefund(row)
         guard !refunds[index].isDirty else { return }
         refunds[index].isDirty = true
         journal.refunds.append(index)

@@ -23,9 +23,9 @@ protocol KernelView {
 
 /// For features that tell the feed's readers about changes.
 protocol FeedKernel: KernelView {
-    mutating func note(
+    mutating func appendToFeed(
         _ kind: FeedKind, ofOrder order: OrderIndex, subject: UInt64, at now: WallTime)
-    mutating func noteChange(
+    mutating func appendToFeed(
         ofEvent event: EventIndex, _ kind: FeedKind, seats: [SeatIndex], numbers: (Int64, Int64),
         at now: WallTime)
 }

@@ -43,7 +43,7 @@ extension EventShard {
     mutating func unload(order index: OrderIndex) {
         let order = orders[index].row
         for payment in orders[index].payments {
-            fileMovements(ofPayment: payment) { $0.remove($1) }
+            updateTimelines(ofPayment: payment) { $0.remove($1) }
             for refund in payments[payment].refunds {
                 refundsByID.remove(refunds[refund].row.id.bits, at: refund)
                 refunds.remove(at: refund)
@@ -60,13 +60,13 @@ extension EventShard {
         _ = unloadTerms(ofHold: order.holdNumber)
         holdPrices[order.holdNumber] = nil
         holdPrices.shrinkIfSparse()
-        shelf.copies[order.holdNumber] = nil
-        shelf.laterOrders[index] = nil
+        coldOrders.copies[order.holdNumber] = nil
+        coldOrders.laterOrders[index] = nil
         earlierSuccessors[index] = nil
     }
 
     /// The index of the order whose hold was removed when its event was archived.
     func order(ofArchivedHold id: HoldID) -> OrderIndex? {
-        archivedHolds.place(of: id.bits) { orders[$0].row.hold.bits }
+        archivedHolds.index(of: id.bits) { orders[$0].row.hold.bits }
     }
 }

@@ -28,7 +28,7 @@ extension EventShard {
         for piece in pieces(.seats) { try loadSeats(piece.seats, slots) }
         // The highest numbers of the rows that were purged, or that are cold and stay in the file.
         var gone = retired
-        for row in image.pastEvents {
+        for row in image.coldOrderTotals {
             gone.order = max(gone.order, row.lastOrder)
             gone.payment = max(gone.payment, row.lastPayment)
             gone.refund = max(gone.refund, row.lastRefund)
@@ -42,17 +42,17 @@ extension EventShard {
         for piece in pieces(.refunds) { try loadRefunds(piece.refunds, group, gone: gone.refund) }
         for piece in pieces(.holdPrices) { loadPrices(piece.holdPrices) }
         for piece in pieces(.holdTerms) { loadTerms(piece.terms, slots) }
-        for piece in pieces(.feed) { try loadFeed(piece.feed, piece.pastEventsOfFeed) }
+        for piece in pieces(.feed) { try loadFeed(piece.feed, piece.coldOrderEventsOfFeed) }
         try checkClaims()
-        try loadPast(image.pastEvents)
+        try loadColdOrderTotals(image.coldOrderTotals)
         try loadFeatures(image)
-        for index in orders.places {
+        for index in orders.presentIndices {
             events[orders[index].row.eventIndex].money += money(ofOrder: index)
-            if !holdTerms.isEmpty { noteSuccessor(index) }
-            if orders[index].row.hasPledge { notePledges(ofOrder: index) }
+            if !holdTerms.isEmpty { indexSuccessor(index) }
+            if orders[index].row.hasPledge { indexPledges(ofOrder: index) }
         }
-        for index in payments.places { fileMovements(ofPayment: index) { $0.insert($1) } }
-        noteCancellations()
+        for index in payments.presentIndices { updateTimelines(ofPayment: index) { $0.insert($1) } }
+        rebuildCancellations()
         events.skip(to: Int(retired.event))
         holds.skip(to: retired.hold)
         orders.skip(to: Int(gone.order))
@@ -92,7 +92,7 @@ extension EventShard {
                 if event.isArchived { eventCounts.archived += 1 } else { eventCounts.live += 1 }
             }
             events.append(event)
-            unnamedEventCount += 1
+            eventsWithoutLayoutCount += 1
         }
     }
 
@@ -141,14 +141,14 @@ extension EventShard {
         if row.status.isOpen { holds.openCount += 1 }
         var claimsSeats = row.status.isLive && !events[event].isArchived
         plant(.claimsForgotten) { claimsSeats = false }
-        if claimsSeats { noteClaims(of: slot) }
+        if claimsSeats { updateClaims(of: slot) }
         schedule(slot)
     }
 
     /// The hold's `KeyHash`. Throws if another hold has the same key or id.
     private func newKey(of row: HoldRow) throws(InventoryRestoreError) -> UInt128 {
         let key = KeyHash.of(row)
-        guard holds.place(ofID: row.id) == nil, holds.place(ofKey: key) == nil else {
+        guard holds.slot(ofID: row.id) == nil, holds.slot(ofKey: key) == nil else {
             throw .inconsistent("the id or the key of hold \(row.number) is taken")
         }
         return key
@@ -211,10 +211,10 @@ extension EventShard {
             guard follows(row.number, orders.count, gone: gone),
                 events.contains(event), slot != nil || events[event].isArchived,
                 slot.map({ holds[$0].row.orderNumber == row.number }) ?? true,
-                place(of: row.id) == nil
+                rawIndex(of: row.id) == nil
             else { throw .inconsistent("order \(row.number) of hold \(row.holdNumber)") }
             insert(row, holdSlot: slot)
-            if row.terms?.holder != nil { noteHandover(of: row) }
+            if row.terms?.holder != nil { didHandOver(of: row) }
             if slot == nil { events[event].archivedOrderCount += 1 }
             events[event].orders.append(OrderIndex(number: row.number))
         }
@@ -234,8 +234,8 @@ extension EventShard {
             }
             let index = PaymentIndex(number: row.number)
             insert(row, keyHash: key)
-            if row.status.isOpen { noteAwaited(openPayments.insert(index), payment: index) }
-            noteToken(of: index)
+            if row.status.isOpen { adjustAwaitedCount(openPayments.insert(index), payment: index) }
+            trackSpentToken(of: index)
             schedule(payment: index)
         }
     }
@@ -249,7 +249,7 @@ extension EventShard {
                 payments.contains(row.paymentIndex), refundIndex(row.id) == nil
             else { throw .inconsistent("refund \(row.number) of payment \(row.paymentNumber)") }
             insert(row)
-            if row.status == .due { noteDue(row) }
+            if row.status == .due { trackDueRefund(row) }
         }
     }
 
@@ -258,7 +258,7 @@ extension EventShard {
     }
 
     private mutating func loadTerms(_ image: TermsImage, _ slots: [UInt64: HoldSlot]) {
-        for row in image.holds { noteTerms(row, slots[row.holdNumber]) }
+        for row in image.holds { insertTerms(row, slots[row.holdNumber]) }
     }
 
     private mutating func loadFeed(_ rows: [FeedRow], _ pastEvents: [UInt32])
@@ -270,17 +270,17 @@ extension EventShard {
                 throw .inconsistent("change \(row.step) of entry \(row.index)")
             }
             last = row
-            keep(row, pastEvent: index < pastEvents.count ? pastEvents[index] : 0)
+            loadFeedRow(row, eventOfColdOrder: index < pastEvents.count ? pastEvents[index] : 0)
         }
     }
 
     /// Attaches layouts to events whose venue wasn't known when they were restored.
     mutating func attachLayouts(_ venues: [VenueID: PublishedVenue]) {
-        guard unnamedEventCount > 0 else { return }
-        for index in events.places where events[index].content == nil {
+        guard eventsWithoutLayoutCount > 0 else { return }
+        for index in events.presentIndices where events[index].content == nil {
             guard let venue = venues[events[index].row.content.venue] else { continue }
             events[index].attach(venue.layout)
-            unnamedEventCount -= 1
+            eventsWithoutLayoutCount -= 1
         }
     }
 }
@@ -365,7 +365,7 @@ extension Inventory {
 extension SystemShard {
     /// A level that some entry must have had, according to the rows.
     var levelOfRows: FeatureLevel {
-        layouts.values.contains(where: \.hasMarks) ? .eighth : .first
+        layouts.values.contains(where: \.hasMarks) ? .v8 : .v1
     }
 }
 
@@ -375,9 +375,9 @@ extension EventShard {
 
     private var levelOfSale: FeatureLevel {
         let hasTerms =
-            !holdTerms.isEmpty || orders.places.contains { orders[$0].row.terms != nil }
-        if hasTerms { return .eighth }
-        if events.places.contains(where: { events[$0].row.terms != nil }) { return .seventh }
-        return feed.count > 0 || retired.feed != .zero ? .fifth : .first
+            !holdTerms.isEmpty || orders.presentIndices.contains { orders[$0].row.terms != nil }
+        if hasTerms { return .v8 }
+        if events.presentIndices.contains(where: { events[$0].row.terms != nil }) { return .v7 }
+        return feed.count > 0 || retired.feed != .zero ? .v5 : .v1
     }
 }

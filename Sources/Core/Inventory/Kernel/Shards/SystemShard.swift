@@ -35,7 +35,7 @@ struct SystemShard: Sendable {
     /// The cluster's members, in bytes that only Raft reads. Nil until the log names them.
     private(set) var members: [UInt8]?
     /// The highest level of any applied entry, as far as the files or the log show it.
-    private(set) var level = FeatureLevel.first
+    private(set) var level = FeatureLevel.v1
     /// Oldest first.
     private(set) var formerHistories: [FormerHistory] = []
     private(set) var features = SystemFeatures()
@@ -99,13 +99,13 @@ struct SystemShard: Sendable {
     /// The command's answer if it changes nothing, and otherwise nil. Whether a venue can be
     /// published is only decided when the command is applied, because its parts may still be on
     /// their way in the log.
-    func judge(_ command: SystemCommand, at now: WallTime) -> Outcome? {
+    func dryRun(_ command: SystemCommand, at now: WallTime) -> Outcome? {
         switch command {
         case .importVenuePart(let part): decidePart(part).answer
         case .publishVenue(let command): venues[command.venue].map { replay(command, $0) }
         case .amendVenue(let command): decideVenueChange(command).answer
         case .keepWebhook(let command): decideWebhook(command).answer
-        case .feature(let command): features.judge(command, venues)
+        case .feature(let command): features.dryRun(command, venues)
         case .expireDue: nextDue().map { $0 <= now } == true ? nil : .done
         }
     }
@@ -232,7 +232,7 @@ struct SystemShard: Sendable {
             keep(part, at: part.receivedAt)
         }
         if let members = image.members { keep(members: members) }
-        if let level = image.level { reach(level) }
+        if let level = image.level { raiseLevel(level) }
         features = try SystemFeatures(image.features)
         digest &+= features.digest
         for row in image.formerHistories { keep(row) }
@@ -261,7 +261,7 @@ struct SystemShard: Sendable {
     /// Called when an entry of this level is applied. Earlier versions of Holdfast apply the same
     /// entries, but store no row for their level, and all nodes must have the same rows. So a level
     /// is only stored if those versions can't read its entries.
-    mutating func reach(_ new: FeatureLevel) {
+    mutating func raiseLevel(_ new: FeatureLevel) {
         guard new > level else { return }
         digest &-= RowHash.level(level)
         level = new

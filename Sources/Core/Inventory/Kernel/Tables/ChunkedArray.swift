@@ -71,7 +71,7 @@ struct RecordTable<Index: TableIndex, Record: Removable> {
     var endIndex: Index { records.endIndex }
 
     /// The positions that have a record, rising.
-    var places: [Index] {
+    var presentIndices: [Index] {
         records.chunks.indices.filter { !records.chunks[$0].isEmpty }.flatMap { chunk in
             records.chunks[chunk].indices.filter { !records.chunks[chunk][$0].isVacant }
                 .map { Index(position: chunk * Records.chunkSize + $0) }

@@ -7,12 +7,12 @@ import Primitives
 struct EndedHolds: Sendable {
     /// The position of the first packed hold. Positions below it are the slots of `HoldSlab`, so
     /// one index can find both kinds of holds. The highest position is never used.
-    static let firstPlace = 1 << 31
+    static let firstPosition = 1 << 31
 
     // A position counts units of four bytes, in a ring of pieces.
     private static let wordBytes = 4
     private static let pieceWords = 1 << 14
-    private static let pieceCountMax = firstPlace / pieceWords
+    private static let pieceCountMax = firstPosition / pieceWords
     /// No hold begins after this. The last hold of a piece may extend beyond it.
     private static let pieceBytes = (pieceWords - 1) * wordBytes
     private static let holdBytesTypical = 128
@@ -43,12 +43,12 @@ struct EndedHolds: Sendable {
         newest.hold(hold)
         while newest.count % Self.wordBytes != 0 { newest.u8(0) }
         if oldestEnd == nil { oldestEnd = hold.endedAt }
-        return place(piece: oldestPiece + full.count, offset)
+        return makeSlot(piece: oldestPiece + full.count, offset)
     }
 
-    private func place(piece: Int, _ offset: Int) -> HoldSlot {
+    private func makeSlot(piece: Int, _ offset: Int) -> HoldSlot {
         HoldSlot(
-            position: Self.firstPlace + (piece % Self.pieceCountMax) * Self.pieceWords
+            position: Self.firstPosition + (piece % Self.pieceCountMax) * Self.pieceWords
                 + offset / Self.wordBytes)
     }
 
@@ -64,7 +64,7 @@ struct EndedHolds: Sendable {
     /// Removes and returns the hold that ended first.
     mutating func popFirst() -> (slot: HoldSlot, hold: HoldRow)? {
         guard oldestEnd != nil else { return nil }
-        let slot = place(piece: oldestPiece, start)
+        let slot = makeSlot(piece: oldestPiece, start)
         let (hold, end) = read(slot) { reader throws(ByteReaderError) in
             (try reader.hold(), reader.offset)
         }
@@ -79,7 +79,7 @@ struct EndedHolds: Sendable {
             start = 0
             oldestEnd = nil
         } else {
-            oldestEnd = read(self.place(piece: oldestPiece, start)) {
+            oldestEnd = read(self.makeSlot(piece: oldestPiece, start)) {
                 reader throws(ByteReaderError) in try reader.holdEnd()
             }
         }
@@ -89,7 +89,7 @@ struct EndedHolds: Sendable {
     private func read<Value>(
         _ slot: HoldSlot, _ body: (inout ByteReader) throws(ByteReaderError) -> Value
     ) -> Value {
-        let (piece, word) = (slot.position - Self.firstPlace).quotientAndRemainder(
+        let (piece, word) = (slot.position - Self.firstPosition).quotientAndRemainder(
             dividingBy: Self.pieceWords)
         let position = (piece - oldestPiece + Self.pieceCountMax) % Self.pieceCountMax
         let bytes = position < full.count ? full[position] : newest.bytes

@@ -33,16 +33,16 @@ struct HoldSlab: Sendable {
 
     // MARK: finding
 
-    func place(ofID id: HoldID) -> HoldSlot? {
-        byID.place(of: id.bits) { slot in
-            slot.position < EndedHolds.firstPlace
+    func slot(ofID id: HoldID) -> HoldSlot? {
+        byID.index(of: id.bits) { slot in
+            slot.position < EndedHolds.firstPosition
                 ? records[slot].row.id.bits : ended.idBits(at: slot)
         }
     }
 
-    func place(ofKey key: UInt128) -> HoldSlot? {
-        byKey.place(of: key) { slot in
-            slot.position < EndedHolds.firstPlace
+    func slot(ofKey key: UInt128) -> HoldSlot? {
+        byKey.index(of: key) { slot in
+            slot.position < EndedHolds.firstPosition
                 ? KeyHash.of(records[slot].row) : KeyHash.of(ended[slot])
         }
     }
@@ -53,7 +53,7 @@ struct HoldSlab: Sendable {
     }
 
     func row(at slot: HoldSlot) -> HoldRow {
-        slot.position < EndedHolds.firstPlace ? records[slot].row : ended[slot]
+        slot.position < EndedHolds.firstPosition ? records[slot].row : ended[slot]
     }
 
     // MARK: changing
@@ -69,17 +69,17 @@ struct HoldSlab: Sendable {
             slot = records.endIndex
             records.append(record)
         }
-        name(record.row, key, at: slot)
+        addToIndexes(record.row, key, at: slot)
         return slot
     }
 
     /// Adds a hold that has ended without an order, later than all others that were added in this
     /// way.
     mutating func insertEnded(_ row: HoldRow, key: UInt128) {
-        name(row, key, at: ended.append(row))
+        addToIndexes(row, key, at: ended.append(row))
     }
 
-    private mutating func name(_ row: HoldRow, _ key: UInt128, at slot: HoldSlot) {
+    private mutating func addToIndexes(_ row: HoldRow, _ key: UInt128, at slot: HoldSlot) {
         byID.insert(row.id.bits, at: slot)
         byKey.insert(key, at: slot)
         lastNumber = max(lastNumber, row.number)
@@ -105,7 +105,7 @@ struct HoldSlab: Sendable {
     }
 
     mutating func remove(_ slot: HoldSlot) {
-        unname(records[slot].row, at: slot)
+        removeFromIndexes(records[slot].row, at: slot)
         vacate(slot)
         records.share(Self.vacantChunk, at: slot) { $0.row.number == 0 }
     }
@@ -113,7 +113,7 @@ struct HoldSlab: Sendable {
     private static let vacantChunk = ChunkedArray<HoldSlot, _>.chunk(
         repeating: HoldRecord(row: .vacant))
 
-    private mutating func unname(_ row: HoldRow, at slot: HoldSlot) {
+    private mutating func removeFromIndexes(_ row: HoldRow, at slot: HoldSlot) {
         byID.remove(row.id.bits, at: slot)
         byKey.remove(KeyHash.of(row), at: slot)
     }
@@ -124,7 +124,7 @@ struct HoldSlab: Sendable {
     /// Removes the packed hold that ended first.
     mutating func removeOldest() -> HoldRow? {
         guard let (index, row) = ended.popFirst() else { return nil }
-        unname(row, at: index)
+        removeFromIndexes(row, at: index)
         return row
     }
 }
@@ -153,7 +153,7 @@ extension Inventory {
         for case .shard(let shard, .hold(let hold)) in commands.prefix(Self.prefetchedMax) {
             let shardNumber = Int(shard.rawValue)
             guard shardNumber < shardCount,
-                let event = eventShards[shardNumber].place(ofEvent: hold.event)
+                let event = eventShards[shardNumber].eventIndexWithoutCopying(hold.event)
             else { continue }
             let key = KeyHash.of(hold.details, eventNumber: event.number)
             holds.append((shardNumber, hold.hold.bits, key))
@@ -165,7 +165,9 @@ extension Inventory {
 }
 
 extension EventShard {
-    fileprivate mutating func place(ofEvent id: EventID) -> EventIndex? { eventIndex(id) }
+    fileprivate mutating func eventIndexWithoutCopying(_ id: EventID) -> EventIndex? {
+        eventIndex(id)
+    }
 }
 
 /// Keeps the optimiser from dropping the reads that gave this value.

@@ -10,7 +10,7 @@ struct IDTable<Index: TableIndex>: Sendable {
     private var segments = [Segment](repeating: Segment(), count: 1 << segmentBits)
 
     /// The position of the record with this key. `keyAt` returns the key of a record.
-    func place(of key: UInt128, _ keyAt: (Index) -> UInt128) -> Index? {
+    func index(of key: UInt128, _ keyAt: (Index) -> UInt128) -> Index? {
         let hash = Self.hash(key)
         return segments[Self.segment(hash)].find(hash) { keyAt(Index(position: $0)) == key }
             .map { Index(position: $0) }
@@ -71,7 +71,7 @@ private struct Segment: Sendable {
             invariant(self != .vacant, "place \(position) marks a vacant entry")
         }
 
-        var place: Int { Int(number) }
+        var position: Int { Int(number) }
 
         static func part(of hash: UInt64) -> UInt32 { UInt32(truncatingIfNeeded: hash &>> 26) }
     }
@@ -85,8 +85,8 @@ private struct Segment: Sendable {
         let hash = Entry.part(of: hash)
         var index = home(hash)
         while entries[index] != .vacant {
-            if entries[index].hash == hash, isRight(entries[index].place) {
-                return entries[index].place
+            if entries[index].hash == hash, isRight(entries[index].position) {
+                return entries[index].position
             }
             index = next(index)
         }
@@ -114,7 +114,7 @@ private struct Segment: Sendable {
     mutating func replace(_ entry: Entry, by other: Entry) {
         var index = home(entry.hash)
         while entries[index] != entry {
-            invariant(entries[index] != .vacant, "INV-49: nothing to move from \(entry.place)")
+            invariant(entries[index] != .vacant, "INV-49: nothing to move from \(entry.position)")
             index = next(index)
         }
         entries[index] = other

@@ -53,5 +53,5 @@ package struct ShardWalk: Sendable {
     }
 
     /// Continues a finished walk, because there may be new numbers.
-    package mutating func goOn() { isOver = false }
+    package mutating func resume() { isOver = false }
 }

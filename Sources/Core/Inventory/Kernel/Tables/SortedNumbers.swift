@@ -9,7 +9,9 @@ struct SortedNumbers<Number: Comparable & Sendable>: Sendable {
 
     var numbers: ArraySlice<Number> { slots[first...] }
 
-    private func place(of number: Number) -> Int { numbers.partitionIndex { $0 >= number } }
+    private func insertionIndex(of number: Number) -> Int {
+        numbers.partitionIndex { $0 >= number }
+    }
 
     /// The lowest number above this one.
     func next(after number: Number) -> Number? {
@@ -19,7 +21,7 @@ struct SortedNumbers<Number: Comparable & Sendable>: Sendable {
 
     /// - Returns: the change in the set's size.
     mutating func insert(_ number: Number) -> Int {
-        let index = place(of: number)
+        let index = insertionIndex(of: number)
         if index < slots.count, slots[index] == number { return 0 }
         slots.insert(number, at: index)
         return 1
@@ -28,11 +30,11 @@ struct SortedNumbers<Number: Comparable & Sendable>: Sendable {
     /// Moves the numbers on the shorter side.
     /// - Returns: the change in the set's size, which is never positive.
     mutating func remove(_ number: Number) -> Int {
-        let index = place(of: number)
+        let index = insertionIndex(of: number)
         guard index < slots.count, slots[index] == number else { return 0 }
         if index - first < slots.count - index {
             for slot in stride(from: index, to: first, by: -1) { slots[slot] = slots[slot - 1] }
-            leaveFirst(1)
+            discardFirst(1)
         } else {
             slots.remove(at: index)
         }
@@ -42,13 +44,13 @@ struct SortedNumbers<Number: Comparable & Sendable>: Sendable {
     /// Removes and returns the lowest numbers.
     mutating func removeFirst(atMost count: Int) -> [Number] {
         let lowest = Array(numbers.prefix(count))
-        leaveFirst(lowest.count)
+        discardFirst(lowest.count)
         return lowest
     }
 
     /// At least as many numbers were removed as have to move now, so a removal's average cost is
     /// constant.
-    private mutating func leaveFirst(_ count: Int) {
+    private mutating func discardFirst(_ count: Int) {
         first += count
         guard first * 2 >= slots.count else { return }
         slots.removeFirst(first)

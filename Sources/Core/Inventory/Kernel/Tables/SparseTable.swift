@@ -50,7 +50,7 @@ struct SparseTable<Index: TableIndex, Record> {
     var endIndex: Index { Index(position: count) }
 
     /// The positions that have a record, rising.
-    var places: [Index] {
+    var presentIndices: [Index] {
         chunks.indices.filter { chunks[$0].present != 0 }.flatMap { chunk in
             (chunk << 6..<(chunk + 1) << 6).map(Index.init).filter(contains)
         }

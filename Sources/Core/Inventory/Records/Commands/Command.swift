@@ -6,7 +6,7 @@ package enum Command: Hashable, Sendable {
     case system(SystemCommand)
     case shard(ShardID, ShardCommand)
     /// A shard's command together with the API key that asked for it, as `Owner` writes it.
-    indirect case signed(by: String, ShardID, ShardCommand)
+    indirect case attributed(by: String, ShardID, ShardCommand)
 }
 
 // Commands, outcomes and operations are indirect, because they are passed on a dozen times. So each

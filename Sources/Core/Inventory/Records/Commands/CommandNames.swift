@@ -2,16 +2,16 @@
 
 extension Command {
     /// The command's name for operators, as `holdfast log dump` prints it.
-    package var word: String {
+    package var name: String {
         switch self {
-        case .system(let command): command.word
-        case .shard(_, let command), .signed(_, _, let command): command.word
+        case .system(let command): command.name
+        case .shard(_, let command), .attributed(_, _, let command): command.name
         }
     }
 }
 
 extension SystemCommand {
-    fileprivate var word: String {
+    fileprivate var name: String {
         switch self {
         case .importVenuePart: "import_venue"
         case .publishVenue: "create_venue"
@@ -27,7 +27,7 @@ extension SystemCommand {
 }
 
 extension MoveStep.Action {
-    fileprivate var word: String {
+    fileprivate var name: String {
         switch self {
         case .pledge: "pledge_seats"
         case .release: "release_pledge"
@@ -38,7 +38,7 @@ extension MoveStep.Action {
 }
 
 extension ShardCommand {
-    fileprivate var word: String {
+    fileprivate var name: String {
         switch self {
         case .createEvent: "create_event"
         case .amendEvent: "amend_event"
@@ -46,7 +46,7 @@ extension ShardCommand {
         case .giveOrder(let command): command.user == nil ? "amend_order" : "give_order"
         case .correctOrder(let command):
             if case .reissue = command.action { "reissue_order" } else { "refund_order" }
-        case .moveStep(let step): step.action.word
+        case .moveStep(let step): step.action.name
         case .erasePersonalData: "erase_personal_data"
         case .feature(let command): command.traits.name
         case .hold: "hold"
@@ -60,7 +60,7 @@ extension ShardCommand {
         case .settlePayment(let payment):
             payment.isPaid ? "payment_succeeded" : "payment_declined"
         case .cancelOrder, .cancelSeats: "cancel"
-        case .observeRefund(let refund): refund.word == .failed ? "refund_failed" : "refunded"
+        case .observeRefund(let refund): refund.status == .failed ? "refund_failed" : "refunded"
         case .expireDue: "expire"
         case .archiveEvent: "archive"
         case .purgeEvent: "purge"

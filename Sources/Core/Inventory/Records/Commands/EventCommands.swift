@@ -18,7 +18,7 @@ extension HoldTTL: FieldValue {
     package static var blank: Self { HoldTTL(minSeconds: 0, defaultSeconds: 0, maxSeconds: 0) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("min_ttl_seconds", &minSeconds)
         try visitor.field("default_ttl_seconds", &defaultSeconds)
         try visitor.field("max_ttl_seconds", &maxSeconds)
@@ -43,7 +43,7 @@ extension SectionPrice: FieldValue {
     package static var blank: Self { SectionPrice(section: "", amount: 0) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("section", &section)
         try visitor.field("amount", &amount)
     }
@@ -93,8 +93,8 @@ package struct CreateEvent: Hashable, Sendable {
 
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added(1, "sellers_only_types", &sellersTypes, since: .eleventh)
+    ) throws(Visitor.Failure) {
+        try visitor.added(1, "sellers_only_types", &sellersTypes, since: .v11)
     }
 }
 

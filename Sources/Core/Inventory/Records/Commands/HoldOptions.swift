@@ -18,7 +18,7 @@ extension AllotmentKey: FieldValue {
     package static var blank: Self { AllotmentKey(name: "") }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("allotment", &name)
         try visitor.field("", &code)
     }
@@ -86,7 +86,7 @@ package struct HoldOptions: Hashable, Sendable {
 }
 
 /// Why a hold's options can't be met, whatever seats are free.
-package enum HoldOptionFault: Hashable, Sendable {
+package enum HoldOptionError: Hashable, Sendable {
     /// The position in the request's list of a section that the layout doesn't have.
     case unknownSection(Int)
     case unknownAllotment

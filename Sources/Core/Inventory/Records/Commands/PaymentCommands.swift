@@ -45,11 +45,11 @@ package struct BeginPayment: Hashable, Sendable {
 
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added(1, "reservation", &isPayLater, since: .eleventh)
+    ) throws(Visitor.Failure) {
+        try visitor.added(1, "reservation", &isPayLater, since: .v11)
         try visitor.added(
-            2, "expected_amount", &expectedAmount, since: .twelfth, before: .ignoredWithWarning)
-        try visitor.added(3, "inherited", &inherited, since: .twelfth)
+            2, "expected_amount", &expectedAmount, since: .v12, before: .ignoredWithWarning)
+        try visitor.added(3, "inherited", &inherited, since: .v12)
     }
 }
 
@@ -107,8 +107,8 @@ package struct ObservePayment: Hashable, Sendable {
 
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added(1, "inherited", &inherited, since: .twelfth)
+    ) throws(Visitor.Failure) {
+        try visitor.added(1, "inherited", &inherited, since: .v12)
     }
 }
 
@@ -146,7 +146,7 @@ package struct CancelSeats: Hashable, Sendable {
 /// A report about a refund.
 package struct ObserveRefund: Hashable, Sendable {
     /// What has happened to the refund.
-    package enum Word: UInt8, Sendable {
+    package enum Status: UInt8, Sendable {
         /// The provider has returned the money.
         case succeeded = 0
         /// The provider can't return the money, or it came back to the provider.
@@ -159,27 +159,27 @@ package struct ObserveRefund: Hashable, Sendable {
     /// The refund that the report is about. `reference` is the reporter's own id for it.
     package var refund: RefundID
     package var reference: String
-    package var word: Word
+    package var status: Status
     package var wait: RefundWait?
     /// How a payout was made, in the person's words.
     package var method: String?
     /// The money that a person is about to pay out. If another amount is owed, nothing is recorded.
     package var expectedAmount: Int64?
     package init(
-        refund: RefundID, reference: String, word: Word = .succeeded, wait: RefundWait? = nil
+        refund: RefundID, reference: String, status: Status = .succeeded, wait: RefundWait? = nil
     ) {
         self.wait = wait
         self.refund = refund
         self.reference = reference
-        self.word = word
+        self.status = status
     }
 
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added(1, "waits_for", &wait, since: .eleventh, before: .omitted)
-        try visitor.added(2, "method", &method, since: .twelfth, before: .ignoredWithWarning)
+    ) throws(Visitor.Failure) {
+        try visitor.added(1, "waits_for", &wait, since: .v11, before: .omitted)
+        try visitor.added(2, "method", &method, since: .v12, before: .ignoredWithWarning)
         try visitor.added(
-            3, "expected_amount", &expectedAmount, since: .thirteenth, before: .ignoredWithWarning)
+            3, "expected_amount", &expectedAmount, since: .v13, before: .ignoredWithWarning)
     }
 }

@@ -10,7 +10,7 @@ package protocol ExtensibleRow: Sendable {
     static var table: StaticString { get }
     var rowKey: RowKey { get }
     mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
-        _ visitor: inout Visitor) throws(Visitor.Fault)
+        _ visitor: inout Visitor) throws(Visitor.Failure)
     /// A requirement only so that other modules call a specialised version.
     func writeAddedFields(to json: inout FieldsJSON)
 }
@@ -84,9 +84,9 @@ extension VenueRow: ExtensibleRow {
     package var rowKey: RowKey { .text(content.venue.text) }
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try content.visitAddedFields(&visitor)
-        try visitor.added("amendment", &amendment, since: .thirteenth)
+        try visitor.added("amendment", &amendment, since: .v13)
     }
 }
 extension KeyRow: ExtensibleRow {
@@ -94,7 +94,7 @@ extension KeyRow: ExtensibleRow {
     package var rowKey: RowKey { .text(content.id.text) }
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) { try content.visitAddedFields(&visitor) }
+    ) throws(Visitor.Failure) { try content.visitAddedFields(&visitor) }
 }
 extension Shop: ExtensibleRow {
     package static var table: StaticString { "shops" }
@@ -103,8 +103,8 @@ extension Shop: ExtensibleRow {
 
 /// Receives the changed rows of one table after another.
 package protocol RowsVisitor {
-    associatedtype Fault: Error
-    mutating func visit(_ rows: [some ExtensibleRow]) throws(Fault)
+    associatedtype Failure: Error
+    mutating func visit(_ rows: [some ExtensibleRow]) throws(Failure)
 }
 
 extension RowChanges {
@@ -112,7 +112,7 @@ extension RowChanges {
     /// they change so often that only their last state is stored.
     package func visitExtensibleRows<Visitor: RowsVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.visit(payments)
         try visitor.visit(orders)
         try visitor.visit(terms.holds)
@@ -139,8 +139,8 @@ extension RowChanges {
 }
 
 private struct LevelSearch: RowsVisitor, AddedFieldVisitor {
-    typealias Fault = Never
-    var highest = FeatureLevel.first
+    typealias Failure = Never
+    var highest = FeatureLevel.v1
 
     mutating func visit(_ rows: [some ExtensibleRow]) {
         for var row in rows { row.visitAddedFields(&self) }

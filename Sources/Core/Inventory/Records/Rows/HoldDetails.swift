@@ -15,16 +15,16 @@ package struct HoldDetails: Sendable {
         var amendments: [AmendmentRecord]
     }
 
-    private final class Long: Sendable {
+    private final class Boxed: Sendable {
         let fields: Fields
         init(_ fields: Fields) { self.fields = fields }
     }
 
     /// The details on the heap, if they don't fit inline or the hold was amended. The other
     /// properties are then unused. It comes first so that they need no padding.
-    private var long: Long?
+    private var boxed: Boxed?
     /// The seats' numbers in the requested order, then the user's and the key's bytes.
-    private var words = InlineArray<21, UInt32>(repeating: 0)
+    private var inlineStorage = InlineArray<21, UInt32>(repeating: 0)
     private var seatCount: UInt8 = 0
     private var userCount: UInt8 = 0
     private var keyCount: UInt8 = 0
@@ -52,7 +52,7 @@ package struct HoldDetails: Sendable {
             && fields.withStrings { user, key in
                 fields.seats.withUnsafeBufferPointer { store(user, key, $0) }
             }
-        if !fits { long = Long(fields) }
+        if !fits { boxed = Boxed(fields) }
     }
 
     /// - Returns: false if the details don't fit.
@@ -61,10 +61,10 @@ package struct HoldDetails: Sendable {
         _ seats: UnsafeBufferPointer<SeatIndex>
     ) -> Bool {
         let start = seats.count * 4
-        guard start + user.count + key.count <= words.count * 4 else { return false }
+        guard start + user.count + key.count <= inlineStorage.count * 4 else { return false }
         (seatCount, userCount, keyCount) = (UInt8(seats.count), UInt8(user.count), UInt8(key.count))
-        for index in seats.indices { words[index] = seats[index].rawValue }
-        withUnsafeMutableBytes(of: &words) { bytes in
+        for index in seats.indices { inlineStorage[index] = seats[index].rawValue }
+        withUnsafeMutableBytes(of: &inlineStorage) { bytes in
             UnsafeMutableRawBufferPointer(rebasing: bytes[start...]).copyMemory(from: user)
             UnsafeMutableRawBufferPointer(rebasing: bytes[(start + user.count)...])
                 .copyMemory(from: key)
@@ -76,7 +76,7 @@ package struct HoldDetails: Sendable {
 
     var fields: Fields {
         get {
-            if let long { return long.fields }
+            if let boxed { return boxed.fields }
             let seats = seats
             return Fields(user: user, key: key, requestedSeats: seats, seats: seats, amendments: [])
         }
@@ -84,18 +84,18 @@ package struct HoldDetails: Sendable {
     }
 
     var user: String {
-        long?.fields.user ?? withStrings { user, _ in String(decoding: user, as: UTF8.self) }
+        boxed?.fields.user ?? withStrings { user, _ in String(decoding: user, as: UTF8.self) }
     }
     var key: String {
-        long?.fields.key ?? withStrings { _, key in String(decoding: key, as: UTF8.self) }
+        boxed?.fields.key ?? withStrings { _, key in String(decoding: key, as: UTF8.self) }
     }
-    var requestedSeats: [SeatIndex] { long?.fields.requestedSeats ?? seats }
-    package var seats: [SeatIndex] { long?.fields.seats ?? Array(seatList) }
-    var amendments: [AmendmentRecord] { long?.fields.amendments ?? [] }
+    var requestedSeats: [SeatIndex] { boxed?.fields.requestedSeats ?? seats }
+    package var seats: [SeatIndex] { boxed?.fields.seats ?? Array(seatList) }
+    var amendments: [AmendmentRecord] { boxed?.fields.amendments ?? [] }
 
     var isAmended: Bool {
-        guard let long else { return false }
-        return !long.fields.amendments.isEmpty || long.fields.seats != long.fields.requestedSeats
+        guard let boxed else { return false }
+        return !boxed.fields.amendments.isEmpty || boxed.fields.seats != boxed.fields.requestedSeats
     }
 
     // MARK: reading in place
@@ -106,9 +106,9 @@ package struct HoldDetails: Sendable {
     struct SeatList: RandomAccessCollection {
         fileprivate let details: HoldDetails
         var startIndex: Int { 0 }
-        var endIndex: Int { details.long?.fields.seats.count ?? Int(details.seatCount) }
+        var endIndex: Int { details.boxed?.fields.seats.count ?? Int(details.seatCount) }
         subscript(index: Int) -> SeatIndex {
-            details.long?.fields.seats[index] ?? SeatIndex(details.words[index])
+            details.boxed?.fields.seats[index] ?? SeatIndex(details.inlineStorage[index])
         }
     }
 
@@ -116,10 +116,10 @@ package struct HoldDetails: Sendable {
     func withStrings<Result>(
         _ use: (_ user: UnsafeRawBufferPointer, _ key: UnsafeRawBufferPointer) -> Result
     ) -> Result {
-        if let long { return long.fields.withStrings(use) }
+        if let boxed { return boxed.fields.withStrings(use) }
         let start = Int(seatCount) * 4
         let middle = start + Int(userCount)
-        return withUnsafeBytes(of: words) { bytes in
+        return withUnsafeBytes(of: inlineStorage) { bytes in
             use(
                 UnsafeRawBufferPointer(rebasing: bytes[start..<middle]),
                 UnsafeRawBufferPointer(rebasing: bytes[middle..<middle + Int(keyCount)]))
@@ -130,12 +130,12 @@ package struct HoldDetails: Sendable {
     func withSeats<Result>(
         _ use: (UnsafeBufferPointer<SeatIndex>, UnsafeBufferPointer<SeatIndex>) -> Result
     ) -> Result {
-        if let long {
-            return long.fields.requestedSeats.withUnsafeBufferPointer { requested in
-                long.fields.seats.withUnsafeBufferPointer { use(requested, $0) }
+        if let boxed {
+            return boxed.fields.requestedSeats.withUnsafeBufferPointer { requested in
+                boxed.fields.seats.withUnsafeBufferPointer { use(requested, $0) }
             }
         }
-        return withUnsafeBytes(of: words) { bytes in
+        return withUnsafeBytes(of: inlineStorage) { bytes in
             UnsafeRawBufferPointer(rebasing: bytes[..<(Int(seatCount) * 4)])
                 .withMemoryRebound(to: SeatIndex.self) { use($0, $0) }
         }

@@ -50,7 +50,7 @@ extension ShardImage {
             digest &+= RowHash.revision(eventNumber: row.number, row.revision)
             digest &+= RowHash.forgetting(row)
         }
-        for row in pastEvents { digest &+= row.digest }
+        for row in coldOrderTotals { digest &+= row.digest }
         try check(digest: digest, excludedDigest: sums.excluded)
     }
 

@@ -156,17 +156,17 @@ extension OrderRow {
 extension OrderRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         if var added = terms {
-            try visitor.added("past", &added.past, since: .ninth)
-            try visitor.added("retained", nonzero: &added.retained, since: .ninth)
-            try visitor.added("fees", &added.fees, since: .ninth)
-            try visitor.added("moves", &added.moves, since: .ninth)
-            try visitor.added("kept_fees", &added.keptFees, since: .tenth)
-            try visitor.added("fees_returned", nonzero: &added.feesReturned, since: .tenth)
-            try visitor.added("corrections", &added.corrections, since: .tenth)
-            try visitor.added("late_payments", &added.latePayments, since: .tenth)
-            try visitor.added("passed_refunds", &added.passedRefunds, since: .tenth)
+            try visitor.added("past", &added.history, since: .v9)
+            try visitor.added("retained", nonzero: &added.retained, since: .v9)
+            try visitor.added("fees", &added.fees, since: .v9)
+            try visitor.added("moves", &added.moves, since: .v9)
+            try visitor.added("kept_fees", &added.keptFees, since: .v10)
+            try visitor.added("fees_returned", nonzero: &added.feesReturned, since: .v10)
+            try visitor.added("corrections", &added.corrections, since: .v10)
+            try visitor.added("late_payments", &added.latePayments, since: .v10)
+            try visitor.added("passed_refunds", &added.passedRefunds, since: .v10)
             terms = added
         }
         try origin.visitAddedFields(&visitor)
@@ -246,16 +246,16 @@ package struct PaymentRow: Hashable, Sendable {
 extension PaymentRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         var reason = cause == .declined ? nil : cause
-        try visitor.added("reason", &reason, since: .ninth)
+        try visitor.added("reason", &reason, since: .v9)
         cause = reason ?? .declined
-        try visitor.added("disputes", &disputes, since: .ninth)
-        try visitor.added("seller", &seller, since: .ninth)
-        try visitor.added("movements", &storedMovements, since: .eleventh)
-        try visitor.added("paid_index", nonzero: &paidEntry, since: .eleventh)
-        try visitor.added("reserved_until", &reservedUntil, since: .eleventh)
-        try visitor.added("refused_reports", &refusedReports, since: .thirteenth)
+        try visitor.added("disputes", &disputes, since: .v9)
+        try visitor.added("seller", &seller, since: .v9)
+        try visitor.added("movements", &storedMovements, since: .v11)
+        try visitor.added("paid_index", nonzero: &paidEntry, since: .v11)
+        try visitor.added("reserved_until", &reservedUntil, since: .v11)
+        try visitor.added("refused_reports", &refusedReports, since: .v13)
     }
 }
 
@@ -306,12 +306,12 @@ package struct RefundRow: Hashable, Sendable {
 extension RefundRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added("waits_for", &wait, since: .eleventh)
-        try visitor.added("for_order_no", &beneficiary, since: .eleventh)
-        try visitor.added("payout_method", &payoutMethod, since: .twelfth)
-        try visitor.added("renewed", nonzero: &renewed, since: .twelfth)
-        try visitor.added("renews_refund_no", &original, since: .twelfth)
+    ) throws(Visitor.Failure) {
+        try visitor.added("waits_for", &wait, since: .v11)
+        try visitor.added("for_order_no", &beneficiary, since: .v11)
+        try visitor.added("payout_method", &payoutMethod, since: .v12)
+        try visitor.added("renewed", nonzero: &renewed, since: .v12)
+        try visitor.added("renews_refund_no", &original, since: .v12)
     }
 
     /// The amount that counts in sums. It leaves out the renewed part, which would count twice.

@@ -20,7 +20,7 @@ package struct RowTables: Sendable {
     private var feed: [FeedRow] = []
     private var terms = TermsImage()
     private var features = FeatureImage()
-    private var past = PastTables()
+    private var coldOrders = ColdOrderTables()
     private var venues: [VenueID: VenueRow] = [:]
     private var venueParts: [ImportVenuePart] = []
     private var webhooks: [UInt128: WebhookRow] = [:]
@@ -104,7 +104,7 @@ package struct RowTables: Sendable {
         seats.applySeatChanges(delta.changes)
         terms.applyTermsChanges(delta.changes)
         features.applyFeatureChanges(delta.changes)
-        past.applyPastChanges(delta.changes)
+        coldOrders.applyColdOrderChanges(delta.changes)
         for number in delta.changes.forgottenHolds { holds[number] = nil }
         for number in delta.changes.forgottenHoldPrices { holdPrices[number] = nil }
         if let index = delta.changes.forgottenFeed { feed.removeAll { $0.index <= index } }
@@ -148,11 +148,11 @@ package struct RowTables: Sendable {
     /// The rows that startup reads: all except those of cold orders, which are loaded on demand.
     package func imageAtStart() -> ShardImage {
         var image = image()
-        past.leaveOut(of: &image)
+        coldOrders.leaveOut(of: &image)
         return image
     }
 
-    package func answer(_ query: PastQuery) -> PastAnswer { past.answer(query) }
+    package func answer(_ query: ColdOrderQuery) -> ColdOrderAnswer { coldOrders.answer(query) }
 
     /// All rows, in the order of their keys.
     package func image() -> ShardImage {

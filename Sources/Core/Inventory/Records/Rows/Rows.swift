@@ -97,19 +97,19 @@ package struct EventRow: Hashable, Sendable {
 extension EventRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added("ends_at", &content.endsAt, since: .ninth)
-        try visitor.added("ticket_types", &content.ticketTypes, since: .ninth)
-        try visitor.added("record", &record, since: .ninth)
-        try visitor.added("scheduled_cancellation", &scheduledCancellation, since: .tenth)
-        try visitor.added("former_ticket_types", &formerTypes, since: .tenth)
-        try visitor.added("opened_early_at", &openedEarlyAt, since: .tenth)
-        try visitor.added("closed_late_at", &closedLateAt, since: .tenth)
-        try visitor.added("ended_wishes", &endedWishCount, since: .tenth)
-        try visitor.added("description", &content.description, since: .tenth)
-        try visitor.added("image_url", &content.imageURL, since: .tenth)
-        try visitor.added("date_history", &dateHistory, since: .eleventh)
-        try visitor.added("ended_pause", &endedPause, since: .twelfth)
+    ) throws(Visitor.Failure) {
+        try visitor.added("ends_at", &content.endsAt, since: .v9)
+        try visitor.added("ticket_types", &content.ticketTypes, since: .v9)
+        try visitor.added("record", &record, since: .v9)
+        try visitor.added("scheduled_cancellation", &scheduledCancellation, since: .v10)
+        try visitor.added("former_ticket_types", &formerTypes, since: .v10)
+        try visitor.added("opened_early_at", &openedEarlyAt, since: .v10)
+        try visitor.added("closed_late_at", &closedLateAt, since: .v10)
+        try visitor.added("ended_wishes", &endedWishCount, since: .v10)
+        try visitor.added("description", &content.description, since: .v10)
+        try visitor.added("image_url", &content.imageURL, since: .v10)
+        try visitor.added("date_history", &dateHistory, since: .v11)
+        try visitor.added("ended_pause", &endedPause, since: .v12)
         try content.visitAddedFields(&visitor)
     }
 }
@@ -312,7 +312,7 @@ package struct RowChanges: Sendable {
     package var forgottenFeed: LogIndex?
     package var terms = TermsChanges()
     package var features = FeatureChanges()
-    package var past = PastChanges()
+    package var coldOrders = ColdOrderChanges()
     /// Nil if they have not changed.
     package var retired: RetiredNumbers?
     package init() {}
@@ -324,7 +324,7 @@ package struct RowChanges: Sendable {
             + purgedCount + (retired == nil ? 0 : 1) + holdPrices.count
             + forgottenHoldPrices.count + feed.count + (forgottenFeed == nil ? 0 : 1)
             + features.count + terms.count + (level == nil ? 0 : 1)
-            + formerHistories.count + past.count
+            + formerHistories.count + coldOrders.count
     }
     /// Rows of purged events.
     package var purgedCount: Int {
@@ -377,9 +377,9 @@ package struct ShardImage: Sendable {
     package var features = FeatureImage()
     /// The totals of each event's cold orders, if the image leaves their rows out. Cold orders
     /// belong to archived events, and are loaded on demand.
-    package var pastEvents: [PastEvent] = []
+    package var coldOrderTotals: [ColdOrderTotals] = []
     /// For each row of `feed`, the number of its order's event if the order is left out, or zero.
-    package var pastEventsOfFeed: [UInt32] = []
+    package var coldOrderEventsOfFeed: [UInt32] = []
     package var venues: [VenueRow] = []
     package var venueParts: [ImportVenuePart] = []
     package var webhooks: [WebhookRow] = []

@@ -48,20 +48,20 @@ package struct HoldTermsRow: Hashable, Sendable {
 extension HoldTermsRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
-        try visitor.added("reference", &annotations.reference, since: .ninth)
-        try visitor.added("metadata", &annotations.metadata, since: .ninth)
-        try visitor.added("holder", &annotations.holder, since: .ninth)
-        try visitor.added("request_digest", &firstAnnotations, since: .ninth)
-        try visitor.added("subjects", &subjects, since: .ninth)
-        try visitor.added("fares", &fares, since: .ninth)
-        try visitor.added("moved_from", &moveSource, since: .ninth)
-        try visitor.added("exchanged_types", &exchangedTypes, since: .tenth)
-        try visitor.added("first_issue", &firstIssue, since: .tenth)
-        try visitor.added("rebates", &rebates, since: .tenth)
-        try visitor.added("holder_erased", &isHolderErased, since: .eleventh)
-        try visitor.added("former_holders", &formerHolders, since: .twelfth)
-        try visitor.added("inherited_marks", &inheritedMarks, since: .twelfth)
+    ) throws(Visitor.Failure) {
+        try visitor.added("reference", &annotations.reference, since: .v9)
+        try visitor.added("metadata", &annotations.metadata, since: .v9)
+        try visitor.added("holder", &annotations.holder, since: .v9)
+        try visitor.added("request_digest", &firstAnnotations, since: .v9)
+        try visitor.added("subjects", &subjects, since: .v9)
+        try visitor.added("fares", &fares, since: .v9)
+        try visitor.added("moved_from", &moveSource, since: .v9)
+        try visitor.added("exchanged_types", &exchangedTypes, since: .v10)
+        try visitor.added("first_issue", &firstIssue, since: .v10)
+        try visitor.added("rebates", &rebates, since: .v10)
+        try visitor.added("holder_erased", &isHolderErased, since: .v11)
+        try visitor.added("former_holders", &formerHolders, since: .v12)
+        try visitor.added("inherited_marks", &inheritedMarks, since: .v12)
     }
 }
 
@@ -77,7 +77,7 @@ package struct OrderCredit: Hashable, Sendable {
 
 /// A cancellation of seats or a handover in an order's past. The order's row has only its current
 /// seats and holder.
-package struct PastMoment: Hashable, Sendable {
+package struct OrderHistoryEntry: Hashable, Sendable {
     package enum Change: Hashable, Sendable {
         case seatsCancelled([SeatIndex])
         /// The user who had the order until then.
@@ -91,11 +91,11 @@ package struct PastMoment: Hashable, Sendable {
     }
 }
 
-extension PastMoment: FieldValue {
-    package static var blank: Self { PastMoment(.seatsCancelled([]), at: .zero) }
+extension OrderHistoryEntry: FieldValue {
+    package static var blank: Self { OrderHistoryEntry(.seatsCancelled([]), at: .zero) }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Fault) {
+    ) throws(Visitor.Failure) {
         try visitor.field("at", &at)
         var (seats, holder): ([SeatIndex], String?) = ([], nil)
         switch change {
@@ -120,7 +120,7 @@ package struct OrderTerms: Hashable, Sendable {
     /// Money for other orders that its own payments hold.
     package var lent: Int64 = 0
     /// Oldest first. Exchanged seats are in the terms of the holds that replaced them.
-    package var past: [PastMoment] = []
+    package var history: [OrderHistoryEntry] = []
     /// Money that its own payments hold for cancelled seats, and that isn't refunded.
     package var retained: Int64 = 0
     /// The part of each cancelled seat's price that was retained, whichever payment holds it.

@@ -85,9 +85,9 @@ extension NodeCore {
             return .refuse(refusal)
         }
         guard case .payOutRefund(let id, let reference, let method, let amount) = operation else {
-            return signed(plan(operation), by: requester)
+            return attributed(plan(operation), by: requester)
         }
-        return signed(
+        return attributed(
             planPayout(of: id, reference, method: method, expecting: amount, by: requester.owner),
             by: requester)
     }
@@ -103,15 +103,17 @@ extension NodeCore {
     /// Attributes the plan's command to the requester's key, so that the event's log can say who
     /// asked for it. While a member's version can't read attributed commands, the plan stays as it
     /// is. Requests then still work, but aren't recorded.
-    func signed(_ plan: Plan, by requester: Requester) -> Plan {
-        if requester.maySell, case .step(.shard(let shard, let command)) = plan, command.isSigned {
-            return .step(.signed(by: requester.owner, shard, command))
+    func attributed(_ plan: Plan, by requester: Requester) -> Plan {
+        if requester.maySell, case .step(.shard(let shard, let command)) = plan,
+            command.isAttributed
+        {
+            return .step(.attributed(by: requester.owner, shard, command))
         }
-        guard members.featureLevel.hasSignedCommands,
-            case .propose(.shard(let shard, let command)) = plan, command.isSigned
+        guard members.featureLevel.hasAttributedCommands,
+            case .propose(.shard(let shard, let command)) = plan, command.isAttributed
         else { return plan }
         // A buyer's key is never recorded as the seller of a payment.
         if case .beginPayment = command, !requester.maySell { return plan }
-        return .propose(.signed(by: requester.owner, shard, command))
+        return .propose(.attributed(by: requester.owner, shard, command))
     }
 }

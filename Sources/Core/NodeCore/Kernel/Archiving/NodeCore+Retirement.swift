@@ -14,7 +14,7 @@ extension NodeCore {
     /// Proposes the next step of archiving or purging, if one is due. Waits while many rows are
     /// still to be written, because archiving a large event changes tens of thousands more.
     mutating func proposeRetirement(_ effects: inout Effects) {
-        let isIdle = requestsUnderWay == 0
+        let isIdle = requestsInFlight == 0
         guard let time = clocks.retirementTime(at: now.monotonic), raft.hasCommittedInTerm,
             members.featureLevel.hasArchiving,
             writeBehind.backlogRows <= configuration.writeBehindRowsMax / 4,
@@ -28,10 +28,10 @@ extension NodeCore {
 
     /// The longest ages that any member's settings ask for. Nil while a member's settings are
     /// unknown.
-    private var agreedRetirement: Retirement? {
-        let (times, areComplete) = keepingTimes
+    private var agreedRetirement: RetentionPolicy? {
+        let (times, areComplete) = retentionTimes
         guard areComplete else { return nil }
-        return Retirement(
+        return RetentionPolicy(
             archiveAge: .seconds(Int64(times.liveEventSeconds)),
             purgeAge: .seconds(Int64(times.eventSeconds)),
             stepMax: configuration.retirement.stepMax)
@@ -53,7 +53,7 @@ struct RetirementSchedule: Sendable {
     /// The next step that is due by `time`. Nil if a step is already in progress.
     /// - Parameter isIdle: whether no request could be delayed, so that steps need no pause.
     mutating func step(
-        in inventory: inout Inventory, _ retirement: Retirement, by time: WallTime,
+        in inventory: inout Inventory, _ retirement: RetentionPolicy, by time: WallTime,
         now: MonotonicTime, every interval: Milliseconds, isIdle: Bool
     ) -> Command? {
         if isInFlight { return nil }
@@ -67,7 +67,7 @@ struct RetirementSchedule: Sendable {
     }
 
     /// Called when the step has been applied.
-    mutating func stepped() { isInFlight = false }
+    mutating func didApplyStep() { isInFlight = false }
 
     /// Called when the step can't be proposed. Its event has to wait for the next pass.
     mutating func skip() { (isInFlight, hasFound, catalogIndex) = (false, false, catalogIndex + 1) }

@@ -14,22 +14,22 @@ package struct RetirementClock: Sendable {
     /// The last trusted time, as of `readAt`. Nil if the next time is trusted immediately.
     private var time: WallTime?
     private var readAt: MonotonicTime
-    private var pendingJump: Step?
+    private var pendingJump: Jump?
 
     /// A jump: the quorum's clock when it was suddenly far ahead, and when that was.
-    private struct Step: Sendable {
+    private struct Jump: Sendable {
         var time: WallTime
         var since: MonotonicTime
 
         /// Whether the quorum's clock has run normally since then.
         func isFollowed(by wall: WallTime, at now: MonotonicTime) -> Bool {
             let difference = wall - (time + now.milliseconds(since: since))
-            return abs(difference.rawValue) <= RetirementClock.stepMax.rawValue
+            return abs(difference.rawValue) <= RetirementClock.jumpMax.rawValue
         }
     }
 
     /// A larger jump counts as far ahead.
-    private static let stepMax = Milliseconds.seconds(3_600)
+    private static let jumpMax = Milliseconds.seconds(3_600)
     private static let trustedAfter = Milliseconds.seconds(3_600)
 
     /// - Parameters:
@@ -53,10 +53,10 @@ package struct RetirementClock: Sendable {
 
     /// Takes the current time of the quorum's clock.
     package mutating func follow(_ wall: WallTime, at now: MonotonicTime) {
-        if time != nil, wall - time(at: now) > Self.stepMax {
+        if time != nil, wall - time(at: now) > Self.jumpMax {
             guard let pendingJump, pendingJump.isFollowed(by: wall, at: now) else {
                 // After another jump, the hour starts again.
-                pendingJump = Step(time: wall, since: now)
+                pendingJump = Jump(time: wall, since: now)
                 return
             }
             guard now.milliseconds(since: pendingJump.since) >= Self.trustedAfter else { return }

@@ -23,7 +23,7 @@ extension NodeCore {
         clocks.compare(at: now, logTime: inventory.clock, &effects)
         let commands = dueCommands(by: time)
         let areLastApplied = proposals.entriesInFlight == 0 || appliedIndex > expiry.catchUpIndex
-        if areLastApplied, proposals.isEmpty, past.count == 0, !isCrowded {
+        if areLastApplied, proposals.isEmpty, coldOrders.count == 0, !isCrowded {
             expiry.catchUpIndex = raft.lastPosition.index
             for command in commands { enqueue(command, &effects) }
         }
@@ -32,7 +32,7 @@ extension NodeCore {
 
     private mutating func dueCommands(by time: WallTime) -> [Command] {
         var step = expiryStep
-        step.feedSeconds = keepingTimes.longest.changeSeconds
+        step.feedSeconds = retentionTimes.longest.changeSeconds
         var commands: [Command] = []
         for shard in inventory.shards {
             let next = inventory.nextDue(shard, for: step, by: members.featureLevel)
@@ -44,8 +44,8 @@ extension NodeCore {
         }
         commands += dueAdmissions(at: time)
         var search = MoveSearch()
-        for move in inventory.moveSteps(&search, lookingAt: MoveSchedule.looksMax)
-        where judge(move) == nil {
+        for move in inventory.moveSteps(&search, lookingAt: MoveSchedule.examinedMax)
+        where dryRun(move) == nil {
             commands.append(move)
         }
         var index = 0

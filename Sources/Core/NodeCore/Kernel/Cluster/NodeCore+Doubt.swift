@@ -26,7 +26,7 @@ struct DoubtState: Sendable {
 extension NodeCore {
     var logReport: LogReport {
         LogReport(
-            last: raft.electoralLast, awaitsAllLogs: raft.awaitsAllLogs,
+            last: raft.lastPositionForVoting, awaitsAllLogs: raft.awaitsAllLogs,
             forcedElections: raft.forcedElections)
     }
 
@@ -94,7 +94,7 @@ extension NodeCore {
                 return false
             }
             let silence = clocks.peers.silence(of: voter, at: now.monotonic) ?? .zero
-            return silence < .seconds(2) && report.last < raft.electoralLast
+            return silence < .seconds(2) && report.last < raft.lastPositionForVoting
         }
     }
 

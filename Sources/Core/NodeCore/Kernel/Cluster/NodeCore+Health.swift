@@ -61,7 +61,7 @@ extension NodeCore {
 
     /// Compares this node's state digest with its peers', and halts if a majority differs.
     mutating func watchState(_ effects: inout Effects) {
-        switch health.digests.judge() {
+        switch health.digests.compare() {
         case .nothing:
             health.isStateDisputed = false
         case .disputed(let index):
@@ -142,7 +142,7 @@ struct CommitWatch: Sendable {
         }
         // This sum grows whenever the commit index rises or a voter catches up with it.
         let reached = raft.peers.reduce(commit.rawValue) { sum, peer in
-            raft.voterSets.isVoter(peer.id) ? sum + min(peer.match, commit).rawValue : sum
+            raft.voterSets.isVoter(peer.id) ? sum + min(peer.matchIndex, commit).rawValue : sum
         }
         if since == nil || self.reached != reached { since = now }
         self.reached = reached

@@ -19,16 +19,16 @@ struct MembersState: Sendable {
     fileprivate(set) var reports = PeerReports()
     /// The highest level that all members support, and so the level of the entries that this node
     /// would write.
-    fileprivate(set) var featureLevel = FeatureLevel.first
+    fileprivate(set) var featureLevel = FeatureLevel.v1
     /// The level of the log's last entry when this node began to lead, or last proposed an entry.
     /// Later entries must not have a lower level.
-    fileprivate var levelInLog = FeatureLevel.first
+    fileprivate var levelInLog = FeatureLevel.v1
     /// Nil if nothing has been sent yet.
     fileprivate var lastGossipAt: MonotonicTime?
     /// The value of `Raft.membershipChanges` that clocks, digests and the host have followed.
     fileprivate var followedChanges: Int
     /// Whether this node is a member according to the newest membership that a peer has reported.
-    fileprivate var told = (index: LogIndex.zero, isMember: true)
+    fileprivate var reportedMembership = (index: LogIndex.zero, isMember: true)
     /// Whether this node's own log has named it as a member since the start.
     fileprivate var wasMember = false
     /// Since when this node has had neither a leader nor a membership that names it. Nil if it has
@@ -43,7 +43,7 @@ struct MembersState: Sendable {
 
     /// Remembers the level of an entry that was just proposed. The entry may not be applied for a
     /// while, and no later one may have a lower level.
-    mutating func noteProposal() {
+    mutating func didPropose() {
         if featureLevel.isStored { levelInLog = featureLevel }
     }
 
@@ -56,7 +56,7 @@ struct MembersState: Sendable {
         of members: [Member], own id: NodeID, _ ownLevel: FeatureLevel, appliedLevel: FeatureLevel
     ) {
         let agreed = members.reduce(ownLevel) { level, member in
-            member.id == id ? level : min(level, reports[member.id]?.featureLevel ?? .first)
+            member.id == id ? level : min(level, reports[member.id]?.featureLevel ?? .v1)
         }
         featureLevel = max(agreed, appliedLevel)
     }
@@ -74,7 +74,7 @@ struct PeerReports: Sendable {
         }
     }
 
-    func news(of peer: NodeID) -> MemberNews {
+    func report(of peer: NodeID) -> MemberNews {
         let report = reports.first { $0.peer == peer }
         return MemberNews(id: peer, heardAt: report?.at, settings: report?.gossip.settings)
     }
@@ -161,9 +161,9 @@ extension NodeCore {
             clocks.peers.received(list, with: clock, from: peer.node, at: now.monotonic)
             checkOwnMembership(in: list)
         }
-        raft.noteInstance(peer)
+        raft.recordIncarnation(peer)
         receive(gossip.log, from: peer.node)
-        if raft.membership.names(peer) {
+        if raft.membership.hasMember(peer) {
             health.digests.claim(gossip.state, by: peer.node)
             members.reports.record(gossip, from: peer.node, at: now.monotonic)
             agreeOnFeatureLevel(inLog: members.levelInLog)
@@ -214,9 +214,9 @@ extension NodeCore {
     /// If a node was down when it was removed, it can only learn this from the others, because it
     /// is sent no more entries.
     private mutating func checkOwnMembership(in list: MemberList) {
-        guard !list.members.isEmpty, list.index >= members.told.index else { return }
+        guard !list.members.isEmpty, list.index >= members.reportedMembership.index else { return }
         let instance = configuration.raft.instance
-        members.told = (list.index, list.members.contains { $0.instance == instance })
+        members.reportedMembership = (list.index, list.members.contains { $0.instance == instance })
     }
 
     /// How long a node that is being added may take to hear from its leader. It started from a
@@ -232,8 +232,10 @@ extension NodeCore {
     /// Whether this node is not a member, as far as it knows.
     private var isOutside: Bool {
         guard raft.leader == nil, raft.membership.isBootstrapped else { return false }
-        if members.told.index > raft.membershipIndex { return !members.told.isMember }
-        return !raft.membership.names(configuration.raft.instance)
+        if members.reportedMembership.index > raft.membershipIndex {
+            return !members.reportedMembership.isMember
+        }
+        return !raft.membership.hasMember(configuration.raft.instance)
     }
 
     mutating func watchRemoval(_ effects: inout Effects) {
@@ -244,7 +246,7 @@ extension NodeCore {
             if !members.wasMember {
                 members.wasMember =
                     raft.membership.isBootstrapped
-                    && raft.membership.names(configuration.raft.instance)
+                    && raft.membership.hasMember(configuration.raft.instance)
             }
         }
         guard isRemoved != members.isRemovalReported else { return }
@@ -307,7 +309,7 @@ extension NodeCore {
             }
         } catch {
             switch error {
-            case .transferring, .noSuccessor, .underWay:
+            case .transferring, .noSuccessor, .changeInProgress:
                 if mayWait { return false }
             case .notLeader, .notAMember, .inUse, .notAVoter, .lastVoter, .tooMany,
                 .noQuorum:

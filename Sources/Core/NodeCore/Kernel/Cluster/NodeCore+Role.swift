@@ -82,7 +82,7 @@ extension NodeCore {
         clocks.endLeadership()
         payments.reset()
         forgetCalls(&effects)
-        dropPastCommands(&effects)
+        dropColdOrderCommands(&effects)
         let deadline = now.monotonic + configuration.outcomeTimeout
         for waiter in proposals.endLeadership(waitingUntil: deadline) {
             answer(waiter, notLeading, &effects)

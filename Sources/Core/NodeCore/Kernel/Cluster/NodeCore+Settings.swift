@@ -35,7 +35,7 @@ extension NodeCore {
             guard member.id != raft.id else {
                 return MemberNews(id: member.id, heardAt: now.monotonic, settings: sharedSettings)
             }
-            var news = members.reports.news(of: member.id)
+            var news = members.reports.report(of: member.id)
             news.mayHaveOnlyCopy = mayHaveOnlyCopy(member.id)
             news.silenceAtOthers = members.reports.silence(of: member.id, at: now.monotonic)
             return news
@@ -44,26 +44,26 @@ extension NodeCore {
 
     var sharedSettings: SharedSettings {
         SharedSettings(
-            times: ownTimes, lacksTimes: !keepingTimes.areComplete,
+            times: ownTimes, lacksTimes: !retentionTimes.areComplete,
             digests: configuration.settingDigests)
     }
 
     /// The longest retention times among this node and the members that it has heard from, and
     /// whether it has heard from all.
-    var keepingTimes: (longest: KeepingTimes, areComplete: Bool) {
+    var retentionTimes: (longest: RetentionTimes, areComplete: Bool) {
         var (longest, areComplete) = (ownTimes, true)
         if Mutant.ownAgesUsed.isPlanted { return (longest, true) }
         for member in raft.membership.members where member.id != raft.id {
-            let news = members.reports.news(of: member.id)
+            let news = members.reports.report(of: member.id)
             if let times = news.settings?.times { longest = longest.joined(with: times) }
             if news.heardAt == nil { areComplete = false }
         }
         return (longest, areComplete)
     }
 
-    private var ownTimes: KeepingTimes {
+    private var ownTimes: RetentionTimes {
         func seconds(_ span: Milliseconds) -> UInt32 { UInt32(clamping: span.rawValue / 1_000) }
-        return KeepingTimes(
+        return RetentionTimes(
             liveEventSeconds: seconds(configuration.retirement.archiveAge),
             eventSeconds: seconds(configuration.retirement.purgeAge),
             changeSeconds: seconds(configuration.feedAge),
@@ -74,7 +74,7 @@ extension NodeCore {
     /// doesn't wait for a silent member's settings, because the holds would fill the memory.
     var expiryStep: ExpireDue {
         var step = configuration.expiryStep
-        step.replayWindowSeconds = keepingTimes.longest.endedHoldSeconds
+        step.replayWindowSeconds = retentionTimes.longest.endedHoldSeconds
         return step
     }
 }

@@ -40,7 +40,7 @@ extension NodeCore {
             let peer = peers.first { $0.id == member.id }
             return MemberStatus(
                 id: member.id, role: isOwn ? roleName : role(of: member.id),
-                matchIndex: isOwn ? raft.durableIndex : peer?.match,
+                matchIndex: isOwn ? raft.durableIndex : peer?.matchIndex,
                 isHealthy: isOwn || peer.map { $0.health == .healthy } ?? wasHeard(member.id),
                 contact: member.contact)
         }
@@ -66,10 +66,10 @@ extension NodeCore {
     }
 
     package var impairments: [Impairment] {
-        Impairment.allCases.filter { hostImpairments.contains($0) || suffers($0) }
+        Impairment.allCases.filter { hostImpairments.contains($0) || hasImpairment($0) }
     }
 
-    private func suffers(_ impairment: Impairment) -> Bool {
+    private func hasImpairment(_ impairment: Impairment) -> Bool {
         switch impairment {
         case .storageFull:
             return (isLeading ? space.ofCluster : headroomOfMajority) != .ample

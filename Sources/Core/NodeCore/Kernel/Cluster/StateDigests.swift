@@ -70,7 +70,7 @@ package struct StateDigests: Sendable {
     }
 
     /// Compares the peers' digests that can be compared now.
-    package mutating func judge() -> Finding {
+    package mutating func compare() -> Finding {
         for slot in peers.indices {
             guard let claim = peers[slot].claim else { continue }
             switch ownDigest(at: claim.index) {

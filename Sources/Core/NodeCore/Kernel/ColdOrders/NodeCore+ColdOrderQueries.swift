@@ -6,7 +6,7 @@ import Inventory
 import Primitives
 
 extension NodeCore {
-    mutating func queries(for operation: WriteOperation) -> [PastQuery] {
+    mutating func queries(for operation: WriteOperation) -> [ColdOrderQuery] {
         switch operation.traits.subject {
         case .venue, .layout, .event, .shop, .key, .own, .notice(.unmatched): []
         case .hold(let id): inventory.queries(for: id)
@@ -22,7 +22,7 @@ extension NodeCore {
     /// - Parameter organization: the requester's.
     mutating func queries(
         for operation: ReadOperation, in organization: String? = nil
-    ) -> [PastQuery] {
+    ) -> [ColdOrderQuery] {
         switch operation {
         case .by(let requester, let inner):
             // An event's owner is known without its orders, so a requester who will be refused
@@ -72,12 +72,12 @@ extension NodeCore {
     /// The queries for a command that the leader is about to propose. An `ExpireDue` command may
     /// join the same entry, so its orders are loaded, too. Otherwise the leader would have to wait
     /// for its file when it applies the entry, and the sale with it.
-    mutating func queries(forProposing command: Command) -> [PastQuery] {
-        switch command.unsigned {
+    mutating func queries(forProposing command: Command) -> [ColdOrderQuery] {
+        switch command.unattributed {
         case .shard(let shard, .purgeEvent), .shard(let shard, .erasePersonalData):
             let expiry = Command.shard(shard, .expireDue(configuration.expiryStep))
             return inventory.queries(for: [command, expiry], at: appliedIndex.next)
-        case .shard, .system, .signed:
+        case .shard, .system, .attributed:
             return inventory.queries(for: [command], at: appliedIndex.next)
         }
     }

@@ -11,7 +11,7 @@ package import Primitives
 import Raft
 
 /// Limits for moving cold orders between a node's memory and its files. Nodes may differ in these.
-package struct PastLimits: Equatable, Sendable {
+package struct ColdOrderLimits: Equatable, Sendable {
     /// The most orders that one step makes cold or evicts.
     package var stepMax = 512
     /// The most memory for orders that stay in case they are needed again.
@@ -24,7 +24,7 @@ package struct PastLimits: Equatable, Sendable {
 }
 
 /// Work that needs orders which are only in the files.
-enum PastWork: Sendable {
+enum ColdOrderWork: Sendable {
     case localRead(RequestID, ReadOperation)
     case read(RequestID, ReadOperation)
     /// A write. This node's leadership was confirmed after it arrived.
@@ -35,10 +35,10 @@ enum PastWork: Sendable {
 /// The work that waits for cold orders. The node queries its files in rounds, one at a time, and
 /// evicts only between two rounds. So no answer from a file can be older than an order that has
 /// left memory.
-struct PastRounds: Sendable {
+struct ColdOrderLoader: Sendable {
     fileprivate struct Waiting: Sendable {
         var number: Int
-        var work: PastWork
+        var work: ColdOrderWork
         var since: MonotonicTime
     }
 
@@ -46,7 +46,7 @@ struct PastRounds: Sendable {
     fileprivate var waiting: [Waiting] = []
     fileprivate var lastNumber = 0
     /// The queries for the orders that the next entry needs. Nothing is applied meanwhile.
-    var entryQueries: [PastQuery] = []
+    var entryQueries: [ColdOrderQuery] = []
     fileprivate var isReading = false
     /// Whether the end of this iteration has something to do.
     fileprivate var isDue = false
@@ -54,10 +54,10 @@ struct PastRounds: Sendable {
     fileprivate var served: (entry: LogIndex?, work: Int?)
     fileprivate var usedAt = MonotonicTime.zero
     /// Queries that have just failed, and when they may be repeated.
-    fileprivate var failed: (queries: Set<PastQuery>, until: MonotonicTime) = ([], .zero)
+    fileprivate var failed: (queries: Set<ColdOrderQuery>, until: MonotonicTime) = ([], .zero)
     /// The next shard whose orders become cold, the steps that it has taken, and the applied index
     /// at the last tick.
-    fileprivate var shelving = (shard: 0, steps: 0, index: LogIndex.zero)
+    fileprivate var cooling = (shard: 0, steps: 0, index: LogIndex.zero)
 
     var count: Int { waiting.count }
     var needsIteration: Bool { isDue && !isReading }
@@ -68,30 +68,35 @@ extension NodeCore {
     private static let worksPerRound = 64
 
     /// Puts the work aside if it needs the files. Nothing else waits for it.
-    @inline(__always) mutating func awaitsPast(_ work: @autoclosure () -> PastWork) -> Bool {
-        inventory.hasPast && putAside(work())
+    @inline(__always) mutating func awaitsColdOrders(_ work: @autoclosure () -> ColdOrderWork)
+        -> Bool
+    {
+        inventory.hasColdOrders && putAside(work())
     }
 
-    private mutating func putAside(_ work: PastWork) -> Bool {
+    private mutating func putAside(_ work: ColdOrderWork) -> Bool {
         guard !queries(for: work).isEmpty else { return false }
-        past.lastNumber += 1
-        past.waiting.append(.init(number: past.lastNumber, work: work, since: now.monotonic))
-        past.isDue = true
+        coldOrders.lastNumber += 1
+        coldOrders.waiting.append(
+            .init(number: coldOrders.lastNumber, work: work, since: now.monotonic))
+        coldOrders.isDue = true
         return true
     }
 
     /// Whether the next entry, which has these commands, needs the files.
-    mutating func entryAwaitsPast(_ commands: [Command]) -> Bool {
-        past.entryQueries = inventory.queries(for: commands, at: appliedIndex.next)
-        guard !past.entryQueries.isEmpty else { return false }
-        past.isDue = true
+    mutating func entryAwaitsColdOrders(_ commands: [Command]) -> Bool {
+        coldOrders.entryQueries = inventory.queries(for: commands, at: appliedIndex.next)
+        guard !coldOrders.entryQueries.isEmpty else { return false }
+        coldOrders.isDue = true
         return true
     }
 
     /// Whether the files can't give the next entry its orders.
-    var isStuckOnPast: Bool { !past.failed.queries.isDisjoint(with: past.entryQueries) }
+    var isStuckOnColdOrders: Bool {
+        !coldOrders.failed.queries.isDisjoint(with: coldOrders.entryQueries)
+    }
 
-    private mutating func queries(for work: PastWork) -> [PastQuery] {
+    private mutating func queries(for work: ColdOrderWork) -> [ColdOrderQuery] {
         switch work {
         case .localRead(_, let operation), .read(_, let operation): queries(for: operation)
         case .write(_, let operation): queries(for: operation)
@@ -101,29 +106,32 @@ extension NodeCore {
 
     /// Puts the orders that the host has read into memory.
     /// - Parameter failed: queries that the files can't answer.
-    mutating func receivePast(_ answers: [PastAnswer], failed: [PastQuery]) {
+    mutating func receiveColdOrders(_ answers: [ColdOrderAnswer], failed: [ColdOrderQuery]) {
         for answer in answers { inventory.load(answer) }
         if !failed.isEmpty {
-            past.failed = (past.failed.queries.union(failed), now.monotonic + .seconds(1))
+            coldOrders.failed = (
+                coldOrders.failed.queries.union(failed), now.monotonic + .seconds(1)
+            )
         }
-        (past.isReading, past.isDue, past.usedAt) = (false, true, now.monotonic)
-        past.entryQueries = []
+        (coldOrders.isReading, coldOrders.isDue, coldOrders.usedAt) = (false, true, now.monotonic)
+        coldOrders.entryQueries = []
     }
 
-    mutating func noteShelved(in shard: ShardID) {
-        inventory.noteShelved(in: shard)
-        past.usedAt = now.monotonic
+    mutating func didWriteColdOrders(in shard: ShardID) {
+        inventory.didWriteColdOrders(in: shard)
+        coldOrders.usedAt = now.monotonic
     }
 
     /// Makes more orders cold, and gives up requests that have waited too long. Called with each
     /// tick.
-    mutating func watchPast(_ effects: inout Effects) {
-        shelve()
-        guard inventory.hasPast else { return }
-        if now.monotonic >= past.failed.until { past.failed.queries = [] }
-        past.isDue = past.count > 0 || !past.entryQueries.isEmpty || inventory.evictableBytes > 0
-        let (time, waitMax) = (now.monotonic, configuration.past.waitMax)
-        giveUpPast(.unavailable(.overloaded), &effects) {
+    mutating func watchColdOrders(_ effects: inout Effects) {
+        makeOrdersCold()
+        guard inventory.hasColdOrders else { return }
+        if now.monotonic >= coldOrders.failed.until { coldOrders.failed.queries = [] }
+        coldOrders.isDue =
+            coldOrders.count > 0 || !coldOrders.entryQueries.isEmpty || inventory.evictableBytes > 0
+        let (time, waitMax) = (now.monotonic, configuration.coldOrders.waitMax)
+        giveUpColdOrderWork(.unavailable(.overloaded), &effects) {
             $0.work.hasRequest && time.milliseconds(since: $0.since) > waitMax
         }
     }
@@ -131,18 +139,20 @@ extension NodeCore {
     /// Makes one step's worth of orders cold. This only uses what the sale leaves of the storage
     /// thread. Each order changes random pages of an index, so an idle node writes several steps at
     /// once, and each page less often.
-    private mutating func shelve() {
-        let (step, isIdle) = (configuration.past.stepMax, past.shelving.index == appliedIndex)
-        past.shelving.index = appliedIndex
+    private mutating func makeOrdersCold() {
+        let (step, isIdle) = (
+            configuration.coldOrders.stepMax, coldOrders.cooling.index == appliedIndex
+        )
+        coldOrders.cooling.index = appliedIndex
         guard writeBehind.backlogRows <= step, space.own == .ample else { return }
         for _ in 0..<inventory.shardCount {
-            let shard = past.shelving.shard
-            let didMakeCold = inventory.shelve(in: inventory.shards[shard], atMost: step)
-            if didMakeCold { past.shelving.steps += 1 }
-            if didMakeCold, isIdle, past.shelving.steps < Self.idleStepsMax { return }
-            past.shelving.shard = (shard + 1) % inventory.shardCount
-            guard past.shelving.steps > 0 else { continue }
-            past.shelving.steps = 0
+            let shard = coldOrders.cooling.shard
+            let didMakeCold = inventory.makeOrdersCold(in: inventory.shards[shard], atMost: step)
+            if didMakeCold { coldOrders.cooling.steps += 1 }
+            if didMakeCold, isIdle, coldOrders.cooling.steps < Self.idleStepsMax { return }
+            coldOrders.cooling.shard = (shard + 1) % inventory.shardCount
+            guard coldOrders.cooling.steps > 0 else { continue }
+            coldOrders.cooling.steps = 0
             return writeBehind.hurry(shardAt: shard)
         }
     }
@@ -151,19 +161,21 @@ extension NodeCore {
 
     /// Gives up the waiting commands when a leadership ends. The next leadership has schedules of
     /// its own, and proposes its own commands.
-    mutating func dropPastCommands(_ effects: inout Effects) {
-        giveUpPast(notLeading, &effects) { if case .command = $0.work { true } else { false } }
+    mutating func dropColdOrderCommands(_ effects: inout Effects) {
+        giveUpColdOrderWork(notLeading, &effects) {
+            if case .command = $0.work { true } else { false }
+        }
     }
 
-    private mutating func giveUpPast(
-        _ reply: Answer, _ effects: inout Effects, where isOver: (PastRounds.Waiting) -> Bool
+    private mutating func giveUpColdOrderWork(
+        _ reply: Answer, _ effects: inout Effects, where isOver: (ColdOrderLoader.Waiting) -> Bool
     ) {
-        let over = past.waiting.filter(isOver)
-        past.waiting.removeAll(where: isOver)
+        let over = coldOrders.waiting.filter(isOver)
+        coldOrders.waiting.removeAll(where: isOver)
         for waiting in over { giveUp(waiting.work, reply, &effects) }
     }
 
-    private mutating func giveUp(_ work: PastWork, _ reply: Answer, _ effects: inout Effects) {
+    private mutating func giveUp(_ work: ColdOrderWork, _ reply: Answer, _ effects: inout Effects) {
         switch work {
         case .localRead(let request, _), .read(let request, _), .write(let request, _):
             answer(request, reply, &effects)
@@ -172,36 +184,37 @@ extension NodeCore {
     }
 
     /// Does the work whose orders have arrived, and begins the next round.
-    mutating func beginPastRound(_ effects: inout Effects) {
-        past.isDue = false
-        let (queries, oldest) = resumePastWork(&effects)
-        let ofEntry = past.entryQueries.filter { !past.failed.queries.contains($0) }
+    mutating func beginColdOrderRound(_ effects: inout Effects) {
+        coldOrders.isDue = false
+        let (queries, oldest) = resumeColdOrderWork(&effects)
+        let ofEntry = coldOrders.entryQueries.filter { !coldOrders.failed.queries.contains($0) }
         let entry = ofEntry.isEmpty ? nil : appliedIndex.next
         // Whatever is first in line may need several rounds. If its orders were evicted in between,
         // it would never end.
         let continuesLastRound =
-            entry != nil && entry == past.served.entry
-            || oldest != nil && oldest == past.served.work
+            entry != nil && entry == coldOrders.served.entry
+            || oldest != nil && oldest == coldOrders.served.work
         if !continuesLastRound, evict() { return }
-        var seen: Set<PastQuery> = []
-        effects.pastQueries = (ofEntry + queries).filter { seen.insert($0).inserted }
-        past.isReading = !seen.isEmpty
-        past.served = (entry, oldest)
+        var seen: Set<ColdOrderQuery> = []
+        effects.coldOrderQueries = (ofEntry + queries).filter { seen.insert($0).inserted }
+        coldOrders.isReading = !seen.isEmpty
+        coldOrders.served = (entry, oldest)
     }
 
     /// Resumes the work whose orders are now in memory.
     /// - Returns: the queries of the work that must keep waiting, and the number of the oldest such
     ///   work.
-    private mutating func resumePastWork(_ effects: inout Effects) -> ([PastQuery], Int?) {
-        let works = past.waiting.prefix(Self.worksPerRound)
-        past.waiting.removeFirst(works.count)
-        var (all, left) = ([PastQuery](), [PastRounds.Waiting]())
+    private mutating func resumeColdOrderWork(_ effects: inout Effects) -> ([ColdOrderQuery], Int?)
+    {
+        let works = coldOrders.waiting.prefix(Self.worksPerRound)
+        coldOrders.waiting.removeFirst(works.count)
+        var (all, left) = ([ColdOrderQuery](), [ColdOrderLoader.Waiting]())
         var oldest: Int?
         for waiting in works {
             let queries = queries(for: waiting.work)
             if queries.isEmpty {
                 resume(waiting.work, &effects)
-            } else if past.failed.queries.isDisjoint(with: queries) {
+            } else if coldOrders.failed.queries.isDisjoint(with: queries) {
                 all += queries
                 left.append(waiting)
                 oldest = oldest ?? waiting.number
@@ -211,15 +224,15 @@ extension NodeCore {
                 left.append(waiting)
             }
         }
-        if left.count < works.count, !past.waiting.isEmpty { past.isDue = true }
-        past.waiting.insert(contentsOf: left, at: 0)
+        if left.count < works.count, !coldOrders.waiting.isEmpty { coldOrders.isDue = true }
+        coldOrders.waiting.insert(contentsOf: left, at: 0)
         return (all, oldest)
     }
 
     /// Handles a command whose orders can't be read. One unreadable order must not keep holds from
     /// expiring, or other events from being archived.
     /// - Returns: false if the work has to wait for a repair.
-    private mutating func workAround(_ work: PastWork, _ effects: inout Effects) -> Bool {
+    private mutating func workAround(_ work: ColdOrderWork, _ effects: inout Effects) -> Bool {
         switch work {
         case .command(.shard(let shard, .expireDue(var step)), _):
             step.feedSeconds = nil
@@ -230,7 +243,7 @@ extension NodeCore {
         return true
     }
 
-    private mutating func resume(_ work: PastWork, _ effects: inout Effects) {
+    private mutating func resume(_ work: ColdOrderWork, _ effects: inout Effects) {
         switch work {
         case .localRead(let request, let operation): readLocally(operation, for: request, &effects)
         case .read(let request, let operation): perform(.read(request, operation), &effects)
@@ -243,19 +256,19 @@ extension NodeCore {
     /// Evicts cached orders if they take too much memory or haven't been used lately.
     /// - Returns: whether more must be evicted before anything else is loaded.
     private mutating func evict() -> Bool {
-        let limits = configuration.past
-        let isIdle = now.monotonic.milliseconds(since: past.usedAt) >= limits.idleTime
+        let limits = configuration.coldOrders
+        let isIdle = now.monotonic.milliseconds(since: coldOrders.usedAt) >= limits.idleTime
         let bytes = inventory.evictableBytes
         guard bytes > limits.cachedBytesMax || bytes > 0 && (isIdle || buggify.takes(.evictEarly))
         else { return false }
         inventory.evict(atMost: limits.stepMax)
         let isFull = inventory.evictableBytes > limits.cachedBytesMax
-        if isFull { past.isDue = true }
+        if isFull { coldOrders.isDue = true }
         return isFull
     }
 }
 
-extension PastWork {
+extension ColdOrderWork {
     /// Whether a request waits for this work. If not, one of the leader's schedules waits for the
     /// command, so it is never given up.
     fileprivate var hasRequest: Bool {

@@ -8,7 +8,7 @@ package import Primitives
 package import Raft
 
 /// Whether this node needs a repair, and how often it has asked for a snapshot.
-struct PastRepair: Sendable {
+struct ColdOrderRepair: Sendable {
     var isDamaged = false
     fileprivate var askedAt = MonotonicTime.zero
     fileprivate var askCount = 0
@@ -21,8 +21,8 @@ extension NodeCore {
 
     /// Asks a member for its snapshot if this node's cold orders are damaged. A leader that can't
     /// apply its next entry also transfers leadership. Called with each tick.
-    mutating func repairPast(_ effects: inout Effects) {
-        if isLeading, isStuckOnPast {
+    mutating func repairColdOrders(_ effects: inout Effects) {
+        if isLeading, isStuckOnColdOrders {
             // This node may be the only one that can be elected, so it doesn't just step down.
             let ahead = raft.otherVoters.first {
                 health.digests.appliedIndex(of: $0) > appliedIndex

@@ -28,7 +28,7 @@ package struct LogRetention: Sendable {
     package init(keepingFor span: Milliseconds) { self.span = span }
 
     /// Records, from time to time, how far the log is applied.
-    package mutating func note(_ appliedIndex: LogIndex, at now: MonotonicTime) {
+    package mutating func record(_ appliedIndex: LogIndex, at now: MonotonicTime) {
         let interval = Milliseconds(span.rawValue / Int64(Self.momentsPerSpan))
         if let last = moments.last, now.milliseconds(since: last.time) < interval { return }
         if moments.isFull { _ = moments.popFirst() }
@@ -39,26 +39,26 @@ package struct LogRetention: Sendable {
     /// - Parameter snapshot: the index of a snapshot that a member may be taking. That member needs
     ///   the log from there on.
     /// - Returns: nil if nothing more may be removed.
-    package mutating func cut(
+    package mutating func compaction(
         safeThrough index: LogIndex, snapshot: LogIndex?, at now: MonotonicTime
-    ) -> LogCut? {
+    ) -> LogCompaction? {
         let safe = min(index, snapshot ?? index)
         guard safe > safeIndex else { return nil }
         safeIndex = safe
         let old = moments.last { now.milliseconds(since: $0.time) >= span }
-        return LogCut(mayGo: safe, shouldGo: min(safe, old?.appliedIndex ?? .zero))
+        return LogCompaction(safeIndex: safe, targetIndex: min(safe, old?.appliedIndex ?? .zero))
     }
 }
 
 /// A request to compact the log, which removes entries from its front. The log only removes whole
 /// files.
-package struct LogCut: Hashable, Sendable {
+package struct LogCompaction: Hashable, Sendable {
     /// Entries up to here may be removed. The log removes them if it is larger than it should be.
-    package var mayGo: LogIndex
+    package var safeIndex: LogIndex
     /// Entries up to here have been kept long enough.
-    package var shouldGo: LogIndex
-    package init(mayGo: LogIndex, shouldGo: LogIndex) {
-        self.mayGo = mayGo
-        self.shouldGo = shouldGo
+    package var targetIndex: LogIndex
+    package init(safeIndex: LogIndex, targetIndex: LogIndex) {
+        self.safeIndex = safeIndex
+        self.targetIndex = targetIndex
     }
 }

@@ -12,12 +12,12 @@ extension NodeCore {
     mutating func proposeExpiries(_ effects: inout Effects) {
         guard let clock = clocks.log, raft.hasCommittedInTerm, space.ofCluster != .exhausted
         else { return }
-        guard expiry.isLookDue(at: now.monotonic, every: configuration.expiryInterval) else {
+        guard expiry.isCheckDue(at: now.monotonic, every: configuration.expiryInterval) else {
             return
         }
         var step = expiryStep
         if members.featureLevel.keepsFeed {
-            let (times, areComplete) = keepingTimes
+            let (times, areComplete) = retentionTimes
             let delay = clocks.feedDelay(at: now.monotonic).rawValue / 1_000
             // While a member's settings are unknown, no change is forgotten for its age. The limit
             // on the number of changes still applies.
@@ -56,7 +56,7 @@ struct ExpirySchedule: Sendable {
     /// The log's last entry when `catchUp` last proposed commands.
     var catchUpIndex = LogIndex.zero
 
-    func isLookDue(at now: MonotonicTime, every interval: Milliseconds) -> Bool {
+    func isCheckDue(at now: MonotonicTime, every interval: Milliseconds) -> Bool {
         checkedAt.map { now.milliseconds(since: $0) >= interval } ?? true
     }
 
@@ -78,7 +78,7 @@ struct ExpirySchedule: Sendable {
 
     /// Called when the shard's step has been applied. If thousands of holds end together, one step
     /// is not enough, so the leader checks again immediately.
-    mutating func stepped(_ shard: ShardID) {
+    mutating func didApplyStep(_ shard: ShardID) {
         guard let slot = inFlight.firstIndex(of: shard) else { return }
         inFlight.remove(at: slot)
         checkedAt = nil

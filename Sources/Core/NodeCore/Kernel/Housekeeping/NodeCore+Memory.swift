@@ -27,7 +27,7 @@ struct MemoryState: Sendable {
 
     /// Updates this node's report. To count as recovered, a node must be below the threshold by a
     /// sixteenth of its limit. Otherwise, its state would change with every buffer that is freed.
-    fileprivate mutating func note(_ use: MemoryUse, neededBytes: Int) {
+    fileprivate mutating func record(_ use: MemoryUse, neededBytes: Int) {
         let (before, margin) = (own?.headroom ?? .ample, use.bytesMax / 16)
         let headroom: Headroom =
             if neededBytes >= use.exhaustedBytes - (before == .exhausted ? margin : 0) {
@@ -59,10 +59,10 @@ extension NodeCore {
     /// Whether any member is short of memory.
     package var isMemoryFull: Bool { memory.ofCluster.headroom != .ample }
 
-    mutating func noteMemory(_ use: MemoryUse, _ effects: inout Effects) {
+    mutating func recordMemoryUse(_ use: MemoryUse, _ effects: inout Effects) {
         let before = memory.own?.headroom ?? .ample
         let neededBytes = use.usedBytes + inventory.reservedBytes
-        memory.note(use, neededBytes: neededBytes)
+        memory.record(use, neededBytes: neededBytes)
         guard let headroom = memory.own?.headroom, headroom != before else { return }
         watchMemory()
         effects.events.append(.memory(headroom, neededBytes: neededBytes, use))
@@ -99,10 +99,12 @@ extension NodeCore {
         {
             return shortage
         }
-        if !memory.canRememberHolds, case .shard(_, .hold) = command.unsigned { return .overloaded }
+        if !memory.canRememberHolds, case .shard(_, .hold) = command.unattributed {
+            return .overloaded
+        }
         // A few small requests for large halls could fill the memory between two reports.
         var bytes = importedBytes * Self.bytesPerImportedByte
-        if case .shard(_, .createEvent(let event)) = command.unsigned {
+        if case .shard(_, .createEvent(let event)) = command.unattributed {
             bytes += (inventory.venue(event.venue)?.layout.seatCount ?? 0) * Self.bytesPerSeat
         }
         guard bytes > 0 else { return nil }

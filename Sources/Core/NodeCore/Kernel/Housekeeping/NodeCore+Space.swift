@@ -25,7 +25,7 @@ struct SpaceState: Sendable {
     /// Updates `own`. To count as recovered, a disk that is short of space needs an eighth more
     /// than the limit. Otherwise, a disk near its limit would change its state with every file that
     /// is written or deleted.
-    fileprivate mutating func note(freeBytes: Int) {
+    fileprivate mutating func record(freeBytes: Int) {
         let enough = freeBytesMin + freeBytesMin / 8
         if freeBytes == 0 || freeBytes < (own == .exhausted ? enough : freeBytesMin) / 4 {
             own = .exhausted
@@ -49,9 +49,9 @@ extension NodeCore {
     /// How long a leader that could not hand over waits before it tries again.
     private static let handOverInterval = Milliseconds.seconds(5)
 
-    mutating func noteFreeSpace(bytes: Int, _ effects: inout Effects) {
+    mutating func recordFreeSpace(bytes: Int, _ effects: inout Effects) {
         let before = space.own
-        space.note(freeBytes: bytes)
+        space.record(freeBytes: bytes)
         guard space.own != before else { return }
         space.ofCluster = headroomOfCluster
         effects.events.append(.diskSpace(space.own, freeBytes: bytes))

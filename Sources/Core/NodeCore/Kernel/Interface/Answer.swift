@@ -28,7 +28,7 @@ package enum Answer: Sendable {
     /// A write's outcome, or the result of a read of one thing, found or not.
     case outcome(Outcome)
     /// The payment is still in progress after the request's timeout: 202.
-    indirect case paymentUnderWay(OrderView)
+    indirect case paymentPending(OrderView)
     /// The payment is still in progress, and the buyer or the seller has to act first.
     indirect case paymentAwaits(OrderView, PaymentStep)
     /// The purchase has no token, but the provider needs one.
@@ -126,8 +126,8 @@ package struct EventOrderPage: Sendable {
 package struct FeedPage: Sendable {
     package var changes: [FeedChange]
     /// Where the next page begins. A reader that saves this misses nothing.
-    package var next: FeedPlace
-    package init(changes: [FeedChange], next: FeedPlace) {
+    package var next: FeedReaderPosition
+    package init(changes: [FeedChange], next: FeedReaderPosition) {
         self.changes = changes
         self.next = next
     }

@@ -29,11 +29,11 @@ package enum Input: Sendable {
     /// The number of rows that the storage thread has received and not yet written.
     case writeBehindBacklog(rows: Int)
     /// A delta that makes orders cold is now in this shard's file.
-    case shelved(ShardID)
+    case coldOrdersWritten(ShardID)
     /// Answers to some or all of `Effects.coldOrderQueries`, starting with the first.
-    case past([PastAnswer], failed: [PastQuery])
+    case coldOrdersLoaded([ColdOrderAnswer], failed: [ColdOrderQuery])
     /// Some cold orders in the files are not what was written.
-    case pastDamaged
+    case coldOrdersDamaged
     /// The free space on the disk that the node writes to.
     case freeSpace(bytes: Int)
     case memory(MemoryUse)
@@ -45,7 +45,7 @@ package enum Input: Sendable {
     /// that a member may still be taking from this node.
     case checkpointed(LogIndex, snapshot: LogIndex?)
     /// The log was compacted, and its files now begin after this entry.
-    case logCut(LogPosition)
+    case logCompacted(LogPosition)
     /// A snapshot of the cluster's state at this entry is on this node's disk, complete and
     /// verified.
     case snapshotArrived(LogPosition)
@@ -70,14 +70,14 @@ package struct Effects: Sendable {
     /// Requests to report with `Input.flushed` once `deltas` and all earlier rows are written.
     package var flushMarks: [RequestID] = []
     /// The host must read these from the files, and answer with one `Input.coldOrdersLoaded`.
-    package var pastQueries: [PastQuery] = []
+    package var coldOrderQueries: [ColdOrderQuery] = []
     /// Once `deltas` are written, every shard's file is at this entry, and a snapshot begins there.
     package var snapshot: LogPosition?
     /// The member whose snapshot this node needs. That is a leader that has compacted the entries
     /// which this node lacks, or any member if this node's cold orders are damaged. Repeated until
     /// `snapshotArrived`.
     package var snapshotSource: NodeID?
-    package var logCut: LogCut?
+    package var logCompaction: LogCompaction?
     package var providerCalls: [ProviderCall] = []
     package var events: [NodeEvent] = []
     /// The node must end, because it can no longer be trusted or can't continue.
@@ -95,12 +95,12 @@ package struct Effects: Sendable {
         replies.clear()
         deltas.clear()
         flushMarks.clear()
-        pastQueries.clear()
+        coldOrderQueries.clear()
         providerCalls.clear()
         events.clear()
         snapshot = nil
         snapshotSource = nil
-        logCut = nil
+        logCompaction = nil
         halt = nil
     }
 }

@@ -304,7 +304,7 @@ package struct EventOrderQuery: Sendable {
 }
 
 /// A reader's cursor: its position in the feed, and the history that the position belongs to.
-package struct FeedPlace: Hashable, Sendable {
+package struct FeedReaderPosition: Hashable, Sendable {
     package var history: HistoryID
     package var position: FeedPosition
     package init(history: HistoryID, position: FeedPosition) {
@@ -321,10 +321,10 @@ package struct FeedQuery: Sendable {
         case oldest
         /// At the next change.
         case latest
-        case after(FeedPlace)
+        case after(FeedReaderPosition)
         /// Where a restore left the reader's history. The page is empty, and only carries the
         /// cursor.
-        case restored(from: FeedPlace?)
+        case restored(from: FeedReaderPosition?)
     }
     /// Where the page starts.
     package var start: Start

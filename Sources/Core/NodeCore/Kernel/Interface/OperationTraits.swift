@@ -31,10 +31,10 @@ struct OperationTraits {
     }
 
     let subject: Subject
-    let precedence: Precedence
+    let priority: RequestPriority
 
-    fileprivate init(_ subject: Subject, _ priority: Precedence) {
-        (self.subject, self.precedence) = (subject, priority)
+    fileprivate init(_ subject: Subject, _ priority: RequestPriority) {
+        (self.subject, self.priority) = (subject, priority)
     }
 }
 
@@ -151,14 +151,14 @@ extension Command {
             .shard(_, .archiveEvent), .shard(_, .purgeEvent), .shard(_, .moveStep),
             .shard(_, .erasePersonalData):
             return .reserved
-        case .signed: return unsigned.spaceNeed(in: inventory)
+        case .attributed: return unattributed.spaceNeed(in: inventory)
         }
     }
 }
 
 /// Which requests come first under overload. If a payment can't continue, the sale loses the seats
 /// that are being paid for. Organizers, on the other hand, can wait until a rush is over.
-package enum Precedence: Sendable {
+package enum RequestPriority: Sendable {
     /// Requests from organizers, accountants and shops' databases. Also places in a waiting room,
     /// because nobody should lose a seat for them.
     case backOffice
@@ -181,10 +181,10 @@ package enum Precedence: Sendable {
 
 extension Operation {
     /// How early the request is rejected under overload.
-    package var precedence: Precedence {
+    package var priority: RequestPriority {
         switch self {
-        case .write(let operation): operation.traits.precedence
-        case .read(let operation, _): operation.traits.precedence
+        case .write(let operation): operation.traits.priority
+        case .read(let operation, _): operation.traits.priority
         case .administer: .payment
         }
     }

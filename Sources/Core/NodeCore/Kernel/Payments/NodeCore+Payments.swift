@@ -29,15 +29,15 @@ extension NodeCore {
             .shard(_, .releaseHold), .shard(_, .feature), .shard(_, .erasePersonalData):
             break
         case .shard(let shard, .moveStep):
-            features.moves.stepped()
-            noteFurtherRefunds(of: shard, &effects)
-        case .signed: follow(command.unsigned, outcome, isOwn: isOwn, &effects)
+            features.moves.didApplyStep()
+            handleFurtherRefunds(of: shard, &effects)
+        case .attributed: follow(command.unattributed, outcome, isOwn: isOwn, &effects)
         case .shard(let shard, .beginPayment):
             if case .payment(let payment, .first) = outcome { drive(payment, isNew: isOwn) }
-            noteFurtherRefunds(of: shard, &effects)
+            handleFurtherRefunds(of: shard, &effects)
         case .shard(let shard, .bookPaid), .shard(let shard, .settlePayment),
             .shard(let shard, .correctOrder), .shard(let shard, .observeDispute):
-            noteFurtherRefunds(of: shard, &effects)
+            handleFurtherRefunds(of: shard, &effects)
         case .shard(_, .trackPayment(let tracked)):
             guard case .payment = outcome else { break }
             for purchase in paymentWaiters.removeAll(for: tracked.payment) {
@@ -45,33 +45,33 @@ extension NodeCore {
             }
         case .shard(let shard, .observePayment(let observation)):
             follow(observation, outcome, &effects)
-            noteFurtherRefunds(of: shard, &effects)
+            handleFurtherRefunds(of: shard, &effects)
         case .shard(let shard, .cancelOrder(let cancellation)):
-            if case .order(_, .first) = outcome { noteRefund(cancellation.refund, &effects) }
-            noteFurtherRefunds(of: shard, &effects)
+            if case .order(_, .first) = outcome { handleDueRefund(cancellation.refund, &effects) }
+            handleFurtherRefunds(of: shard, &effects)
         case .shard(let shard, .cancelSeats(let cancellation)):
-            if case .order(_, .first) = outcome { noteRefund(cancellation.refund, &effects) }
-            noteFurtherRefunds(of: shard, &effects)
+            if case .order(_, .first) = outcome { handleDueRefund(cancellation.refund, &effects) }
+            handleFurtherRefunds(of: shard, &effects)
         case .shard(_, .observeRefund(let report)):
             if case .refused(.amountChanged) = outcome { break }
             follow(report, &effects)
         case .shard(let shard, .expireDue):
-            expiry.stepped(shard)
+            expiry.didApplyStep(shard)
             // A cancelled event can have thousands of refunds due. They are found in the inventory.
             if case .refundsDue(let refunds) = outcome {
-                effects.events += (refunds + inventory.takeFurtherRefunds(of: shard)).map {
+                effects.events += (refunds + inventory.takeDerivedRefunds(of: shard)).map {
                     .refundDue($0)
                 }
                 if isLeading { payments.driveRefunds(at: now.monotonic) }
             }
-        case .system(.expireDue): expiry.stepped(.system)
+        case .system(.expireDue): expiry.didApplyStep(.system)
         case .shard(_, .archiveEvent(let step)):
-            retirement.stepped()
+            retirement.didApplyStep()
             if inventory.stage(of: step.event) == .archived {
                 effects.events.append(.eventArchived(step.event))
             }
         case .shard(_, .purgeEvent(let step)):
-            retirement.stepped()
+            retirement.didApplyStep()
             if case .done = outcome, inventory.stage(of: step.event) == nil {
                 effects.events.append(.eventPurged(step.event))
             }
@@ -83,10 +83,12 @@ extension NodeCore {
     }
 
     private mutating func follow(_ report: ObserveRefund, _ effects: inout Effects) {
-        guard report.word != .delayed else { return }
-        if inventory.refund(report.refund)?.isPassedOn == true { return features.moves.stepped() }
-        if isLeading, report.word != .paidOut { payments.settled(.refund(report.refund)) }
-        if report.word != .failed {
+        guard report.status != .delayed else { return }
+        if inventory.refund(report.refund)?.isPassedOn == true {
+            return features.moves.didApplyStep()
+        }
+        if isLeading, report.status != .paidOut { payments.settled(.refund(report.refund)) }
+        if report.status != .failed {
             effects.events.append(.refundConfirmed(report.refund))
         } else if inventory.openRefund(report.refund)?.wait == .payout {
             effects.events.append(.refundFailed(report.refund))
@@ -95,14 +97,14 @@ extension NodeCore {
 
     /// Handles the other refunds that a command has made due. If seats were exchanged, there may be
     /// more than the one that the command names.
-    private mutating func noteFurtherRefunds(of shard: ShardID, _ effects: inout Effects) {
-        for refund in inventory.takeFurtherRefunds(of: shard) { noteRefund(refund, &effects) }
+    private mutating func handleFurtherRefunds(of shard: ShardID, _ effects: inout Effects) {
+        for refund in inventory.takeDerivedRefunds(of: shard) { handleDueRefund(refund, &effects) }
     }
 
     private mutating func follow(
         _ observation: ObservePayment, _ outcome: Outcome, _ effects: inout Effects
     ) {
-        if observation.isPledged { features.moves.stepped() }
+        if observation.isPledged { features.moves.didApplyStep() }
         guard case .payment(let payment, let replay) = outcome else { return }
         guard !payment.status.isOpen else { return drive(payment) }
         payments.settled(.payment(payment.id))
@@ -122,7 +124,7 @@ extension NodeCore {
         if !matchesPayment, let found = observation.captured {
             effects.events.append(.paymentMismatched(payment.id, found: found))
         }
-        noteRefund(observation.refund, &effects)
+        handleDueRefund(observation.refund, &effects)
     }
 
     /// Answers the request that started the payment, or repeated it with the same key. If the order
@@ -138,7 +140,7 @@ extension NodeCore {
             let step = step(of: payment)
             answer(
                 purchase.request,
-                step.map { .paymentAwaits(order, $0) } ?? .paymentUnderWay(order), &effects)
+                step.map { .paymentAwaits(order, $0) } ?? .paymentPending(order), &effects)
         } else {
             conclude(purchase.request, outcome, &effects)
         }
@@ -160,7 +162,7 @@ extension NodeCore {
     }
 
     /// Reports the refund and starts to drive it, if a command has just made it due.
-    private mutating func noteRefund(_ id: RefundID, _ effects: inout Effects) {
+    private mutating func handleDueRefund(_ id: RefundID, _ effects: inout Effects) {
         guard let refund = inventory.refund(id), refund.status == .due, !refund.isPassedOn else {
             return
         }
@@ -182,7 +184,7 @@ extension NodeCore {
 
     /// Asks the provider about a payment soon, if the operation shows that something has happened:
     /// the buyer has repeated their purchase, or the provider has sent a webhook.
-    mutating func heed(_ operation: WriteOperation) {
+    mutating func pollProviderIfNeeded(_ operation: WriteOperation) {
         if case .webhook(let notice) = operation {
             if isRestored, case .refund(let id, _, _, false) = notice.subject, isOurs(id),
                 let refund = inventory.refund(id), refund.awaitsProvider, !refund.isPassedOn
@@ -198,14 +200,14 @@ extension NodeCore {
         {
             payments.wake(id, proof: purchase.proof, at: now.monotonic)
         } else if case .by(_, let operation) = operation {
-            heed(operation)
+            pollProviderIfNeeded(operation)
         }
     }
 
     mutating func receiveProviderResult(
         _ result: ProviderResult, of call: ProviderCallID, _ effects: inout Effects
     ) {
-        if case .refund(let id)? = payments.calls[call] { noteDelay(of: id, result, &effects) }
+        if case .refund(let id)? = payments.calls[call] { recordDelay(of: id, result, &effects) }
         switch payments.resolve(call, result, in: inventory, at: now.monotonic) {
         case .goesOn:
             break
@@ -219,7 +221,7 @@ extension NodeCore {
         case .refunded(let report):
             let observation = report.readable(at: members.featureLevel)
             // Older members don't know that refunds can fail, so the provider is asked again later.
-            guard observation.word == .succeeded || members.featureLevel.hasFailedRefunds else {
+            guard observation.status == .succeeded || members.featureLevel.hasFailedRefunds else {
                 payments.postpone(observation.refund)
                 break
             }
@@ -230,7 +232,7 @@ extension NodeCore {
     }
 
     /// Records in the log why a refund is delayed, because any node may be asked for the reason.
-    private mutating func noteDelay(
+    private mutating func recordDelay(
         of id: RefundID, _ result: ProviderResult, _ effects: inout Effects
     ) {
         let wait: RefundWait
@@ -241,9 +243,9 @@ extension NodeCore {
         case .absent, .payment: wait = .review
         case .refunded, .refundFailed, .notTaken, .unknown: return
         }
-        let report = ObserveRefund(refund: id, reference: "", word: .delayed, wait: wait)
+        let report = ObserveRefund(refund: id, reference: "", status: .delayed, wait: wait)
         let command = Command.shard(id.shard, .observeRefund(report))
-        if members.featureLevel >= report.featureLevel, judge(command) == nil {
+        if members.featureLevel >= report.featureLevel, dryRun(command) == nil {
             enqueue(command, &effects)
         }
     }
@@ -260,7 +262,7 @@ extension NodeCore {
                     payment: id, reference: reference,
                     actionTimeout: configuration.paymentActionTimeout)))
         if members.featureLevel.hasTrackedPayments,
-            inventory.judge(track, at: .zero, by: .fifth) == nil
+            inventory.dryRun(track, at: .zero, by: .v5) == nil
         {
             return enqueue(track, &effects)
         }
@@ -284,7 +286,7 @@ extension NodeCore {
 
     /// Answers purchases that have waited too long for a slow provider. They get a 202, and their
     /// orders are settled later.
-    mutating func expireTimeouts(_ effects: inout Effects) {
+    mutating func expirePurchases(_ effects: inout Effects) {
         for (purchase, payment) in paymentWaiters.expire(at: now.monotonic) {
             answer(purchase, of: payment, &effects)
         }

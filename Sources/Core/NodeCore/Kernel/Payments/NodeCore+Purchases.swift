@@ -17,13 +17,13 @@ extension NodeCore {
         let shard = payment.hold.shard
         // Only new payments can exceed the limit. Repeated requests are answered as usual.
         if isOurs(payment.hold), inventory.paymentCount(ofHold: payment.hold) >= Self.paymentsMax,
-            judge(.shard(shard, command)) == nil
+            dryRun(.shard(shard, command)) == nil
         {
             return .refuse(.limitExceeded(.payments(max: UInt32(Self.paymentsMax))))
         }
         // An offer to a wish that a restore has kept can't be bought while its sale is paused.
         if isRestored, isOurs(payment.hold), inventory.isUncheckedOffer(payment.hold),
-            judge(.shard(shard, command)) == nil
+            dryRun(.shard(shard, command)) == nil
         {
             return .refuse(.saleClosed(.paused))
         }
@@ -44,7 +44,7 @@ extension NodeCore {
         case .token:
             // Without a token, only a free hold can be bought.
             let hold = isOurs(payment.hold) ? inventory.hold(payment.hold) : nil
-            guard hold?.amount ?? 0 > 0, judge(.shard(shard, command)) == nil else {
+            guard hold?.amount ?? 0 > 0, dryRun(.shard(shard, command)) == nil else {
                 return requiringLevel(plan)
             }
             return takesOwnPayments ? .refuse(.noProvider) : .answer(.tokenMissing)

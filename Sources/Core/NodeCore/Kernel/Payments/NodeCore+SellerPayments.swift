@@ -48,7 +48,7 @@ extension NodeCore {
         of id: RefundID, _ reference: String, method: String?, expecting amount: Int64?,
         by owner: String? = nil
     ) -> Plan {
-        var payout = ObserveRefund(refund: id, reference: reference, word: .paidOut)
+        var payout = ObserveRefund(refund: id, reference: reference, status: .paidOut)
         (payout.method, payout.expectedAmount) = (method, amount)
         if members.featureLevel.ignoresField(of: .observeRefund(payout)) {
             return .answer(.unavailable(.membersAreOlder))
@@ -60,8 +60,8 @@ extension NodeCore {
         // simultaneous reports need the rule in the log.
         let report = ShardCommand.observeRefund(payout)
         let command =
-            owner.map { Command.signed(by: $0, id.shard, report) } ?? .shard(id.shard, report)
-        if case .refused(let refusal)? = inventory.judge(command, at: .zero, by: .current) {
+            owner.map { Command.attributed(by: $0, id.shard, report) } ?? .shard(id.shard, report)
+        if case .refused(let refusal)? = inventory.dryRun(command, at: .zero, by: .current) {
             return .refuse(refusal)
         }
         guard

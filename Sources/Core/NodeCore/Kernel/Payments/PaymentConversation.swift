@@ -61,12 +61,12 @@ extension PaymentDriver {
         /// The step that the buyer has to take, according to the provider's last answer.
         var action: PaymentAction?
         /// How many times in a row the provider has given this answer.
-        var actionLooks = 0
+        var actionPolls = 0
         /// The proof that the buyer has brought from the provider's window since the last call.
         @Rare var proof: PaymentProof?
         /// Whether it is certain that no call about the payment has reached the provider, under any
         /// leader.
-        var isUnheardOf = false
+        var isUnknownToProvider = false
     }
 }
 
@@ -74,7 +74,7 @@ extension ProviderCall.Request {
     var isCancellation: Bool { if case .cancel = self { true } else { false } }
 
     /// The step that repeats the same request, if the payment has not changed.
-    var again: PaymentDriver.Step {
+    var retryStep: PaymentDriver.Step {
         switch self {
         case .create, .refund: .create
         case .confirm, .cancel: .confirm
@@ -83,7 +83,7 @@ extension ProviderCall.Request {
     }
 
     /// The step that checks what has happened to the payment.
-    var look: PaymentDriver.Step {
+    var checkStep: PaymentDriver.Step {
         switch self {
         case .create, .confirm, .fetch, .refund: .poll
         case .cancel: .fetch
@@ -107,7 +107,7 @@ struct RetryLimit: Sendable {
     /// How long a payment waits if it may not be retried now.
     static let pause = Milliseconds(1_000)
 
-    mutating func note(_ result: ProviderResult) {
+    mutating func record(_ result: ProviderResult) {
         failures = result.isUsable ? 0 : failures + 1
     }
 

@@ -114,7 +114,8 @@ package struct PaymentDriver: Sendable {
             let isKnown = !reference.isEmpty
             conversations[id] = Conversation(
                 state: .resting(until: now, next: isKnown ? .poll : .create),
-                finding: isKnown ? .asked(reference: reference) : .nothing, isUnheardOf: isNew)
+                finding: isKnown ? .asked(reference: reference) : .nothing,
+                isUnknownToProvider: isNew)
             setAlarm(id, at: now)
         case .reported(let next):
             rest(id, for: Self.pollInterval, then: next, at: now)
@@ -124,7 +125,7 @@ package struct PaymentDriver: Sendable {
     }
 
     /// Called when so many refunds are due at once that they are not listed.
-    mutating func driveRefunds(at now: MonotonicTime) { refunds.noteMore(at: now) }
+    mutating func driveRefunds(at now: MonotonicTime) { refunds.markMoreDue(at: now) }
 
     /// Called when the log has the provider's final answer.
     package mutating func settled(_ subject: Subject) {
@@ -151,7 +152,7 @@ package struct PaymentDriver: Sendable {
         guard case .resting(let until, let next) = conversation.state, conversation.action != nil,
             until > now + Self.backoffMin
         else { return }
-        conversations[id]?.actionLooks = 0
+        conversations[id]?.actionPolls = 0
         rest(id, for: Self.backoffMin, then: proof == nil ? next : .confirm, at: now)
     }
 
@@ -261,7 +262,7 @@ package struct PaymentDriver: Sendable {
         if case .create(let payment) = request {
             // Only the first call may confirm at once. After a lost answer or another leader's
             // call, we first want to see what exists.
-            asked.confirmsAtOnce = conversation.isUnheardOf && payment.status != .cancelling
+            asked.confirmsAtOnce = conversation.isUnknownToProvider && payment.status != .cancelling
         }
         return asked
     }
@@ -296,7 +297,7 @@ package struct PaymentDriver: Sendable {
     ) -> Verdict {
         switch calls.removeValue(forKey: call) {
         case .payment(let id):
-            retries.note(result)
+            retries.record(result)
             guard case .calling(let request)? = conversations[id]?.state else {
                 return lateAnswer(result, for: id, inventory)
             }
@@ -310,29 +311,30 @@ package struct PaymentDriver: Sendable {
         _ id: PaymentID, _ request: ProviderCall.Request, _ result: ProviderResult,
         in inventory: Inventory, at now: MonotonicTime
     ) -> Verdict {
-        if case .notTaken = result {} else { conversations[id]?.isUnheardOf = false }
+        if case .notTaken = result {} else { conversations[id]?.isUnknownToProvider = false }
         switch result {
         case .payment(let payment):
-            return take(payment, for: id, request, in: inventory, at: now)
+            return handleFound(payment, for: id, request, in: inventory, at: now)
         case .absent:
-            return miss(id, request, at: now)
+            return handleAbsent(id, request, at: now)
         case .notTaken(let reason):
             // The deadline has passed, and no call has reached the provider. So nothing was
             // charged, and the buyer gets the hold back.
-            let isUnheardOf = conversations[id]?.isUnheardOf ?? false
+            let isUnheardOf = conversations[id]?.isUnknownToProvider ?? false
             if isUnheardOf, inventory.payment(id)?.status == .cancelling {
                 return report(.nothingPaid(for: id, .tryAgain), request)
             }
-            return fail(id, then: request.again, reason, at: now)
+            return fail(id, then: request.retryStep, reason, at: now)
         case .refused(let reason, let cause):
             // The provider may have the payment with different terms.
             conversations[id]?.finding = .refusal(cause)
-            return fail(id, then: request.look, reason, at: now)
+            return fail(id, then: request.checkStep, reason, at: now)
         case .unknown(let reason):
             if Mutant.lostAnswerDeclines.isPlanted { return report(.nothingPaid(for: id), request) }
-            return fail(id, then: request.look, reason, at: now)
+            return fail(id, then: request.checkStep, reason, at: now)
         case .refunded, .refundPending, .refundFailed:
-            return fail(id, then: request.look, "received a refund instead of a payment", at: now)
+            return fail(
+                id, then: request.checkStep, "received a refund instead of a payment", at: now)
         }
     }
 
@@ -352,12 +354,12 @@ package struct PaymentDriver: Sendable {
     }
 
     /// Handles the answer that the provider has a payment under our payment's id.
-    private mutating func take(
+    private mutating func handleFound(
         _ found: ProviderPayment, for id: PaymentID, _ request: ProviderCall.Request,
         in inventory: Inventory, at now: MonotonicTime
     ) -> Verdict {
         let payment = inventory.payment(id)
-        let isAsked = payment.map(found.isAsked(by:)) ?? false
+        let isAsked = payment.map(found.matches(_:)) ?? false
         let before = conversations[id]?.finding
         conversations[id]?.finding =
             isAsked ? .asked(reference: found.reference) : .mismatch(found)
@@ -373,7 +375,7 @@ package struct PaymentDriver: Sendable {
         guard isAsked else {
             // The payment is left alone until somebody has corrected it or its deadline has passed.
             // Meanwhile, its seats stay locked for payment.
-            rest(id, for: Self.pollInterval, then: request.look, at: now)
+            rest(id, for: Self.pollInterval, then: request.checkStep, at: now)
             // A mismatch that took money is reported once it counts.
             if case .mismatch = before { return .goesOn }
             return found.status == .succeeded ? .goesOn : .mismatched(id, found: found)
@@ -384,8 +386,8 @@ package struct PaymentDriver: Sendable {
         conversations[id]?.failures = 0
         if found.status == .requiresAction {
             conversations[id]?.action = found.action ?? .object([])
-            let doublings = min(2, conversations[id]?.actionLooks ?? 0)
-            conversations[id]?.actionLooks += 1
+            let doublings = min(2, conversations[id]?.actionPolls ?? 0)
+            conversations[id]?.actionPolls += 1
             let span = Milliseconds(Self.actionPollInterval.rawValue << Int64(doublings))
             rest(id, for: span, then: .poll, at: now)
             return .waitsForBuyer(id, reference: found.reference)
@@ -396,13 +398,13 @@ package struct PaymentDriver: Sendable {
             .fetch where found.status == .requiresConfirmation:
             rest(id, for: .zero, then: .confirm, at: now)
         case .create, .fetch, .confirm, .cancel, .refund:
-            rest(id, for: Self.pollInterval, then: request.look, at: now)
+            rest(id, for: Self.pollInterval, then: request.checkStep, at: now)
         }
         return .goesOn
     }
 
     /// Handles the answer that the provider has no such payment.
-    private mutating func miss(
+    private mutating func handleAbsent(
         _ id: PaymentID, _ request: ProviderCall.Request, at now: MonotonicTime
     ) -> Verdict {
         let step: Step
@@ -425,7 +427,7 @@ package struct PaymentDriver: Sendable {
     private mutating func report(
         _ observation: ObservePayment, _ request: ProviderCall.Request
     ) -> Verdict {
-        conversations[observation.payment]?.state = .reported(next: request.look)
+        conversations[observation.payment]?.state = .reported(next: request.checkStep)
         return .observed(observation)
     }
 

@@ -95,7 +95,7 @@ extension ProviderPayment {
     /// Whether this is the payment that we asked for. A payment for another amount or currency is
     /// not, although it has our id. It is never confirmed, and its state says nothing about our
     /// payment, unless it has taken money.
-    func isAsked(by payment: PaymentDetails) -> Bool {
+    func matches(_ payment: PaymentDetails) -> Bool {
         amount == payment.amount && currency == payment.currency
     }
 

@@ -74,12 +74,12 @@ struct RefundRounds: Sendable {
     /// Another refund is due.
     mutating func add(_ refund: RefundID, at now: MonotonicTime) {
         if urgent.count < Self.urgentMax { urgent.append(refund) }
-        noteMore(at: now)
+        markMoreDue(at: now)
     }
 
     /// Called when the inventory has more due refunds.
-    mutating func noteMore(at now: MonotonicTime) {
-        round.goOn()
+    mutating func markMoreDue(at now: MonotonicTime) {
+        round.resume()
         unproductiveRounds = 0
         nextRoundAt = min(nextRoundAt, now + Self.pauseMin)
     }
@@ -97,7 +97,7 @@ struct RefundRounds: Sendable {
         }
         if round.isOver, !wasOver {
             if hasSettled { unproductiveRounds = 0 }
-            nextRoundAt = now + Self.pause(after: unproductiveRounds, share: 0)
+            nextRoundAt = now + Self.pause(after: unproductiveRounds, jitter: 0)
             unproductiveRounds += 1
             hasSettled = false
         }
@@ -119,7 +119,7 @@ struct RefundRounds: Sendable {
         case .refundFailed(let reference, let isDisputed):
             return .refunded(
                 ObserveRefund(
-                    refund: refund, reference: reference, word: .failed,
+                    refund: refund, reference: reference, status: .failed,
                     wait: isDisputed ? .dispute : nil))
         case .refundPending(let lacksFunds):
             answered(refund)
@@ -178,15 +178,15 @@ struct RefundRounds: Sendable {
         }
         concurrency = 1
         failedAt = now
-        pausedUntil = now + Self.pause(after: failures, share: Int64(refund.bits & 63))
+        pausedUntil = now + Self.pause(after: failures, jitter: Int64(refund.bits & 63))
         failures += 1
         return failures == 1
     }
 
     /// An exponential backoff.
     /// - Parameter jitter: a number from 0 to 63 that shortens the pause by up to half.
-    private static func pause(after failures: Int, share: Int64) -> Milliseconds {
+    private static func pause(after failures: Int, jitter: Int64) -> Milliseconds {
         let span = pauseMin.rawValue << Int64(min(failures, doublingsMax))
-        return Milliseconds(span - span * share / 128)
+        return Milliseconds(span - span * jitter / 128)
     }
 }

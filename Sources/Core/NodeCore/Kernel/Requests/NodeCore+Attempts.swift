@@ -198,7 +198,7 @@ extension Answer {
 
     fileprivate var isAccepted: Bool {
         if case .outcome(.order) = self { return true }
-        if case .paymentUnderWay = self { return true }
+        if case .paymentPending = self { return true }
         return if case .paymentAwaits = self { true } else { false }
     }
 

@@ -31,7 +31,7 @@ extension NodeCore {
         guard !choices.isEmpty, let content = inventory.event(id)?.content,
             let barred = content.event.sellersTypes,
             let choice = choices.first(where: { $0.type.map(barred.contains) == true }),
-            judge(.shard(id.shard, command))?.isKeyReplay != true
+            dryRun(.shard(id.shard, command))?.isKeyReplay != true
         else { return nil }
         let offered = content.ticketTypes.map(\.id).filter { !barred.contains($0) }
         return .fareInvalid(

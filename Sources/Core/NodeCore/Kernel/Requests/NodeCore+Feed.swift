@@ -21,7 +21,7 @@ extension NodeCore {
             guard let index = restoredIndex(for: reader),
                 inventory.changes(after: .end(of: index), limit: 0) != nil
             else { return .changesForgotten }
-            let cursor = FeedPlace(history: inventory.history, position: .end(of: index))
+            let cursor = FeedReaderPosition(history: inventory.history, position: .end(of: index))
             return .changes(FeedPage(changes: [], next: cursor))
         case .after(let cursor):
             guard
@@ -34,7 +34,7 @@ extension NodeCore {
         else {
             return .changesForgotten
         }
-        let next = FeedPlace(
+        let next = FeedReaderPosition(
             history: inventory.history, position: page.last ?? position ?? .end(of: appliedIndex))
         // The scan reached its limit without finding a change. Readers take an empty page for the
         // end of the feed, so the read continues.
@@ -45,7 +45,7 @@ extension NodeCore {
     }
 
     /// The last index that the reader's history shares with ours. Nil if no restore is known.
-    private func restoredIndex(for reader: FeedPlace?) -> LogIndex? {
+    private func restoredIndex(for reader: FeedReaderPosition?) -> LogIndex? {
         guard let reader, reader.history == inventory.history else {
             return inventory.restoredIndex(of: reader?.history)
         }
@@ -54,7 +54,7 @@ extension NodeCore {
 
     /// Whether the cursor is ahead of a single node's log. Such a node has every entry that a
     /// reader can have seen, unless its disk was rolled back.
-    private func isRolledBack(before cursor: FeedPlace) -> Bool {
+    private func isRolledBack(before cursor: FeedReaderPosition) -> Bool {
         isLeading && raft.voterSets.members.count == 1
             && cursor.position.index > raft.lastPosition.index
     }

@@ -28,9 +28,9 @@ extension NodeCore {
     mutating func pledge(before purchase: Command, of hold: HoldID) -> Plan? {
         guard isOurs(hold), let pledge = inventory.pledge(for: hold) else { return nil }
         if Mutant.movedWithoutPledge.isPlanted { return nil }
-        let outcome = judge(pledge.command)
+        let outcome = dryRun(pledge.command)
         if case .done? = outcome { return nil }
-        if let answer = judge(purchase) { return .answer(.outcome(answer)) }
+        if let answer = dryRun(purchase) { return .answer(.outcome(answer)) }
         return switch outcome {
         case nil: .step(pledge.command)
         case .refused(.optionRefused(let reason))?:
@@ -51,7 +51,7 @@ extension NodeCore {
         guard
             let pledge = inventory.pledge(
                 forLate: payment, reference: reference, by: members.featureLevel),
-            judge(pledge.command) == nil
+            dryRun(pledge.command) == nil
         else { return nil }
         return .step(pledge.command)
     }
@@ -67,7 +67,7 @@ extension NodeCore {
     /// Nil if there is none.
     mutating func moveStep(after order: OrderView) -> Command? {
         guard order.terms != nil, canMove, let step = inventory.moveStep(after: order),
-            judge(step) == nil || !queries(forProposing: step).isEmpty
+            dryRun(step) == nil || !queries(forProposing: step).isEmpty
         else { return nil }
         return step
     }
@@ -77,8 +77,8 @@ extension NodeCore {
         guard members.featureLevel.hasMoves,
             features.moves.isDue(at: now.monotonic, every: configuration.expiryInterval), canMove
         else { return }
-        let steps = inventory.moveSteps(&features.moves.search, lookingAt: MoveSchedule.looksMax)
-        features.moves.underWay = steps.count
+        let steps = inventory.moveSteps(&features.moves.search, lookingAt: MoveSchedule.examinedMax)
+        features.moves.stepsInFlight = steps.count
         for step in steps { enqueue(step, &effects) }
     }
 }
@@ -86,18 +86,18 @@ extension NodeCore {
 /// When the leader checks for steps of moves.
 struct MoveSchedule: Sendable {
     /// Limits how much one search for steps examines.
-    static let looksMax = 100
+    static let examinedMax = 100
 
     /// Nil if the leader should check immediately.
     private var checkedAt: MonotonicTime?
     var search = MoveSearch()
     /// How many of the last steps haven't been applied yet.
-    var underWay = 0
+    var stepsInFlight = 0
 
     mutating func isDue(at now: MonotonicTime, every interval: Milliseconds) -> Bool {
         if let checkedAt, now.milliseconds(since: checkedAt) < interval { return false }
         // A step that fails or is refused is never reported as applied, so the wait ends after 5 s.
-        if underWay > 0, let checkedAt, now.milliseconds(since: checkedAt) < .seconds(5) {
+        if stepsInFlight > 0, let checkedAt, now.milliseconds(since: checkedAt) < .seconds(5) {
             return false
         }
         checkedAt = now
@@ -105,7 +105,7 @@ struct MoveSchedule: Sendable {
     }
 
     /// Called when a step has been applied.
-    mutating func stepped() { underWay = max(0, underWay - 1) }
+    mutating func didApplyStep() { stepsInFlight = max(0, stepsInFlight - 1) }
 }
 
 extension NodeCore {

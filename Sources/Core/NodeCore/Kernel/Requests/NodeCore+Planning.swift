@@ -55,7 +55,7 @@ extension NodeCore {
         case .feature(.wishes(.make(let wish))): plan(wish)
         case .feature(.allotments(let change)):
             proposal(
-                .setAllotment(change.withoutIdleRemoval(at: members.featureLevel)),
+                .setAllotment(change.withoutNoOpRemoval(at: members.featureLevel)),
                 of: change.event, .event)
         case .feature(.resend(let request)):
             proposal(
@@ -77,7 +77,7 @@ extension NodeCore {
         case .payOutRefund(let refund, let reference, let method, let amount):
             planPayout(of: refund, reference, method: method, expecting: amount)
         case .cancelOrder(let order, let seats?, let amount, _):
-            settlement(of: order) ?? planPart(of: order, seats, for: amount)
+            settlement(of: order) ?? planPartialCancellation(of: order, seats, for: amount)
         case .cancelOrder(let order, nil, let amount, let bits):
             settlement(of: order)
                 ?? proposal(
@@ -124,7 +124,7 @@ extension NodeCore {
                 details, ttlSeconds: hold.ttlSeconds, amounts: amounts(of: details, in: hold),
                 options: options)
             if let annotations = hold.annotations { command.annotations = readable(annotations) }
-            addClaims(of: hold, to: &command)
+            addAdmission(of: hold, to: &command)
             let plan = Plan.propose(.shard(hold.event.shard, .hold(command)))
             if let fares = options?.fares, !hold.isBySeller,
                 let refusal = refusal(ofBuyers: fares, in: .hold(command), at: hold.event)
@@ -143,7 +143,7 @@ extension NodeCore {
     /// Whether a request with the same idempotency key has been answered before.
     private mutating func remembers(_ operation: WriteOperation) -> Bool {
         switch plan(operation) {
-        case .propose(let command): judge(command)?.isKeyReplay == true
+        case .propose(let command): dryRun(command)?.isKeyReplay == true
         case .answer(.outcome(let outcome)): outcome.isKeyReplay
         case .importVenue, .answer, .keep, .step: false
         }
@@ -186,7 +186,7 @@ extension NodeCore {
         // Usually, all members have the same version.
         if members.featureLevel == .current { return .propose(command) }
         // An older leader may have carried out the request, and ignored its new fields.
-        if members.featureLevel < command.featureLevel, let outcome = judge(command) {
+        if members.featureLevel < command.featureLevel, let outcome = dryRun(command) {
             switch outcome {
             case .order(_, .replayed), .event(_, .replayed): return .answer(.outcome(outcome))
             // The request may go on without this field.
@@ -201,8 +201,8 @@ extension NodeCore {
 
     /// A dry run: the command's outcome at `time` if it would change nothing, and nil if it would
     /// change the state.
-    mutating func judge(_ command: Command, at time: WallTime = .zero) -> Outcome? {
-        inventory.judge(command, at: time, by: members.featureLevel)
+    mutating func dryRun(_ command: Command, at time: WallTime = .zero) -> Outcome? {
+        inventory.dryRun(command, at: time, by: members.featureLevel)
     }
 
     /// The command's outcome, if it would change nothing in applied state. Nil if the command has
@@ -210,9 +210,9 @@ extension NodeCore {
     /// entry would get now. Otherwise it depends on when the entry is made, because another
     /// leader's clock may differ.
     mutating func knownOutcome(of command: Command) -> Outcome? {
-        guard let outcome = judge(command) else { return nil }
+        guard let outcome = dryRun(command) else { return nil }
         let stamp = clocks.log?.stamp(at: now.monotonic) ?? .zero
-        guard let next = judge(command, at: stamp), next.agrees(with: outcome) else {
+        guard let next = dryRun(command, at: stamp), next.agrees(with: outcome) else {
             return nil
         }
         return outcome
@@ -265,16 +265,16 @@ extension NodeCore {
     private mutating func plan(_ venue: NewVenue) -> Plan {
         let content = venue.content
         let publish = SystemCommand.publishVenue(content)
-        if let outcome = judge(.system(publish)) { return .answer(.outcome(outcome)) }
+        if let outcome = dryRun(.system(publish)) { return .answer(.outcome(outcome)) }
         guard
-            members.featureLevel >= max(content.featureLevel, venue.hasMarks ? .eighth : .first)
+            members.featureLevel >= max(content.featureLevel, venue.hasMarks ? .v8 : .v1)
         else { return .answer(.unavailable(.membersAreOlder)) }
         let commands = ImportVenuePart.parts(venue.layout, of: content.venue).map {
             SystemCommand.importVenuePart($0)
         }
         // If there are too many imports at once, the first part would be refused.
         if let first = commands.first,
-            case .refused(let refusal)? = judge(.system(first))
+            case .refused(let refusal)? = dryRun(.system(first))
         {
             return .refuse(refusal)
         }
@@ -290,7 +290,7 @@ extension NodeCore {
         switch notice.subject {
         case .payment(let id, let found):
             guard isOurs(id), let payment = inventory.payment(id),
-                found.isAsked(by: payment)
+                found.matches(payment)
                     || found.status == .succeeded && !payment.status.isOpen,
                 !found.isSecondCharge(of: payment)
             else { return keep(notice) }
@@ -300,7 +300,7 @@ extension NodeCore {
             let report = observation.withReadableCause(at: members.featureLevel)
             // A late payment for a move needs a new pledge, unless the buyer has released the hold.
             // They then get the money back.
-            if report.status == .succeeded, found.isAsked(by: payment),
+            if report.status == .succeeded, found.matches(payment),
                 inventory.hold(payment.hold)?.status != .released,
                 let step = pledge(forLate: id, report.reference)
             {
@@ -310,11 +310,11 @@ extension NodeCore {
         case .refund(let refund, let reference, let amount, let hasFailed):
             guard isOurs(refund), let due = inventory.refund(refund) else { return keep(notice) }
             let observation = ObserveRefund(
-                refund: refund, reference: reference, word: hasFailed ? .failed : .succeeded,
+                refund: refund, reference: reference, status: hasFailed ? .failed : .succeeded,
                 wait: notice.isDisputed ? .dispute : nil
             ).readable(at: members.featureLevel)
             let command = Command.shard(refund.shard, .observeRefund(observation))
-            let hasChanged = inventory.judge(command, at: .zero, by: .current) == nil
+            let hasChanged = inventory.dryRun(command, at: .zero, by: .current) == nil
             // After a restore, a refund with this id may have paid only a part, so the provider is
             // asked (`pollProviderIfNeeded`). Nobody asks about a refund that a person or a bank
             // has settled.
@@ -325,7 +325,7 @@ extension NodeCore {
             // a person has to look at it.
             guard hasFailed || due.amount == amount else { return keep(notice) }
             // The notice is new, but only a later feature level could record it.
-            if hasChanged, judge(command) != nil { return keep(notice) }
+            if hasChanged, dryRun(command) != nil { return keep(notice) }
             return proposal(.observeRefund(observation), of: refund, .refund)
         case .dispute(let id, let found):
             // A dispute that can't be recorded is stored rather than refused, because providers
@@ -335,7 +335,7 @@ extension NodeCore {
             else { return keep(notice) }
             let command = ObserveDispute(payment: id, dispute: Dispute(found, of: payment))
             // The event was forgotten, there are too many disputes, or this one is closed.
-            if case .refused? = judge(.shard(id.shard, .observeDispute(command))) {
+            if case .refused? = dryRun(.shard(id.shard, .observeDispute(command))) {
                 return keep(notice)
             }
             return proposal(.observeDispute(command), of: id, .payment)
@@ -350,7 +350,7 @@ extension NodeCore {
                 KeepWebhook(
                     provider: notice.provider, bodyHash: notice.bodyHash,
                     body: Array(notice.body.prefix(KeepWebhook.bodyBytesMax)))))
-        if let outcome = judge(command) { return .answer(.outcome(outcome)) }
+        if let outcome = dryRun(command) { return .answer(.outcome(outcome)) }
         return .keep(command)
     }
 
@@ -375,7 +375,7 @@ extension NodeCore {
 extension NodeCore {
     /// The plan, if every member has this feature level. Otherwise the answer that members are
     /// older.
-    func requiringLevel(_ plan: Plan, _ level: FeatureLevel = .fifth) -> Plan {
+    func requiringLevel(_ plan: Plan, _ level: FeatureLevel = .v5) -> Plan {
         guard case .propose = plan, members.featureLevel < level else { return plan }
         return .answer(.unavailable(.membersAreOlder))
     }
@@ -387,7 +387,9 @@ extension NodeCore {
         return proposal(.giveOrder(change), of: change.order, .order)
     }
 
-    private mutating func planPart(of id: OrderID, _ names: [String], for amount: Int64?) -> Plan {
+    private mutating func planPartialCancellation(
+        of id: OrderID, _ names: [String], for amount: Int64?
+    ) -> Plan {
         guard isOurs(id), let order = inventory.order(id) else { return .refuse(.notFound(.order)) }
         switch seats(names, in: order.event.content.layout) {
         case .success(let seats):

@@ -25,12 +25,12 @@ extension NodeCore {
             answer(request, .unavailable(.stale(staleness, max: max)), &effects)
             return
         }
-        if inventory.hasPast, queueDepth >= configuration.queueDepthMax,
+        if inventory.hasColdOrders, queueDepth >= configuration.queueDepthMax,
             !queries(for: operation).isEmpty
         {
             return answer(request, .unavailable(.overloaded), &effects)
         }
-        if awaitsPast(.localRead(request, operation)) { return }
+        if awaitsColdOrders(.localRead(request, operation)) { return }
         prepare(operation)
         let found = read(operation)
         if case .outcome(.refused(.notFound)) = found {
@@ -46,7 +46,7 @@ extension NodeCore {
     mutating func perform(_ work: ConfirmedWork, _ effects: inout Effects) {
         switch work {
         case .read(let request, let operation):
-            if awaitsPast(.read(request, operation)) { return }
+            if awaitsColdOrders(.read(request, operation)) { return }
             prepare(operation)
             answer(request, read(operation), &effects)
         case .answer(let waiter, let outcome, let term):
@@ -98,7 +98,7 @@ extension NodeCore {
     /// requested for only a few events, so only those events keep such an index.
     private mutating func prepare(_ operation: ReadOperation) {
         if case .userHolds(_, let event) = operation, isOurs(event) {
-            inventory.findHolds(ofEvent: event)
+            inventory.indexHoldsByUser(ofEvent: event)
         }
         if case .by(let requester, let inner) = operation, case .userHolds = inner,
             refusal(of: inner.traits, to: requester) == nil

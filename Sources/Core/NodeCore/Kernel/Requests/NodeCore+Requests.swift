@@ -35,11 +35,11 @@ extension NodeCore {
         let depth = queueDepth
         // Below the smallest share, nothing is rejected, so the request's priority isn't needed.
         let isFull =
-            depth >= Precedence.backOffice.share(of: configuration.queueDepthMax)
-            && depth >= request.operation.precedence.share(of: configuration.queueDepthMax)
+            depth >= RequestPriority.backOffice.share(of: configuration.queueDepthMax)
+            && depth >= request.operation.priority.share(of: configuration.queueDepthMax)
         switch request.operation {
         case .write where isFull, .read(_, .linearizable) where isFull,
-            .read(_, .local) where isFull && request.operation.precedence == .backOffice:
+            .read(_, .local) where isFull && request.operation.priority == .backOffice:
             answer(request.id, .unavailable(.overloaded), &effects)
         case .write(.feature(let command)) where command.traits.user != nil && isCrowded,
             .write(.by(_, .feature(let command))) where command.traits.user != nil && isCrowded:
@@ -73,12 +73,12 @@ extension NodeCore {
         _ operation: WriteOperation, from request: RequestID, _ effects: inout Effects
     ) {
         guard isLeading else { return answer(request, notLeading, &effects) }
-        heed(operation)
+        pollProviderIfNeeded(operation)
         let rows = writeBehind.backlogRows
         let rowsMax = configuration.writeBehindRowsMax
         guard
-            rows <= Precedence.backOffice.share(of: rowsMax)
-                || rows <= operation.traits.precedence.share(of: rowsMax)
+            rows <= RequestPriority.backOffice.share(of: rowsMax)
+                || rows <= operation.traits.priority.share(of: rowsMax)
         else {
             return answer(request, .unavailable(.overloaded), &effects)
         }
@@ -88,7 +88,7 @@ extension NodeCore {
         if operation.needsAllCommitted, !knowsAllCommitted {
             return reads.append(.plan(request, operation))
         }
-        if inventory.hasPast, !queries(for: operation).isEmpty {
+        if inventory.hasColdOrders, !queries(for: operation).isEmpty {
             return reads.append(.plan(request, operation))
         }
         switch plan(operation) {
@@ -127,7 +127,7 @@ extension NodeCore {
         guard isLeading, !hasOutlastedLeadership(request) else {
             return answer(request, notLeading, &effects)
         }
-        if awaitsPast(.write(request, operation)) { return }
+        if awaitsColdOrders(.write(request, operation)) { return }
         let waiter = waiter(for: operation, request)
         switch plan(operation) {
         case .propose(let command):
@@ -188,7 +188,11 @@ extension NodeCore {
             // No entry could ever carry this command, however long the client waits.
             return answer(waiter, .unavailable(.overloaded), &effects)
         }
-        if inventory.hasPast, command.mayNeedPast, awaitsPast(.command(command, waiter)) { return }
+        if inventory.hasColdOrders, command.mayNeedColdOrders,
+            awaitsColdOrders(.command(command, waiter))
+        {
+            return
+        }
         if waiter != .nobody, let shortage = shortage(for: command) {
             return answer(waiter, .unavailable(shortage), &effects)
         }
@@ -243,7 +247,7 @@ extension NodeCore {
                 let position = try raft.propose(data, effects: &raftEffects)
                 _ = consume batch
                 proposals.proposed(at: position, count: count)
-                members.noteProposal()
+                members.didPropose()
             } catch {
                 // Raft's limit is reached, or this leader is handing over. The commands wait for a
                 // later iteration. If leadership is lost instead, `followRole` answers all of them.

@@ -13,7 +13,7 @@ struct HoldBlock {
     /// More would make changing a single hold slower, because the others are rewritten with it.
     static let holdCount: UInt64 = 16
     /// The line of a hold that is forgotten, or never existed.
-    static let nothing = Array("null".utf8)
+    static let emptyLine = Array("null".utf8)
     /// A hold's line begins with `["`, its id and `"`.
     private static let idSize = HoldID.textLength + 3
 
@@ -53,15 +53,15 @@ struct HoldBlock {
     }
 
     /// Whether no hold is left.
-    var isEmpty: Bool { lines.allSatisfy { $0 == Self.nothing } }
+    var isEmpty: Bool { lines.allSatisfy { $0 == Self.emptyLine } }
 
     /// A hold's slot in its block.
-    private static func place(of number: UInt64) -> Int { Int(number % holdCount) }
+    private static func slot(of number: UInt64) -> Int { Int(number % holdCount) }
     /// The number of the first hold in the same block.
     static func firstNumber(with number: UInt64) -> UInt64 { number - number % holdCount }
 
     /// What a slot contained before `put` stored a hold in it.
-    enum Found {
+    enum PreviousContent {
         /// The slot is after the last line.
         case end
         case forgotten
@@ -69,25 +69,25 @@ struct HoldBlock {
         case otherHold
     }
 
-    mutating func put(_ row: HoldRow) -> Found {
-        let index = Self.place(of: row.number)
+    mutating func put(_ row: HoldRow) -> PreviousContent {
+        let index = Self.slot(of: row.number)
         let line = row.json
         if index >= lines.count {
-            lines += repeatElement(Self.nothing, count: index - lines.count)
+            lines += repeatElement(Self.emptyLine, count: index - lines.count)
             lines.append(line)
             return .end
         }
         let before = lines[index]
         lines[index] = line
-        if before == Self.nothing { return .forgotten }
+        if before == Self.emptyLine { return .forgotten }
         return before.starts(with: line.prefix(Self.idSize)) ? .sameHold : .otherHold
     }
 
     /// False when the hold is not there.
     mutating func forget(_ number: UInt64) -> Bool {
-        let index = Self.place(of: number)
-        guard index < lines.count, lines[index] != Self.nothing else { return false }
-        lines[index] = Self.nothing
+        let index = Self.slot(of: number)
+        guard index < lines.count, lines[index] != Self.emptyLine else { return false }
+        lines[index] = Self.emptyLine
         return true
     }
 }

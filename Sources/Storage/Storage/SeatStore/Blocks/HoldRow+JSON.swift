@@ -73,7 +73,7 @@ extension HoldRow {
                 let createdAt: Int64 = try values.number(),
                 let expiresAt: Int64 = try values.number(),
                 let amount: Int64 = try values.number(),
-                let status = HoldStatus(word: try values.text() ?? ""),
+                let status = HoldStatus(name: try values.text() ?? ""),
                 let extensions: UInt8 = try values.number()
             else { return nil }
             let endedAt: Int64? = try values.number()

@@ -45,7 +45,7 @@ struct JSONTupleWriter {
     /// The bytes must be UTF-8.
     mutating func add(text: UnsafeRawBufferPointer) {
         text.withMemoryRebound(to: UInt8.self) { text in
-            guard text.needsJSONEscapes else { return add(word: text) }
+            guard text.needsJSONEscapes else { return add(unescaped: text) }
             var escaped: [UInt8] = []
             escaped.appendJSONString(text)
             start(sizeMax: escaped.count)
@@ -54,16 +54,16 @@ struct JSONTupleWriter {
         }
     }
 
-    mutating func add(_ status: some StatusWord) {
-        status.word.withUTF8Buffer { add(word: $0) }
+    mutating func add(_ status: some NamedStatus) {
+        status.name.withUTF8Buffer { add(unescaped: $0) }
     }
 
     /// Text that needs no escapes.
-    private mutating func add(word: UnsafeBufferPointer<UInt8>) {
-        start(sizeMax: word.count + 2)
+    private mutating func add(unescaped: UnsafeBufferPointer<UInt8>) {
+        start(sizeMax: unescaped.count + 2)
         put(UInt8(ascii: "\""))
-        buffer.put(word, at: size)
-        size += word.count
+        buffer.put(unescaped, at: size)
+        size += unescaped.count
         put(UInt8(ascii: "\""))
     }
 

@@ -110,9 +110,9 @@ extension SeatState {
     }
 
     /// An SQL expression for the name of the state that a letter stands for.
-    static func word(ofLetter letter: String) -> String {
+    static func name(ofLetter letter: String) -> String {
         let cases = (available.rawValue...blocked.rawValue).compactMap { SeatState(rawValue: $0) }
-            .map { "WHEN '\(Character(UnicodeScalar($0.letter)))' THEN '\($0.word)'" }
+            .map { "WHEN '\(Character(UnicodeScalar($0.letter)))' THEN '\($0.name)'" }
         return "CASE \(letter) \(cases.joined(separator: " ")) END"
     }
 }

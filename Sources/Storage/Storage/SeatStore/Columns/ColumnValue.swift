@@ -86,7 +86,7 @@ extension String: ColumnValue {
 }
 
 extension StaticString: Parameter {
-    func bind(to statement: Statement) { statement.bind(word: self) }
+    func bind(to statement: Statement) { statement.bind(constant: self) }
 }
 
 extension ResourceID: ColumnValue {
@@ -100,10 +100,10 @@ extension ResourceID: ColumnValue {
     }
 }
 
-extension ColumnValue where Self: StatusWord {
-    func bind(to statement: Statement) { statement.bind(word: word) }
+extension ColumnValue where Self: NamedStatus {
+    func bind(to statement: Statement) { statement.bind(constant: name) }
     init(from row: Statement) throws(StoreError) {
-        guard let word = row.withText({ Self(word: $0) }) else { throw row.damaged("unknown word") }
+        guard let word = row.withText({ Self(name: $0) }) else { throw row.damaged("unknown word") }
         self = word
     }
 }

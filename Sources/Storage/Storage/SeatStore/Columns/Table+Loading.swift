@@ -49,7 +49,7 @@ extension Table {
     ) throws(StoreError) {
         let found = try select(piece.connection, in: piece.range)
         while try found.step() {
-            let index = try found.place(in: rows, by: number) { "no \(noun) \($0)" }
+            let index = try found.rowIndex(in: rows, by: number) { "no \(noun) \($0)" }
             try read(found, into: &rows[index])
         }
     }
@@ -58,7 +58,7 @@ extension Table {
 extension Statement {
     /// Reads a number from the next column, and returns the index of the row that has it. The rows
     /// must be sorted by their numbers. Throws `damaged` with `reason` if there is no such row.
-    func place<Row, Number: ColumnValue & Comparable>(
+    func rowIndex<Row, Number: ColumnValue & Comparable>(
         in rows: [Row], by number: (Row) -> Number, orReport reason: (Number) -> String
     ) throws(StoreError) -> Int {
         let wanted: Number = try read()

@@ -39,7 +39,7 @@ package struct FileFormat: Sendable {
                     system: ShardTables.schema(of: ShardTables.ofSystem, addedIn: format)
                 ) { changes in
                     added.contains { $0.isNeeded(for: changes) }
-                        || format >= number(of: .eleventh)
+                        || format >= number(of: .v11)
                             && format <= number(of: changes.levelOfAddedFields)
                 }
             })

@@ -2,7 +2,7 @@ package import Primitives
 
 /// Whether a copy continues.
 package enum CopyDecision: Hashable, Sendable {
-    case goOn
+    case proceed
     case end
 }
 

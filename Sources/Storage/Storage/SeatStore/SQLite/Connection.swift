@@ -22,10 +22,10 @@ final class Connection {
 
     /// Turns off SQLite's memory statistics, once for the process. SQLite refuses that once it is
     /// in use, and is then only a little slower.
-    private static let countsNoMemory = holdfast_sqlite3_count_no_memory() == SQLITE_OK
+    private static let isMemoryStatisticsOff = holdfast_sqlite3_count_no_memory() == SQLITE_OK
 
     init(path: String, mode: StoreMode) throws(StoreError) {
-        _ = Self.countsNoMemory
+        _ = Self.isMemoryStatisticsOff
         let access =
             switch mode {
             case .existing, .readOnly: SQLITE_OPEN_READWRITE
@@ -152,7 +152,7 @@ final class Connection {
             throw target.failure(sqlite3_errcode(target.handle), "backup")
         }
         var code = sqlite3_backup_step(backup, pages)
-        while code == SQLITE_OK, betweenPieces() == .goOn {
+        while code == SQLITE_OK, betweenPieces() == .proceed {
             code = sqlite3_backup_step(backup, pages)
         }
         let isWhole = code == SQLITE_DONE

@@ -49,13 +49,13 @@ package struct SQLiteError: Hashable, Sendable, CustomStringConvertible {
     }
 
     package var description: String {
-        "\(file): \(kind.words) (SQLite: \(message), code \(extendedCode)) in: \(sql)"
+        "\(file): \(kind.message) (SQLite: \(message), code \(extendedCode)) in: \(sql)"
     }
 }
 
 extension SQLiteError.Kind {
     /// Says what happened and what an operator can do.
-    fileprivate var words: String {
+    fileprivate var message: String {
         switch self {
         case .diskFull: "the disk is full; free some space"
         case .inputOutput: "the disk is failing, or the node's user can't access the file"

@@ -18,7 +18,7 @@ package struct SQLiteVersion: Sendable, CustomStringConvertible {
     }
 
     /// Says which release is needed if this one can't read the shards' files. Otherwise nil.
-    package var fault: String? {
+    package var tooOldMessage: String? {
         number >= Self.oldest.number
             ? nil : "SQLite \(Self.oldest) or later is required, but libsqlite3 is \(self)"
     }

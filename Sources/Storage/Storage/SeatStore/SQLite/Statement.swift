@@ -89,9 +89,9 @@ final class Statement {
     func bindNull() { check(sqlite3_bind_null(handle, nextParameter())) }
 
     /// Binds a constant of the program, which needs no copy.
-    func bind(word: StaticString) {
-        let length = Int32(word.utf8CodeUnitCount)
-        word.utf8Start.withMemoryRebound(to: CChar.self, capacity: word.utf8CodeUnitCount) {
+    func bind(constant: StaticString) {
+        let length = Int32(constant.utf8CodeUnitCount)
+        constant.utf8Start.withMemoryRebound(to: CChar.self, capacity: constant.utf8CodeUnitCount) {
             check(sqlite3_bind_text(handle, nextParameter(), $0, length, nil))
         }
     }

@@ -16,7 +16,7 @@ enum AddedFieldsTable: TableGroup {
         ) STRICT, WITHOUT ROWID;
         """
 
-    static func isNeeded(for changes: RowChanges) -> Bool { changes.levelOfAddedFields > .first }
+    static func isNeeded(for changes: RowChanges) -> Bool { changes.levelOfAddedFields > .v1 }
 
     /// Writes the added fields of a batch's rows, and deletes those of deleted rows.
     ///
@@ -81,7 +81,7 @@ enum AddedFieldsTable: TableGroup {
             SELECT row_no, fields FROM added_fields
             WHERE table_name = ? AND \(range.condition(on: "row_no")) ORDER BY row_no
             """)
-        found.bind(word: Row.table)
+        found.bind(constant: Row.table)
         range.bind(to: found)
         var index = 0
         while try found.step() {
@@ -110,7 +110,7 @@ enum SystemFieldsTable: TableGroup {
         """
 
     static func isNeeded(for changes: RowChanges) -> Bool {
-        changes.levelOfAddedFields >= .eleventh
+        changes.levelOfAddedFields >= .v11
     }
 
     static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
@@ -126,7 +126,7 @@ enum SystemFieldsTable: TableGroup {
             "SELECT fields FROM system_fields WHERE table_name = ? AND row_key = ?")
         func loadFields<Row: ExtensibleRow>(into rows: inout [Row]) throws(StoreError) {
             for index in rows.indices {
-                found.bind(word: Row.table)
+                found.bind(constant: Row.table)
                 let text: TextBytes? = try found.firstValue(for: rows[index].rowKey)
                 if let text { try found.read(text, into: &rows[index]) }
             }
@@ -195,7 +195,7 @@ extension Statement {
         guard case .object(let members)? = try? JSONValue(parsing: text.bytes) else {
             throw damaged("no fields of row \(row.rowKey.shown) in \(Row.table)")
         }
-        do throws(FieldFault) {
+        do throws(StoredFieldError) {
             try FieldObject(members).read(&row)
         } catch {
             throw damaged("\(error.name) of row \(row.rowKey.shown) in \(Row.table)")

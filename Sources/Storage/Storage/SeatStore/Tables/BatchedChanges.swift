@@ -19,20 +19,20 @@ func joinSeatChains(
     _ deltas: [ShardDelta], _ transaction: WriteTransaction
 ) throws(StoreError) -> [SeatStep] {
     /// A change's position in the batch. These are sorted instead of the changes, which are larger.
-    struct Place: Comparable {
+    struct ChangePosition: Comparable {
         var seat: UInt64
         var delta: Int32
         var change: Int32
-        static func < (a: Place, b: Place) -> Bool {
+        static func < (a: ChangePosition, b: ChangePosition) -> Bool {
             (a.seat, a.delta, a.change) < (b.seat, b.delta, b.change)
         }
     }
-    var positions: [Place] = []
+    var positions: [ChangePosition] = []
     positions.reserveCapacity(deltas.reduce(0) { $0 + $1.changes.seats.count })
     for (delta, changes) in deltas.lazy.map(\.changes.seats).enumerated() {
         for (offset, change) in changes.enumerated() {
             positions.append(
-                Place(
+                ChangePosition(
                     seat: SeatAddress(eventNumber: change.eventNumber, seat: change.seat).key,
                     delta: Int32(delta), change: Int32(offset)))
         }
@@ -66,7 +66,7 @@ func joinSeatChains(
 }
 
 /// A row's position in the batch.
-private struct RowPlace {
+private struct RowPosition {
     var number: UInt64
     var delta: Int
     var row: Int
@@ -76,14 +76,14 @@ private struct RowPlace {
 func lastRows<Row>(
     _ deltas: [ShardDelta], _ rows: (RowChanges) -> [Row], number: (Row) -> UInt64
 ) -> [Row] {
-    var positions: [RowPlace] = []
+    var positions: [RowPosition] = []
     for (delta, changes) in deltas.lazy.map(\.changes).enumerated() {
         for (offset, row) in rows(changes).enumerated() {
-            positions.append(RowPlace(number: number(row), delta: delta, row: offset))
+            positions.append(RowPosition(number: number(row), delta: delta, row: offset))
         }
     }
     positions.sort { ($0.number, $0.delta, $0.row) < ($1.number, $1.delta, $1.row) }
-    var last: [RowPlace] = []
+    var last: [RowPosition] = []
     last.reserveCapacity(positions.count)
     for position in positions {
         if last.last?.number == position.number { last.removeLast() }

@@ -11,9 +11,9 @@ struct BookedSeatsCheck {
     /// Archived and purged events that still have rows in `booked_seats`. Earlier versions wrote
     /// those rows again when one of the event's orders changed. They are ignored, because the seats
     /// are no longer for sale.
-    let strays: Set<UInt32>
+    let eventsWithStaleRows: Set<UInt32>
     private let connection: Connection
-    private let present: Set<UInt32>
+    private let liveEvents: Set<UInt32>
     /// The rows of `booked_seats`, sorted by event and seat. A row's order number is set to zero
     /// once that order has been seen.
     private var booked: [BookedSeat]
@@ -28,7 +28,7 @@ struct BookedSeatsCheck {
             !present.contains($0) && (known.contains($0) || $0 <= image.retired.event)
         }
         if !strays.isEmpty { booked.removeAll { strays.contains($0.address.eventNumber) } }
-        (self.strays, self.present, self.booked) = (strays, present, booked)
+        (self.eventsWithStaleRows, self.liveEvents, self.booked) = (strays, present, booked)
         self.connection = connection
     }
 
@@ -48,7 +48,7 @@ struct BookedSeatsCheck {
             }
         }
         for order in piece.orders
-        where order.status == .confirmed && present.contains(order.eventNumber) {
+        where order.status == .confirmed && liveEvents.contains(order.eventNumber) {
             for seat in order.seats {
                 let address = SeatAddress(eventNumber: order.eventNumber, seat: seat)
                 let index = booked.partitionIndex { $0.address.key >= address.key }

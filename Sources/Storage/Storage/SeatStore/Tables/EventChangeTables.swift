@@ -82,12 +82,12 @@ enum EventChangeTables: TableGroup {
     static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
         let terms = try eventTerms.select(connection)
         while try terms.step() {
-            let index = try terms.place(in: image.events, by: \.number) { "no event \($0)" }
+            let index = try terms.rowIndex(in: image.events, by: \.number) { "no event \($0)" }
             try eventTerms.read(terms, into: &image.events[index])
         }
         let prices = try formerPrices.select(connection)
         while try prices.step() {
-            let index = try prices.place(in: image.events, by: \.number) { "no event \($0)" }
+            let index = try prices.rowIndex(in: image.events, by: \.number) { "no event \($0)" }
             var row = formerPrices.blank
             try formerPrices.read(prices, into: &row)
             // Append in place, so that a list of thousands of prices isn't copied for each price.

@@ -77,7 +77,7 @@ enum EventTable: OriginalTableGroup {
     static let views = """
         CREATE VIEW event_status AS
             -- Events as the API shows them, with the counts of their seats.
-            WITH \(SeatTable.places)
+            WITH \(SeatTable.slotsCTE)
             SELECT event_id, name, \(rfc3339("starts_at_ms")) AS starts_at,
                 \(rfc3339("on_sale_at_ms")) AS on_sale_at, currency, seat_count,
                 CASE WHEN archived_at_ms IS NULL THEN seat_count
@@ -149,7 +149,8 @@ enum EventTable: OriginalTableGroup {
             row.archivedAt, row.number)
         guard updated == 1 else { return }
         try transaction.delete(from: OrderTable.bookedSeats, row.number)
-        try transaction.run("DELETE FROM seat_blocks WHERE \(SeatTable.areOf("?1"))", row.number)
+        try transaction.run(
+            "DELETE FROM seat_blocks WHERE \(SeatTable.rowsOfEvent("?1"))", row.number)
     }
 
     static func forget(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {

@@ -7,7 +7,7 @@ import Primitives
 
 /// A field that can't be read, because this program never writes such a value, or does not know the
 /// field.
-struct FieldFault: Error {
+struct StoredFieldError: Error {
     let name: String
 }
 
@@ -22,10 +22,10 @@ struct FieldObject {
     init(_ members: [JSONValue.Member]) { self.members = members }
 
     /// Sets the row's added fields. All members must be among them.
-    func read<Row: ExtensibleRow>(_ row: inout Row) throws(FieldFault) {
+    func read<Row: ExtensibleRow>(_ row: inout Row) throws(StoredFieldError) {
         var reader = FieldObjectReader(members)
         try row.visitAddedFields(&reader)
-        if let unknown = reader.unread.first { throw FieldFault(name: unknown.key) }
+        if let unknown = reader.unread.first { throw StoredFieldError(name: unknown.key) }
     }
 
     /// A whole record of several fields, as JSON.
@@ -39,13 +39,15 @@ struct FieldObject {
     static func record<Record: FieldValue>(in text: [UInt8]) -> Record? {
         guard let json = try? JSONValue(parsing: text) else { return nil }
         let reader = FieldObjectReader([])
-        do throws(FieldFault) { return try reader.value("", json) as Record } catch { return nil }
+        do throws(StoredFieldError) { return try reader.value("", json) as Record } catch {
+            return nil
+        }
     }
 }
 
 /// Reads what `FieldsJSON` writes.
 private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
-    typealias Fault = FieldFault
+    typealias Failure = StoredFieldError
     /// Members that no field has asked for yet.
     private(set) var unread: [JSONValue.Member]
     private var last: StaticString = ""
@@ -71,28 +73,28 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
 
     private mutating func take<Value>(
         _ name: StaticString, _ read: (JSONValue) -> Value?
-    ) throws(FieldFault) -> Value {
-        guard let value = take(name).flatMap(read) else { throw FieldFault(name: "\(name)") }
+    ) throws(StoredFieldError) -> Value {
+        guard let value = take(name).flatMap(read) else { throw StoredFieldError(name: "\(name)") }
         return value
     }
 
     func value<Value: FieldValue>(
         _ name: StaticString, _ json: JSONValue
-    ) throws(FieldFault) -> Value {
+    ) throws(StoredFieldError) -> Value {
         var reader = FieldObjectReader(name, json)
         var value = Value.blank
         try value.visit(name, &reader)
-        guard reader.unread.isEmpty else { throw FieldFault(name: "\(name)") }
+        guard reader.unread.isEmpty else { throw StoredFieldError(name: "\(name)") }
         return value
     }
 
     mutating func added<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value?, since _: FeatureLevel
-    ) throws(FieldFault) { try optional(name, &value) }
+    ) throws(StoredFieldError) { try optional(name, &value) }
 
     mutating func optional<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value?
-    ) throws(FieldFault) {
+    ) throws(StoredFieldError) {
         guard let json = take(name) else { return value = nil }
         let present: Value = try self.value(name, json)
         value = present
@@ -100,21 +102,23 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
 
     mutating func list<Value: FieldValue>(
         _ name: StaticString, _ values: inout [Value], count _: Int?
-    ) throws(FieldFault) {
-        guard case .array(let elements)? = take(name) else { throw FieldFault(name: "\(name)") }
+    ) throws(StoredFieldError) {
+        guard case .array(let elements)? = take(name) else {
+            throw StoredFieldError(name: "\(name)")
+        }
         values = []
         for element in elements { values.append(try value(name, element)) }
     }
 
     mutating func number<Number: FixedWidthInteger>(
         _ name: StaticString, _ value: inout Number
-    ) throws(FieldFault) {
+    ) throws(StoredFieldError) {
         let json = take(name)
         let number =
             if let integer = json?.integer { Number(exactly: integer) } else {
                 Self.largeNumber(json).flatMap(Number.init(exactly:))
             }
-        guard let number else { throw FieldFault(name: "\(name)") }
+        guard let number else { throw StoredFieldError(name: "\(name)") }
         value = number
     }
 
@@ -123,41 +127,45 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
         json?.text.flatMap { UInt128($0) }
     }
 
-    mutating func flag(_ name: StaticString, _ value: inout Bool) throws(FieldFault) {
+    mutating func flag(_ name: StaticString, _ value: inout Bool) throws(StoredFieldError) {
         value = try take(name) { $0 == .boolean(true) ? true : $0 == .boolean(false) ? false : nil }
     }
-    mutating func time(_ name: StaticString, _ value: inout WallTime) throws(FieldFault) {
+    mutating func time(_ name: StaticString, _ value: inout WallTime) throws(StoredFieldError) {
         value = WallTime(try take(name, \.integer))
     }
-    mutating func text(_ name: StaticString, _ value: inout String) throws(FieldFault) {
+    mutating func text(_ name: StaticString, _ value: inout String) throws(StoredFieldError) {
         value = try take(name, \.text)
     }
-    mutating func bytes(_ name: StaticString, _ value: inout [UInt8]) throws(FieldFault) {
+    mutating func bytes(_ name: StaticString, _ value: inout [UInt8]) throws(StoredFieldError) {
         value = try take(name) { $0.text.flatMap { Hex.decode($0.utf8) } }
     }
-    mutating func digest(_ name: StaticString, _ value: inout Digest256) throws(FieldFault) {
+    mutating func digest(_ name: StaticString, _ value: inout Digest256) throws(StoredFieldError) {
         value = try take(name) {
             $0.text.flatMap { Hex.decode($0.utf8) }.flatMap { Digest256($0) }
         }
     }
     mutating func id<Kind>(
         _ name: StaticString, _ value: inout ResourceID<Kind>
-    ) throws(FieldFault) { value = try take(name) { $0.text.flatMap { ResourceID<Kind>($0) } } }
+    ) throws(StoredFieldError) {
+        value = try take(name) { $0.text.flatMap { ResourceID<Kind>($0) } }
+    }
 
-    mutating func seats(_ name: StaticString, _ value: inout [SeatIndex]) throws(FieldFault) {
-        guard case .array(let elements)? = take(name) else { throw FieldFault(name: "\(name)") }
+    mutating func seats(_ name: StaticString, _ value: inout [SeatIndex]) throws(StoredFieldError) {
+        guard case .array(let elements)? = take(name) else {
+            throw StoredFieldError(name: "\(name)")
+        }
         value = elements.compactMap { $0.integer.flatMap { UInt32(exactly: $0) } }
             .map { SeatIndex($0) }
         try require(value.count == elements.count)
     }
-    mutating func word<Case: RawRepresentable<UInt8>>(
+    mutating func enumCase<Case: RawRepresentable<UInt8>>(
         _ name: StaticString, _ value: inout Case
-    ) throws(FieldFault) {
+    ) throws(StoredFieldError) {
         value = try take(name) {
             $0.integer.flatMap { UInt8(exactly: $0) }.flatMap { Case(rawValue: $0) }
         }
     }
-    mutating func require(_ isValid: Bool) throws(FieldFault) {
-        guard isValid else { throw FieldFault(name: "\(last)") }
+    mutating func require(_ isValid: Bool) throws(StoredFieldError) {
+        guard isValid else { throw StoredFieldError(name: "\(last)") }
     }
 }

@@ -113,7 +113,7 @@ enum HoldTable: OriginalTableGroup {
     static func load(_ piece: Piece, into image: inout ShardImage) throws(StoreError) {
         guard piece.table == .holds else { return }
         try blocks.forEach(piece.connection, in: piece.range) { row, found throws(StoreError) in
-            for (index, line) in row.block.lines.enumerated() where line != HoldBlock.nothing {
+            for (index, line) in row.block.lines.enumerated() where line != HoldBlock.emptyLine {
                 let number = row.first + UInt64(index)
                 guard let hold = HoldRow(json: line, number: number) else {
                     throw found.damaged("hold number \(number) can't be read")

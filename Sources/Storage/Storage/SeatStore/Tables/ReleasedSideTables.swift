@@ -154,13 +154,13 @@ enum PublicAllotmentTable: TableGroup {
     }
 
     static func isNeeded(for changes: RowChanges) -> Bool {
-        changes.features.allotments.rows.contains { $0.then != nil }
+        changes.features.allotments.rows.contains { $0.afterClosing != nil }
             || changes.events.contains { $0.content.description ?? $0.content.imageURL != nil }
     }
 
     static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
         for row in changes.features.allotments.rows {
-            switch row.then {
+            switch row.afterClosing {
             case .public: try transaction.save((row.eventNumber, row.number), in: table)
             case nil: try transaction.delete(from: table, row.eventNumber, row.number)
             }
@@ -175,7 +175,7 @@ enum PublicAllotmentTable: TableGroup {
         let keys = Set(try table.load(connection).map { [$0.event, UInt32($0.number)] })
         for (index, row) in image.features.allotments.rows.enumerated()
         where keys.contains([row.eventNumber, UInt32(row.number)]) {
-            image.features.allotments.rows[index].then = .public
+            image.features.allotments.rows[index].afterClosing = .public
         }
     }
 }
@@ -233,7 +233,7 @@ enum VoidCheckInTable: TableGroup {
     static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
         var rows = image.features.checkIns
         try checkIns.forEach(connection) { row, _ in
-            let index = rows.makePlace(for: row.ticket)
+            let index = rows.findOrInsert(for: row.ticket)
             rows[index].voids.append(row.checkIn)
         }
         image.features.checkIns = rows

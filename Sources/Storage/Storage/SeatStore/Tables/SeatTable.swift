@@ -24,18 +24,18 @@ enum SeatTable: OriginalTableGroup {
     ) { row, column throws(StoreError) in
         try column("first_seat_key", &row.key, .key)
         let first = SeatAddress(key: row.key)
-        try column.require(first.placeInBlock == 0, "\(first)")
+        try column.require(first.slotInBlock == 0, "\(first)")
         try column("images", &row.block)
     }
 
     static let views = """
         CREATE VIEW seats AS
             -- Seats that were ever held or blocked. All others of an event are available.
-            WITH \(places)
+            WITH \(slotsCTE)
             SELECT first_seat_key + place AS seat_key, first_seat_key >> 32 AS event_no,
                 -- position in the venue's layout order, from 0
                 (first_seat_key & 4294967295) + place AS seat_no,
-                \(SeatState.word(ofLetter: "CAST(\(part(SeatBlock.letter)) AS TEXT)")) AS status,
+                \(SeatState.name(ofLetter: "CAST(\(part(SeatBlock.letter)) AS TEXT)")) AS status,
                 -- rises by one with every change
                 \(number(SeatBlock.version)) AS version,
                 -- the hold that claims it; NULL: none
@@ -58,7 +58,7 @@ enum SeatTable: OriginalTableGroup {
     }
 
     /// A common table expression with the slots 0…63 of a block, to be joined with `seat_blocks`.
-    static var places: String {
+    static var slotsCTE: String {
         let values = (0..<SeatBlock.seatCount).map { "(\($0))" }.joined(separator: ", ")
         return "places (place) AS (VALUES \(values))"
     }
@@ -69,7 +69,7 @@ enum SeatTable: OriginalTableGroup {
         let isOne = letters.map { "\(part(SeatBlock.letter)) = \($0)" }
         return """
             (SELECT count(*) FROM seat_blocks CROSS JOIN places
-                WHERE \(areOf(event)) AND (\(isOne.joined(separator: " OR "))))
+                WHERE \(rowsOfEvent(event)) AND (\(isOne.joined(separator: " OR "))))
             """
     }
 
@@ -87,7 +87,7 @@ enum SeatTable: OriginalTableGroup {
     }
 
     /// An SQL condition for the rows of the event with the number `event`.
-    static func areOf(_ event: String) -> String {
+    static func rowsOfEvent(_ event: String) -> String {
         "first_seat_key BETWEEN \(event) << 32 AND (\(event) << 32) + 4294967295"
     }
 
@@ -100,7 +100,7 @@ enum SeatTable: OriginalTableGroup {
         try steps.forEachRun(of: \.address.blockKey) { key, steps throws(StoreError) in
             var block = try find.firstValue(for: key) ?? SeatBlock.untouched
             for step in steps {
-                guard let found = block.image(at: step.address.placeInBlock) else {
+                guard let found = block.image(at: step.address.slotInBlock) else {
                     throw transaction.disagreement(
                         .otherRow(table: "seat_blocks", number: key),
                         event: try eventID(of: step.address, transaction))
@@ -110,7 +110,7 @@ enum SeatTable: OriginalTableGroup {
                         .seat(step.address, expected: step.before, found: found),
                         event: try eventID(of: step.address, transaction))
                 }
-                block.put(step.after, at: step.address.placeInBlock)
+                block.put(step.after, at: step.address.slotInBlock)
             }
             try transaction.save((key, block), in: blocks)
             transaction.betweenRows()
@@ -182,5 +182,5 @@ extension SeatAddress {
 
     /// The key of the first seat in this one's row.
     fileprivate var blockKey: UInt64 { key & ~UInt64(SeatBlock.seatCount - 1) }
-    fileprivate var placeInBlock: Int { Int(seat.rawValue) & (SeatBlock.seatCount - 1) }
+    fileprivate var slotInBlock: Int { Int(seat.rawValue) & (SeatBlock.seatCount - 1) }
 }

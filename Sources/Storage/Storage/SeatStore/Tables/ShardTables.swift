@@ -10,8 +10,8 @@ struct ShardTables {
         RefundTable.self, RetiredTable.self, CheckoutTables.self, QueueTables.self,
         EventChangeTables.self, AllotmentTables.self, TermsTables.self, ForgottenEventsTable.self,
         EventLogTable.self, CheckInTable.self, WishTables.self,
-        ScheduledCancellationFormat.self, ShelfTables.self, PublicAllotmentTable.self,
-        VoidCheckInTable.self, AddedFieldsTable.self, ShelvedTimesTable.self,
+        ScheduledCancellationFormat.self, ColdOrderIndexTables.self, PublicAllotmentTable.self,
+        VoidCheckInTable.self, AddedFieldsTable.self, ColdOrderTimesTable.self,
     ]
     static let ofSystem: [any TableGroup.Type] = [
         VenueTable.self, WebhookTable.self, MembersTable.self, AgreementTable.self,

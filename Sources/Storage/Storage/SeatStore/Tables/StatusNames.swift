@@ -2,17 +2,17 @@ package import Inventory
 
 /// A status that SQLite's tables store by name, such as `payment_pending`. Its raw values must
 /// count from zero without a gap, because a name is found by trying them in turn.
-package protocol StatusWord: RawRepresentable where RawValue == UInt8 {
+package protocol NamedStatus: RawRepresentable where RawValue == UInt8 {
     /// The same as in the HTTP API.
-    var word: StaticString { get }
+    var name: StaticString { get }
 }
 
-extension StatusWord {
-    init?(word text: UnsafeBufferPointer<UInt8>) {
+extension NamedStatus {
+    init?(name text: UnsafeBufferPointer<UInt8>) {
         for rawValue in 0..<UInt8.max {
             guard let value = Self(rawValue: rawValue) else { return nil }
             let word = UnsafeBufferPointer(
-                start: value.word.utf8Start, count: value.word.utf8CodeUnitCount)
+                start: value.name.utf8Start, count: value.name.utf8CodeUnitCount)
             if word.count == text.count, word.elementsEqual(text) {
                 self = value
                 return
@@ -21,9 +21,9 @@ extension StatusWord {
         return nil
     }
 
-    init?(word: String) {
-        var word = word
-        guard let value = word.withUTF8({ Self(word: $0) }) else { return nil }
+    init?(name: String) {
+        var name = name
+        guard let value = name.withUTF8({ Self(name: $0) }) else { return nil }
         self = value
     }
 
@@ -31,12 +31,12 @@ extension StatusWord {
     /// each written row, which costs twice as much as the row.
     static func check(_ column: String) -> String {
         (0..<UInt8.max).lazy.map { Self(rawValue: $0) }.prefix { $0 != nil }
-            .compactMap { $0.map { "\(column) = '\($0.word)'" } }.joined(separator: " OR ")
+            .compactMap { $0.map { "\(column) = '\($0.name)'" } }.joined(separator: " OR ")
     }
 }
 
-extension SeatState: StatusWord {
-    package var word: StaticString {
+extension SeatState: NamedStatus {
+    package var name: StaticString {
         switch self {
         case .available: "available"
         case .held: "held"
@@ -47,8 +47,8 @@ extension SeatState: StatusWord {
     }
 }
 
-extension HoldStatus: StatusWord {
-    package var word: StaticString {
+extension HoldStatus: NamedStatus {
+    package var name: StaticString {
         switch self {
         case .held: "held"
         case .paymentPending: "payment_pending"
@@ -59,8 +59,8 @@ extension HoldStatus: StatusWord {
     }
 }
 
-extension OrderStatus: StatusWord, ColumnValue {
-    package var word: StaticString {
+extension OrderStatus: NamedStatus, ColumnValue {
+    package var name: StaticString {
         switch self {
         case .pending: "pending"
         case .confirmed: "confirmed"
@@ -70,8 +70,8 @@ extension OrderStatus: StatusWord, ColumnValue {
     }
 }
 
-extension PaymentStatus: StatusWord, ColumnValue {
-    package var word: StaticString {
+extension PaymentStatus: NamedStatus, ColumnValue {
+    package var name: StaticString {
         switch self {
         case .pending: "pending"
         case .cancelling: "cancelling"
@@ -82,8 +82,8 @@ extension PaymentStatus: StatusWord, ColumnValue {
     }
 }
 
-extension RefundStatus: StatusWord, ColumnValue {
-    package var word: StaticString {
+extension RefundStatus: NamedStatus, ColumnValue {
+    package var name: StaticString {
         switch self {
         case .due: "due"
         case .confirmed: "confirmed"
@@ -91,8 +91,8 @@ extension RefundStatus: StatusWord, ColumnValue {
     }
 }
 
-extension DeadlineRule: StatusWord, ColumnValue {
-    package var word: StaticString {
+extension DeadlineRule: NamedStatus, ColumnValue {
+    package var name: StaticString {
         switch self {
         case .cancel: "cancel"
         case .cancelOnceMoved: "cancel_once_moved"
@@ -103,8 +103,8 @@ extension DeadlineRule: StatusWord, ColumnValue {
     }
 }
 
-extension FeedKind: StatusWord, ColumnValue {
-    package var word: StaticString {
+extension FeedKind: NamedStatus, ColumnValue {
+    package var name: StaticString {
         switch self {
         case .orderConfirmed: "order.confirmed"
         case .orderCancelled: "order.cancelled"
@@ -130,8 +130,8 @@ extension FeedKind: StatusWord, ColumnValue {
     }
 }
 
-extension EventStatus: StatusWord, ColumnValue {
-    package var word: StaticString {
+extension EventStatus: NamedStatus, ColumnValue {
+    package var name: StaticString {
         switch self {
         case .onSale: "on_sale"
         case .paused: "paused"

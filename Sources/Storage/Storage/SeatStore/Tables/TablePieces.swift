@@ -51,8 +51,8 @@ extension GrowingTable {
         rowsMax: Int, _ connection: Connection, format: Int
     ) throws(StoreError) -> [KeyRange] {
         guard format >= firstFormat else { return [] }
-        if isShelved, format >= ShelfTables.format {
-            return try ShelfTables.presentPieces(of: self, rowsMax: rowsMax, connection)
+        if canBeCold, format >= ColdOrderIndexTables.format {
+            return try ColdOrderIndexTables.presentPieces(of: self, rowsMax: rowsMax, connection)
         }
         let (table, key, weight) = keys
         let rows = try connection.prepare("SELECT \(key), \(weight) FROM \(table) ORDER BY 1")

@@ -13,7 +13,7 @@ struct CalendarEntry {
 
     var method: String { isCancelled ? "CANCEL" : "PUBLISH" }
 
-    func text(from sender: Correspondent, at time: WallTime) -> String {
+    func text(from sender: MailSender, at time: WallTime) -> String {
         // The sequence number is the seconds since 2020, because it must fit 31 bits (RFC 5545
         // §3.3.8).
         let sequence = max(0, time.rawValue / 1_000 - 1_577_836_800)
@@ -28,7 +28,7 @@ struct CalendarEntry {
                 "DTSTART:\(Self.text(show.start))",
                 "DTEND:\(Self.text(show.start + show.length))",
                 "SUMMARY:\(Self.escaped(show.title))",
-                "LOCATION:\(Self.escaped(show.place.joined(separator: ", ")))",
+                "LOCATION:\(Self.escaped(show.venueLines.joined(separator: ", ")))",
                 "CLASS:PRIVATE", "STATUS:\(isCancelled ? "CANCELLED" : "CONFIRMED")",
                 "END:VEVENT", "END:VCALENDAR",
             ]

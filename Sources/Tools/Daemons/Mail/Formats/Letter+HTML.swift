@@ -8,7 +8,7 @@ extension Letter {
     func html(pictures: [String: String]) -> String {
         """
         <!DOCTYPE html>
-        <html lang="\(words.language)"><head><meta charset="utf-8">
+        <html lang="\(wording.language)"><head><meta charset="utf-8">
         <meta name="viewport" content="width=device-width, initial-scale=1">
         <meta name="color-scheme" content="light dark"><title>\(subject.asHTML)</title>
         <style>@media (prefers-color-scheme: dark) {

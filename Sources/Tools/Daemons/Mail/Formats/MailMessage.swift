@@ -6,7 +6,7 @@ import Primitives
 // tickets' QR codes, and calendar attachments.
 
 /// The sender's name and address.
-struct Correspondent {
+struct MailSender {
     let name: String?
     /// The address in the form that a header needs.
     let address: String
@@ -46,7 +46,7 @@ struct MailMessage {
     ///   - pictures: PNG files, by their tickets' codes.
     ///   - revisedAt: its date, and the time of its calendar entries.
     init(
-        _ letter: Letter, for job: Notice, from sender: Correspondent,
+        _ letter: Letter, for job: MailJob, from sender: MailSender,
         pictures: [String: [UInt8]], revisedAt: WallTime
     ) {
         var (names, images) = ([String: String](), [Part]())
@@ -69,7 +69,7 @@ struct MailMessage {
         var lines = Self.head(
             from: sender, or: letter.seller.name, to: letter.recipient.inHeader,
             subject: letter.subject, id: job.id, at: revisedAt)
-        lines += ["Content-Language: \(letter.words.language)"]
+        lines += ["Content-Language: \(letter.wording.language)"]
         if let address = letter.seller.replyAddress { lines += ["Reply-To: \(address.inHeader)"] }
         lines += Self.multipart(
             "mixed", "", [Self.multipart("alternative", "", versions)] + entries)
@@ -77,7 +77,7 @@ struct MailMessage {
     }
 
     /// A message from the sender to the sender.
-    init(testOf sender: Correspondent, at time: WallTime) {
+    init(testOf sender: MailSender, at time: WallTime) {
         let head = Self.head(
             from: sender, or: "Holdfast", to: sender.address,
             subject: "Your ticket shop can send mail", id: "test.\(time.rawValue)", at: time)
@@ -86,7 +86,7 @@ struct MailMessage {
     }
 
     private static func head(
-        from sender: Correspondent, or name: String, to recipient: String, subject: String,
+        from sender: MailSender, or name: String, to recipient: String, subject: String,
         id: String, at time: WallTime
     ) -> [String] {
         [

@@ -49,7 +49,7 @@ extension Wording {
             chargedBack: {
                 "The bank has already returned \($0), because the payment was disputed."
             },
-            underWay: {
+            inProgress: {
                 "We are arranging a refund of \($0) to the card or account that paid. It "
                     + "can take several days."
             },
@@ -89,7 +89,7 @@ extension Wording {
             months: "January February March April May June July August September October "
                 + "November December",
             date: { "\($0), \($1) \($2) \($3) at" }, decimalMark: ".", groupMark: ",",
-            symbolPlace: .before,
+            symbolPosition: .before,
             symbols: "AUD=A$ BRL=R$ CAD=CA$ CNY=CN¥ EUR=€ GBP=£ HKD=HK$ ILS=₪ INR=₹ JPY=¥ "
                 + "KRW=₩ MXN=MX$ NZD=NZ$ PHP=₱ TWD=NT$ USD=$ VND=₫ XAF=FCFA XCD=EC$ "
                 + "XOF=F\u{202F}CFA XPF=CFPF"))

@@ -50,7 +50,7 @@ extension Wording {
                 "La somme de \($0) a été remboursée sur le moyen de paiement utilisé."
             },
             chargedBack: { "La banque a déjà restitué \($0), car le paiement a été contesté." },
-            underWay: {
+            inProgress: {
                 "Nous procédons au remboursement de \($0) sur le moyen de paiement utilisé. "
                     + "Cela peut prendre quelques jours."
             },

@@ -49,7 +49,7 @@ extension Wording {
             chargedBack: {
                 "Die Bank hat \($0) bereits zurückgebucht, weil die Zahlung angefochten wurde."
             },
-            underWay: {
+            inProgress: {
                 "Wir veranlassen eine Erstattung von \($0) auf das verwendete "
                     + "Zahlungsmittel. Das kann einige Tage dauern."
             },

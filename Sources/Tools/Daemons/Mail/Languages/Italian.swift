@@ -52,7 +52,7 @@ extension Wording {
             chargedBack: {
                 "La banca ha già stornato \($0), perché il pagamento è stato contestato."
             },
-            underWay: {
+            inProgress: {
                 "Stiamo disponendo un rimborso di \($0) sul metodo di pagamento usato. Può "
                     + "richiedere alcuni giorni."
             },

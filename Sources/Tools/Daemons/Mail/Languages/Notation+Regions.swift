@@ -35,12 +35,12 @@ extension Notation {
         case "en-in":
             higherGroupDigits = 2
             symbols += " JPY=JP¥"
-        case "de-at": symbolPlace = .beforeSpace
+        case "de-at": symbolPosition = .beforeSpace
         case "de-ch":
-            (symbolPlace, decimalMark, groupMark) = (.beforeSpace, ".", "'")
+            (symbolPosition, decimalMark, groupMark) = (.beforeSpace, ".", "'")
             symbols += " EUR=EUR"
         case "es-mx":
-            (symbolPlace, decimalMark, groupMark, groupedDigitsMin) = (.before, ".", ",", 4)
+            (symbolPosition, decimalMark, groupMark, groupedDigitsMin) = (.before, ".", ",", 4)
             symbols = "MRU=UM MXN=$ XPF=CFPF"
         case "fr-ca":
             groupMark = "\u{A0}"

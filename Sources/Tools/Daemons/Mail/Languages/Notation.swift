@@ -4,7 +4,7 @@ import CommandSupport
 /// from the browser, whose rules are those of Unicode's CLDR. try_letters.py checks that the mail
 /// and the pages agree.
 struct Notation {
-    enum SymbolPlace { case before, beforeSpace, after }
+    enum SymbolPosition { case before, beforeSpace, after }
 
     /// The names with spaces between them, beginning with Sunday and with January.
     var weekdays, months: String
@@ -20,7 +20,7 @@ struct Notation {
     var groupedDigitsMin = 4
     /// The size of all groups but the last. India writes 12,34,567.
     var higherGroupDigits = 3
-    var symbolPlace = SymbolPlace.after
+    var symbolPosition = SymbolPosition.after
     /// Such as `EUR=€ GBP=£`. A currency's last entry counts. Without one, its code is written.
     var symbols: String
 
@@ -51,8 +51,8 @@ struct Notation {
         if parts.count > 1, Int(parts[1]) != 0 { number += decimalMark + parts[1] }
         let entry = symbols.split(separator: " ").last { $0.hasPrefix("\(currency.code)=") }
         let symbol = entry.map { String($0.dropFirst(4)) } ?? currency.code
-        guard symbolPlace != .after else { return "\(number)\u{A0}\(symbol)" }
-        let hasSpace = symbolPlace == .beforeSpace || symbol.last?.isLetter == true
+        guard symbolPosition != .after else { return "\(number)\u{A0}\(symbol)" }
+        let hasSpace = symbolPosition == .beforeSpace || symbol.last?.isLetter == true
         return symbol + (hasSpace ? "\u{A0}" : "") + number
     }
 

@@ -47,7 +47,7 @@ extension Wording {
             refunded: { "Se han reembolsado \($0)." },
             refundedToCard: { "Se han reembolsado \($0) al medio de pago utilizado." },
             chargedBack: { "El banco ya ha devuelto \($0), porque se disputó el pago." },
-            underWay: {
+            inProgress: {
                 "Estamos tramitando un reembolso de \($0) al medio de pago utilizado. Puede "
                     + "tardar unos días."
             },

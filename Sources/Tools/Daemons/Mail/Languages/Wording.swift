@@ -10,7 +10,7 @@ struct Wording {
     struct Money {
         /// Only these say that money has gone back.
         let refunded, refundedToCard, chargedBack: Sentence
-        let underWay, delayed, disputed, failed, collect, owed, due, owedInAll: Sentence
+        let inProgress, delayed, disputed, failed, collect, owed, due, owedInAll: Sentence
         let surcharge, toPayer, bounced: Sentence
         let surplus, renewed, nothing: String
     }
@@ -31,7 +31,7 @@ struct Wording {
     let money: Money
     var notation: Notation
     /// The texts that come from the buyer's web page. `Languages` fills them in.
-    var page = PageWords()
+    var page = PageTexts()
 
     func price(_ amount: Int64, in currency: Currency) -> String {
         amount == 0 ? page.free : notation.text(of: amount, in: currency)
@@ -47,7 +47,7 @@ struct Languages {
     private var all: [Wording] = [.english, .german, .french, .spanish, .italian]
 
     init(_ pages: EmbeddedPages) {
-        for index in all.indices { all[index].page = PageWords(all[index].language, in: pages) }
+        for index in all.indices { all[index].page = PageTexts(all[index].language, in: pages) }
     }
 
     /// - Parameter tag: such as `de-CH`. Unknown languages get English.
@@ -64,7 +64,7 @@ package typealias EmbeddedPages = [(path: String, bytes: [UInt8])]
 
 /// The texts that the mail to buyers shares with the buyer's web page, such as the names of seats.
 /// They are parsed from the page's `strings.*.js`, so that both always say the same.
-struct PageWords {
+struct PageTexts {
     private(set) var free = "", total = "", offered = ""
     private var accessible = "", standingPlace = "", seatInRow = ""
 

@@ -24,7 +24,7 @@ struct Facts {
     /// Whether another user has bought the order, so the card that paid isn't its holder's.
     var isHandedOver = false
     /// The jobs about these orders that are still to be sent.
-    var unsent: [Notice] = []
+    var unsent: [MailJob] = []
 
     subscript(id: String?) -> Booking? { id.flatMap { orders[$0] } }
 
@@ -77,7 +77,7 @@ struct Facts {
 
     /// Finds the order that has the job's refund, trying `first` before the others. The search is
     /// needed because a change doesn't name an order of another event once that event is archived.
-    func order(withRefundsOf job: Notice, likely first: Booking) -> Booking {
+    func order(withRefundsOf job: MailJob, likely first: Booking) -> Booking {
         ([first] + sorted).first { $0.refunds.contains { $0.id == job.refund } } ?? first
     }
 
@@ -91,7 +91,7 @@ struct KnownStart: Equatable {
     struct Details: Equatable {
         let length: Milliseconds
         /// A digest of the venue's name and address, in 32 digits.
-        let place: String
+        let venueDigest: String
     }
 
     let time: WallTime
@@ -114,9 +114,12 @@ struct KnownStart: Equatable {
 extension KnownStart {
     init(_ show: Show) {
         // Ignore case, punctuation and line breaks, because they don't make it another venue.
-        let words = show.place.flatMap { $0.lowercased().split { !$0.isLetter && !$0.isNumber } }
+        let words = show.venueLines.flatMap {
+            $0.lowercased().split { !$0.isLetter && !$0.isNumber }
+        }
         let place = Hex.encode(SHA256.first128(Array(words.joined(separator: " ").utf8)))
         self.init(
-            time: show.start, zone: show.zone, details: Details(length: show.length, place: place))
+            time: show.start, zone: show.zone,
+            details: Details(length: show.length, venueDigest: place))
     }
 }

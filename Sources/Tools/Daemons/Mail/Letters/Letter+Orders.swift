@@ -20,8 +20,8 @@ extension Letter {
     }
 
     func section(about show: Show, _ more: [String?]) -> Section {
-        let time = words.notation.text(of: show.localStart, until: show.localEnd)
-        let lines = [time] + show.place + more.compactMap(\.self)
+        let time = wording.notation.text(of: show.localStart, until: show.localEnd)
+        let lines = [time] + show.venueLines + more.compactMap(\.self)
         return Section(title: show.title, lines: lines)
     }
 
@@ -32,28 +32,28 @@ extension Letter {
     ///   - link: nil for no tickets.
     mutating func add(_ order: Booking, of holder: Holder? = nil, link: String?) {
         let (show, document) = (order.show, order.document)
-        let number = document.line("number").map { "\(words.order) \($0)" }
+        let number = document.line("number").map { "\(wording.order) \($0)" }
         var section = section(about: show, [number, (holder ?? order.holder).name])
         let fares = document.list("seats").map { seat in
             let type = seat.line("ticket_type").map { show.typeNames[$0] ?? $0 }
-            let price = seat["amount"]?.integer.map { words.price($0, in: show.currency) }
+            let price = seat["amount"]?.integer.map { wording.price($0, in: show.currency) }
             return [type, price].compactMap(\.self).joined(separator: ", ")
         }
         if order.isValid, let link {
-            section.link = (words.open, link)
+            section.link = (wording.open, link)
             section.tickets = zip(document.list("tickets"), fares).map { ticket, fare in
-                let seat = words.name(ofSeat: ticket["seat_id"]?.text ?? "", at: show)
+                let seat = wording.name(ofSeat: ticket["seat_id"]?.text ?? "", at: show)
                 return Ticket(seat: seat, code: ticket.line("code") ?? "", fare: fare)
             }
         } else if order.isReserved {
             section.lines += zip(document.seatIDs, fares).map {
-                "\(words.name(ofSeat: $0, at: show)): \($1)"
+                "\(wording.name(ofSeat: $0, at: show)): \($1)"
             }
         }
         if section.link != nil || order.isReserved {
-            let total = words.notation.text(of: document.money("amount"), in: show.currency)
+            let total = wording.notation.text(of: document.money("amount"), in: show.currency)
             section.total =
-                "\(words.page.total)\(words.notation.colon) \(total)"
+                "\(wording.page.total)\(wording.notation.colon) \(total)"
                 + (seller.priceNote.map { "\n\($0)" } ?? "")
         }
         sections.append(section)
@@ -63,7 +63,7 @@ extension Letter {
 
     /// Says that the seats no longer admit anybody.
     mutating func add(_ sentence: String, seats: [String], of show: Show) {
-        let names = seats.map { words.name(ofSeat: $0, at: show) }
+        let names = seats.map { wording.name(ofSeat: $0, at: show) }
         paragraphs.append(([sentence] + names).joined(separator: "\n"))
     }
 
@@ -86,14 +86,14 @@ extension Letter {
                 }
             }
         }
-        if refunds.contains(where: \.isSurplus) { paragraphs.append(words.money.surplus) }
-        if refunds.contains(where: \.isRenewed) { paragraphs.append(words.money.renewed) }
-        for (sentence, amount) in sums { add(words.money[keyPath: sentence], amount, order.show) }
+        if refunds.contains(where: \.isSurplus) { paragraphs.append(wording.money.surplus) }
+        if refunds.contains(where: \.isRenewed) { paragraphs.append(wording.money.renewed) }
+        for (sentence, amount) in sums { add(wording.money[keyPath: sentence], amount, order.show) }
     }
 
     mutating func add(_ sentence: Wording.Sentence, _ amount: Int64, _ show: Show) {
         if amount > 0 {
-            paragraphs.append(sentence(words.notation.text(of: amount, in: show.currency)))
+            paragraphs.append(sentence(wording.notation.text(of: amount, in: show.currency)))
         }
     }
 }
@@ -105,7 +105,7 @@ extension Refund {
 
     fileprivate var sentenceIfOwed: KeyPath<Wording.Money, Wording.Sentence> {
         switch wait {
-        case .provider: \.underWay
+        case .provider: \.inProgress
         case .balance, .review, nil: \.delayed
         case .dispute: \.disputed
         case .payout: isByProvider ? \.failed : isCash ? \.collect : \.owed

@@ -21,7 +21,7 @@ struct Letter {
 
     let recipient: EmailAddress
     let seller: Seller
-    let words: Wording
+    let wording: Wording
     /// The show that the subject names.
     let title: String
     var heading = ""
@@ -29,7 +29,7 @@ struct Letter {
     var sections: [Section] = []
     var calendar: [CalendarEntry] = []
     /// What the letter tells its reader, so that `SentMailCache` can prevent a repetition.
-    var statements: [Told.Statement] = []
+    var statements: [SentMailCache.Statement] = []
     /// The shows' start times that the letter gives, by `KnownStart.key`.
     var starts: [String: KnownStart] = [:]
 
@@ -37,8 +37,8 @@ struct Letter {
     var tickets: [Ticket] { sections.flatMap(\.tickets) }
 
     var footer: [String] {
-        (tickets.isEmpty ? [] : [words.keep])
-            + [([words.questions, seller.name] + seller.contact).joined(separator: "\n")]
+        (tickets.isEmpty ? [] : [wording.keep])
+            + [([wording.questions, seller.name] + seller.contact).joined(separator: "\n")]
     }
 
     var text: String {
@@ -57,7 +57,7 @@ struct Letter {
 /// Remembers in memory what the latest letters have said, so that a buyer isn't told the same thing
 /// twice. A late letter describes the present, so the jobs behind it may have nothing new to say.
 /// If the cache forgets a letter, the only cost is a repeated letter.
-struct Told {
+struct SentMailCache {
     /// Something that a letter says: the `state` of a `topic`, such as a refund's id.
     struct Statement {
         let topic, state: String
@@ -70,12 +70,12 @@ struct Told {
 
     /// Whether the statement differs from the last one on its topic. It also counts as changed if
     /// the same job made the last one, because that job is being retried.
-    func isNews(_ statement: Statement, in job: Notice) -> Bool {
+    func hasChanged(_ statement: Statement, in job: MailJob) -> Bool {
         latest[statement.topic].map { $0.jobID == job.id || $0.digest != statement.digest }
             ?? true
     }
 
-    mutating func note(_ letter: Letter, for job: Notice) {
+    mutating func record(_ letter: Letter, for job: MailJob) {
         if latest.count > Self.topicsMax { latest = [:] }
         for statement in letter.statements {
             latest[statement.topic] = (job.id, statement.digest)

@@ -15,20 +15,22 @@ extension LetterWriter {
     private static let ticketsAgeMax = Milliseconds.seconds(86_400)
 
     func refund(_ subject: Booking) throws(TooEarly) -> Letter? {
-        let order = facts.order(withRefundsOf: notice, likely: subject)
-        let refunds = order.refunds.filter(notice.concerns)
+        let order = facts.order(withRefundsOf: job, likely: subject)
+        let refunds = order.refunds.filter(job.concerns)
         let payee = refunds.first.map { facts.payee(of: $0, in: order) } ?? facts.holder(of: order)
         guard var letter = Letter(\.refund, to: payee.holder, about: order.show) else { return nil }
-        if notice.kind == .debt, refunds.allSatisfy({ causeTells($0, of: order, to: payee) }) {
+        if job.kind == .debt,
+            refunds.allSatisfy({ isCoveredByCauseLetter($0, of: order, to: payee) })
+        {
             // Until that letter is sent, the order may still change hands.
             guard facts.unsent.contains(where: \.isAboutLostSeats) else { return nil }
             throw TooEarly(awaited: "the letter about its cause")
         }
-        if hasNews(refunds) {
+        if hasUnreportedChanges(refunds) {
             try add(refunds, of: order, to: &letter)
         } else if refunds.isEmpty, !facts.isComplete {
             // The refund is for an order that can't be found, so only the job knows about it.
-            letter.add(letter.words.money.due, notice.number, order.show)
+            letter.add(letter.wording.money.due, job.number, order.show)
         }
         return letter.paragraphs.isEmpty ? nil : finish(letter, to: payee)
     }
@@ -37,8 +39,8 @@ extension LetterWriter {
     /// back to the card that paid, even if somebody else has the tickets now. Money that staff pay
     /// out is promised only to its payee.
     func refund(toPayer paid: Booking) -> Letter? {
-        let order = facts.order(withRefundsOf: notice, likely: facts[notice.otherOrder] ?? paid)
-        guard let refund = order.refunds.first(where: notice.concerns) else { return nil }
+        let order = facts.order(withRefundsOf: job, likely: facts[job.otherOrder] ?? paid)
+        guard let refund = order.refunds.first(where: job.concerns) else { return nil }
         let (payer, payee) = (facts.holder(of: paid), facts.payee(of: refund, in: order).holder)
         let isOwn = payer.holder.isSame(as: payee)
         let isToCard = !paid.isPaidToSeller
@@ -46,13 +48,13 @@ extension LetterWriter {
         let mayBeOwn = payee.user == payer.holder.user && payee.name == nil
         let isBounced = refund.isByHand && !isOwn
         guard isOwn ? payee.address == nil : isToCard && !mayBeOwn && !facts.isHandedOver,
-            !payee.has(payer.holder.address), !(isBounced && notice.isAboutArrival),
-            hasNews([refund]),
+            !payee.has(payer.holder.address), !(isBounced && job.isAboutArrival),
+            hasUnreportedChanges([refund]),
             var letter = Letter(\.refund, to: payer.holder, about: payer.order.show)
         else { return nil }
-        letter.paragraphs = [letter.words.money.toPayer(order.show.title)]
+        letter.paragraphs = [letter.wording.money.toPayer(order.show.title)]
         if isBounced {
-            letter.add(letter.words.money.bounced, refund.amount, order.show)
+            letter.add(letter.wording.money.bounced, refund.amount, order.show)
         } else {
             letter.add([refund], of: order)
         }
@@ -68,7 +70,7 @@ extension LetterWriter {
             if time == nil { throw TooEarly(awaited: "the last step of an exchange") }
             let id = order.document["payment"]?["payment_id"]
             let paid = order.document.list("payments").first { $0["payment_id"] == id }
-            letter.add(letter.words.money.surcharge, paid?.money("amount") ?? 0, order.show)
+            letter.add(letter.wording.money.surcharge, paid?.money("amount") ?? 0, order.show)
         }
         let refunds = former.refunds(forSeatsAt: time)
         if !refunds.isEmpty { try add(refunds, of: former, to: &letter) }
@@ -90,24 +92,26 @@ extension LetterWriter {
         // them.
         let issues = sequence(first: order) { $0.isReissue ? facts[$0.formerID] : nil }
         let owed = issues.flatMap { own($0.refunds, of: $0) }.filter { !$0.isSurplus }.owed
-        if owed > refunds.owed { letter.add(letter.words.money.owedInAll, owed, order.show) }
+        if owed > refunds.owed { letter.add(letter.wording.money.owedInAll, owed, order.show) }
     }
 
-    func hasNews(_ refunds: [Refund]) -> Bool {
+    func hasUnreportedChanges(_ refunds: [Refund]) -> Bool {
         refunds.contains { refund in
-            !(notice.isAboutArrival && (refund.wasPrompt || refund.wait != nil))
-                && told.isNews(statement(about: refund), in: notice)
+            !(job.isAboutArrival && (refund.wasPrompt || refund.wait != nil))
+                && sentMail.hasChanged(statement(about: refund), in: job)
         }
     }
 
-    private func statement(about refund: Refund) -> Told.Statement {
-        Told.Statement(
-            topic: notice.kind == .payer ? "payer of \(refund.id)" : refund.id,
+    private func statement(about refund: Refund) -> SentMailCache.Statement {
+        SentMailCache.Statement(
+            topic: job.kind == .payer ? "payer of \(refund.id)" : refund.id,
             state: "\(refund.returned) \(refund.wait?.rawValue ?? "")")
     }
 
     /// Whether the letter about the refund's cause reaches its payee.
-    private func causeTells(_ refund: Refund, of order: Booking, to payee: Facts.Payee) -> Bool {
+    private func isCoveredByCauseLetter(_ refund: Refund, of order: Booking, to payee: Facts.Payee)
+        -> Bool
+    {
         let readers = [order, facts.successor(of: order, at: refund.at)]
         return !refund.isRenewed
             && (refund.reason == .goodwill
@@ -117,9 +121,9 @@ extension LetterWriter {
     private func finish(_ letter: Letter, to payee: Facts.Payee) -> Letter {
         var letter = letter
         let order = payee.order
-        let isOver = (order.show.end ?? order.show.start) + Self.ticketsAgeMax < notice.at
+        let isOver = (order.show.end ?? order.show.start) + Self.ticketsAgeMax < job.at
         let hasTickets = order.isValid && !isOver && !payee.isFormer
-        if hasTickets { letter.paragraphs.append(letter.words.validBelow) }
+        if hasTickets { letter.paragraphs.append(letter.wording.validBelow) }
         letter.add(order, of: payee.holder, link: hasTickets ? link(to: order) : nil)
         return letter
     }

@@ -9,7 +9,7 @@ extension LetterWriter {
     /// The letter about a new or changed reservation. A subscription gets one letter for all its
     /// dates, because it is paid at once.
     func payLaterLetter(_ order: Booking) throws(TooEarly) -> Letter? {
-        let isNew = notice.at == order.document.reservedAt
+        let isNew = job.at == order.document.reservedAt
         // If the address was corrected, this is the first letter that it gets, so the heading
         // doesn't speak of a change.
         let isFirst = isNew || facts.knownStarts[order.id] == nil
@@ -26,7 +26,7 @@ extension LetterWriter {
         guard order.document.time("confirmed_at") == nil, !order.isReserved,
             var letter = Letter(isByShow ? \.showCancelled : \.released, to: order)
         else { return nil }
-        letter.add(letter.words.notReserved, seats: order.document.seatIDs, of: order.show)
+        letter.add(letter.wording.notReserved, seats: order.document.seatIDs, of: order.show)
         letter.add(order, link: nil)
         // If the show is cancelled, the order has one job from the show and one from the order. The
         // statement lets only the first of them send a letter.
@@ -39,7 +39,7 @@ extension LetterWriter {
     private func add(_ dates: [Booking], to letter: inout Letter) {
         let dates = dates.sorted { ($0.show.start, $0.id) < ($1.show.start, $1.id) }
         let due = dates.reduce(0) { $0 + $1.document.money("amount") }
-        let words = letter.words
+        let words = letter.wording
         letter.paragraphs.append(
             words.toPay(words.notation.text(of: due, in: dates[0].show.currency)))
         for date in dates { letter.add(date, link: nil) }

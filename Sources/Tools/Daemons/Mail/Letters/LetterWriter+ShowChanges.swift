@@ -14,7 +14,7 @@ extension LetterWriter {
 
     func showChange(_ order: Booking) throws(TooEarly) -> Letter? {
         guard isComing(order), var letter = Letter(\.newDetails, to: order) else { return nil }
-        let (words, show, known) = (letter.words, order.show, facts.knownStarts[order.id])
+        let (words, show, known) = (letter.wording, order.show, facts.knownStarts[order.id])
         if let known, known.start.time == show.start, !known.local.readsLike(show.localStart),
             let changedAt = pending(.newDetails, about: order).map(\.at).max(),
             now < changedAt + Self.zoneDelay, now + Self.urgency < show.start
@@ -62,8 +62,8 @@ extension LetterWriter {
             let times = words.notation.text(of: show.localStart, until: show.localEnd)
             paragraphs.append(words.newTimes(times))
         }
-        if former.place != KnownStart(show).details?.place {
-            paragraphs.append(([words.newPlace] + show.place).joined(separator: "\n"))
+        if former.venueDigest != KnownStart(show).details?.venueDigest {
+            paragraphs.append(([words.newPlace] + show.venueLines).joined(separator: "\n"))
         }
         if paragraphs.count > count, heading != words.newDate { heading = words.newDetails }
         return (heading, paragraphs)
@@ -77,7 +77,7 @@ extension LetterWriter {
             let (key, known) = (
                 KnownStart.key(of: order, for: address), facts.knownStarts[order.id]
             )
-            if announcesChanges(to: order), notice.isAboutShowChange || starts[key] != nil {
+            if announcesChanges(to: order), job.isAboutShowChange || starts[key] != nil {
                 // If a mistyped year has put the show into the past, its reader hasn't heard of it.
                 starts[key] = isComing(order) ? KnownStart(order.show) : known?.start
                 starts[key]?.isAnnounced = true
@@ -95,8 +95,8 @@ extension LetterWriter {
 
     /// Whether the job's letter has the `changes` since the latest letter about this order.
     private func announcesChanges(to order: Booking) -> Bool {
-        guard notice.kind == .tickets, let new = facts[notice.subject] else {
-            return notice.isAboutShowChange && order.id == notice.subject
+        guard job.kind == .tickets, let new = facts[job.subject] else {
+            return job.isAboutShowChange && order.id == job.subject
         }
         return new.formerID == order.id && new.show.id == order.show.id
     }
@@ -106,7 +106,7 @@ extension LetterWriter {
     }
 
     /// Includes the job that is being dealt with.
-    private func pending(_ kind: Notice.Kind, about order: Booking) -> [Notice] {
+    private func pending(_ kind: MailJob.Kind, about order: Booking) -> [MailJob] {
         facts.unsent.filter { $0.kind == kind && $0.subject == order.id }
     }
 }

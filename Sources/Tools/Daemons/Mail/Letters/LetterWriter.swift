@@ -18,30 +18,30 @@ struct LetterWriter {
         var pause: Milliseconds?
     }
 
-    let notice: Notice
+    let job: MailJob
     let facts: Facts
-    let told: Told
+    let sentMail: SentMailCache
     let shopURL: String
     let now: WallTime
 
     /// Nil if there is no address, or nothing to say any more.
     func letter() throws(TooEarly) -> Letter? {
-        guard let order = facts[notice.subject] else { return offer() }
-        let isPurchase = notice.kind == .tickets && order.document["exchange"] == nil
-        guard order.hasHistory || isPurchase || notice.kind == .copy || notice.isAboutShowChange
+        guard let order = facts[job.subject] else { return offer() }
+        let isPurchase = job.kind == .tickets && order.document["exchange"] == nil
+        guard order.hasHistory || isPurchase || job.kind == .copy || job.isAboutShowChange
         else {
             throw TooEarly(awaited: "the upgrade of the nodes")
         }
-        return switch notice.kind {
+        return switch job.kind {
         case .offer: nil
-        case .tickets: try isPurchase ? ifNews(tickets(order)) : exchange(order)
+        case .tickets: try isPurchase ? unlessAlreadySent(tickets(order)) : exchange(order)
         case .copy: tickets(order)
         case .newTickets: try change(order)
         case .cancellation: try cancellation(order)
         case .replacement: try replacement(order)
         case .newDate, .newDetails: try showChange(order)
-        case .payLater: try ifNews(payLaterLetter(order))
-        case .release, .lostPayLater: ifNews(release(order))
+        case .payLater: try unlessAlreadySent(payLaterLetter(order))
+        case .release, .lostPayLater: unlessAlreadySent(release(order))
         case .refund, .debt, .settlement: try refund(order)
         case .payer: refund(toPayer: order)
         }
@@ -52,11 +52,11 @@ struct LetterWriter {
             let end = facts.offerEnd,
             var letter = Letter(\.page.offered, to: Holder(wish), about: show)
         else { return nil }
-        let words = letter.words
+        let words = letter.wording
         letter.paragraphs = [words.payBy(words.notation.deadline(end)), words.ask]
         let seats = wish.seatIDs.map { words.name(ofSeat: $0, at: show) }
         letter.sections = [letter.section(about: show, seats)]
-        letter.sections[0].link = (words.pay, "\(shopURL)/#event/\(show.id)/wish/\(notice.subject)")
+        letter.sections[0].link = (words.pay, "\(shopURL)/#event/\(show.id)/wish/\(job.subject)")
         return letter
     }
 
@@ -64,7 +64,7 @@ struct LetterWriter {
         guard order.isValid, var letter = Letter(\.tickets, to: order) else { return nil }
         addWithCalendar(order, to: &letter)
         // If an address is corrected while the tickets wait, two jobs lead to the same letter.
-        if notice.kind != .copy {
+        if job.kind != .copy {
             letter.statements = [.init(topic: order.id, state: letter.recipient.text + letter.text)]
         }
         return letter
@@ -77,38 +77,38 @@ struct LetterWriter {
             return nil
         }
         guard let former = facts[order.formerID], former.holder.has(letter.recipient) else {
-            if order.isValid { letter.paragraphs = [letter.words.issued] }
+            if order.isValid { letter.paragraphs = [letter.wording.issued] }
             if order.isValid, facts[order.formerID]?.holder.isSame(as: order.holder) != false {
-                letter.paragraphs[0] += " \(letter.words.replaceEarlier)"
+                letter.paragraphs[0] += " \(letter.wording.replaceEarlier)"
             }
             try addDifference(of: order, to: &letter)
             addWithCalendar(order, to: &letter)
             return letter.paragraphs.isEmpty ? nil : letter
         }
-        letter.add(letter.words.replaced, seats: order.exchangedSeats, of: former.show)
+        letter.add(letter.wording.replaced, seats: order.exchangedSeats, of: former.show)
         if former.show.id != order.show.id {
             let start = facts.knownStarts[former.id]?.local ?? former.show.localStart
-            let date = letter.words.notation.text(of: start)
+            let date = letter.wording.notation.text(of: start)
             letter.paragraphs[0] += "\n\(former.show.title), \(date)"
         } else {
             // Mention changes to the show here. Their own job names only the former order, which
             // may have no tickets left.
-            letter.paragraphs += changes(since: former, in: letter.words).paragraphs
+            letter.paragraphs += changes(since: former, in: letter.wording).paragraphs
         }
         try addDifference(of: order, to: &letter)
         addWithCalendar(order, to: &letter)
         if former.isValid {
-            letter.paragraphs.append(letter.words.validBelow)
+            letter.paragraphs.append(letter.wording.validBelow)
             letter.add(former, link: link(to: former))
         } else if former.show.id != order.show.id {
-            leave(former, in: &letter)
+            cancelCalendarEntry(former, in: &letter)
         }
         return letter
     }
 
     /// The letter to the holder of an exchange's old order.
     private func replacement(_ order: Booking) throws(TooEarly) -> Letter? {
-        let next = facts[notice.otherOrder ?? order.nextID]
+        let next = facts[job.otherOrder ?? order.nextID]
         if let next, next.holder.has(order.holder.address) {
             // The letter with the new tickets covers this address. Wait until it is sent, because
             // its address may still change.
@@ -116,66 +116,66 @@ struct LetterWriter {
             else { return nil }
             throw TooEarly(awaited: "the new tickets")
         }
-        if hasNewReader(order) { return ifNews(tickets(order)) }
+        if hasNewReader(order) { return unlessAlreadySent(tickets(order)) }
         let isPassedOn =
             next.map { $0.holder.address != nil || !order.holder.isSame(as: $0.holder) } ?? false
         guard var letter = Letter(isPassedOn ? \.passedOn : \.changed, to: order) else {
             return nil
         }
-        let sentence = isPassedOn ? letter.words.givenAway : letter.words.replaced
+        let sentence = isPassedOn ? letter.wording.givenAway : letter.wording.replaced
         letter.add(sentence, seats: next?.exchangedSeats ?? [], of: order.show)
         return try finish(letter, about: order)
     }
 
     /// The letter about an order that has lost some seats, or has a new address.
     private func change(_ order: Booking) throws(TooEarly) -> Letter? {
-        let removal = order.removals.first { $0.at == notice.at }
-        let refunds = order.refunds(forSeatsAt: notice.at)
+        let removal = order.removals.first { $0.at == job.at }
+        let refunds = order.refunds(forSeatsAt: job.at)
         guard removal != nil || !refunds.isEmpty, !hasNewReader(order) else {
-            return ifNews(tickets(order))
+            return unlessAlreadySent(tickets(order))
         }
         // The version of commit 6a18edf also saved this job, with an amount, beside the job of an
         // exchange. Skip it if its refunds were already announced.
-        guard notice.number == 0 || refunds.isEmpty || hasNews(refunds),
+        guard job.number == 0 || refunds.isEmpty || hasUnreportedChanges(refunds),
             var letter = Letter(\.changed, to: order)
         else { return nil }
-        if let removal { letter.add(letter.words.notValid, seats: removal.seats, of: order.show) }
+        if let removal { letter.add(letter.wording.notValid, seats: removal.seats, of: order.show) }
         return try finish(letter, about: order)
     }
 
     private func cancellation(_ order: Booking) throws(TooEarly) -> Letter? {
         // A cancelled show refunds its orders, so an order without a refund has ended before it.
         let isRefunded =
-            !order.hasNoRefund(forSeatsAt: notice.at)
+            !order.hasNoRefund(forSeatsAt: job.at)
             || order.document.money("refunded") >= order.document.money("amount")
         let isByShow = order.show.isCancelled && isRefunded
         guard var letter = Letter(isByShow ? \.showCancelled : \.orderCancelled, to: order) else {
             return nil
         }
-        letter.add(letter.words.notValid, seats: order.lastSeats, of: order.show)
+        letter.add(letter.wording.notValid, seats: order.lastSeats, of: order.show)
         return try finish(letter, about: order)
     }
 
     // MARK: parts
 
-    func ifNews(_ letter: Letter?) -> Letter? {
-        letter?.statements.first.map { told.isNews($0, in: notice) } == true ? letter : nil
+    func unlessAlreadySent(_ letter: Letter?) -> Letter? {
+        letter?.statements.first.map { sentMail.hasChanged($0, in: job) } == true ? letter : nil
     }
 
     /// Whether the order now has an address that never had the cancelled seats, and that gets no
     /// money for them. Such a reader gets only the tickets, and no news of the cancellation.
     private func hasNewReader(_ order: Booking) -> Bool {
         guard order.isValid else { return false }
-        let refunds = order.refunds(forSeatsAt: notice.at)
+        let refunds = order.refunds(forSeatsAt: job.at)
         guard refunds.isEmpty else {
             return refunds.allSatisfy { $0.formerHolder?.has(order.holder.address) == false }
         }
         // An earlier late letter may have brought the new address its tickets.
-        guard facts.knownStarts[order.id] == nil || ifNews(tickets(order)) == nil else {
+        guard facts.knownStarts[order.id] == nil || unlessAlreadySent(tickets(order)) == nil else {
             return false
         }
         return facts.unsent.contains { later in
-            later.kind == .newTickets && later.subject == order.id && later.at > notice.at
+            later.kind == .newTickets && later.subject == order.id && later.at > job.at
                 && !order.removals.contains { $0.at == later.at }
         }
     }
@@ -185,15 +185,15 @@ struct LetterWriter {
     /// Ends a letter about lost seats with their money and the remaining tickets.
     private func finish(_ letter: Letter, about order: Booking) throws(TooEarly) -> Letter {
         var letter = letter
-        if notice.kind != .replacement, order.hasNoRefund(forSeatsAt: notice.at) {
-            letter.paragraphs.append(letter.words.money.nothing)
+        if job.kind != .replacement, order.hasNoRefund(forSeatsAt: job.at) {
+            letter.paragraphs.append(letter.wording.money.nothing)
         }
-        try add(order.refunds(forSeatsAt: notice.at), of: order, to: &letter)
+        try add(order.refunds(forSeatsAt: job.at), of: order, to: &letter)
         addWithCalendar(order, to: &letter)
         if order.isValid {
-            letter.paragraphs.append(letter.words.validBelow)
+            letter.paragraphs.append(letter.wording.validBelow)
         } else {
-            leave(order, in: &letter)
+            cancelCalendarEntry(order, in: &letter)
         }
         return letter
     }
@@ -206,9 +206,9 @@ struct LetterWriter {
 
     /// Cancels the show's calendar entry, unless the address has other tickets for the show. An
     /// address has one entry for a show, however many orders it has.
-    private func leave(_ order: Booking, in letter: inout Letter) {
+    private func cancelCalendarEntry(_ order: Booking, in letter: inout Letter) {
         if facts.withOtherTickets.contains(order.id) {
-            letter.paragraphs.append(letter.words.othersStay)
+            letter.paragraphs.append(letter.wording.othersStay)
         } else {
             letter.calendar.append(CalendarEntry(show: order.show, isCancelled: true))
         }

@@ -30,7 +30,7 @@ struct Show {
     let currency: Currency
     let isCancelled: Bool
     /// The venue's name, and the lines of its address.
-    let place: [String]
+    let venueLines: [String]
     let typeNames: [String: String]
     let seller: Seller
     private let venue: Venue
@@ -44,7 +44,7 @@ struct Show {
         (zone, self.localStart) = (event["time_zone"]?.text, localStart)
         currency = event.currency
         isCancelled = event.eventStatus == .cancelled
-        place = [venue.name] + event.lines("venue_address")
+        venueLines = [venue.name] + event.lines("venue_address")
         typeNames = event.names(in: "ticket_types")
     }
 
@@ -89,7 +89,7 @@ struct Seller {
     let language, priceNote: String?
     let languages: Languages
 
-    init(_ shop: JSONValue, _ sender: Correspondent, _ venue: Show.Venue, _ languages: Languages) {
+    init(_ shop: JSONValue, _ sender: MailSender, _ venue: Show.Venue, _ languages: Languages) {
         self.languages = languages
         name = shop.line("name") ?? sender.name ?? venue.name
         let lines = shop.lines("contact")

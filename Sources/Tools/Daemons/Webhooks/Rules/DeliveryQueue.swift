@@ -54,7 +54,7 @@ struct DeliveryQueue {
     init(atOnce: Int) { self.atOnce = atOnce }
 
     var isEmpty: Bool { numbers.isEmpty }
-    var hasAttemptsUnderWay: Bool { !inFlight.isEmpty }
+    var hasAttemptsInFlight: Bool { !inFlight.isEmpty }
     var oldest: ChangePage.Change? { entries[numbers.lowerBound]?.change }
 
     var wantsChanges: Bool {

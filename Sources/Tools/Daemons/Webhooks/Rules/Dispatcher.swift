@@ -71,7 +71,7 @@ struct Dispatcher {
     }
 
     var isSending: Bool { election?.isSending ?? true }
-    var isFinished: Bool { ending != nil && !queue.hasAttemptsUnderWay }
+    var isFinished: Bool { ending != nil && !queue.hasAttemptsInFlight }
     var isFailing: Bool { failing != nil }
     var isQueueEmpty: Bool { queue.isEmpty }
     /// For `/health`.

@@ -23,7 +23,7 @@ struct Election {
     private static let reportLifetime = Milliseconds.seconds(20)
     /// How long each rank waits before it takes over. That is longer than a report takes to reach
     /// all nodes, because a node that has just started has an empty board.
-    private static let turn = Milliseconds.seconds(8)
+    private static let takeoverDelay = Milliseconds.seconds(8)
     /// With this limit, a takeover takes less than a minute.
     private static let rankMax = 2
 
@@ -64,7 +64,7 @@ struct Election {
         }
         let since = vacantSince ?? now
         let turns = Int64(1 + min(rank, Self.rankMax))
-        isSending = now >= since + Milliseconds(Self.turn.rawValue * turns)
+        isSending = now >= since + Milliseconds(Self.takeoverDelay.rawValue * turns)
         vacantSince = isSending ? nil : since
     }
 }

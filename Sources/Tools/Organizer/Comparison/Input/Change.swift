@@ -109,7 +109,7 @@ struct Change {
     }
 
     /// Nil if the change has a type that this version doesn't know.
-    init?(_ change: JSONValue) throws(CommandFailure) {
+    init?(_ change: JSONValue) throws(CommandError) {
         let (order, event) = (change.value("order"), change["event"])
         let isOurs = order?["order_id"] != nil || event?["event_id"] != nil
         // A shop's own records may have no types.
@@ -118,7 +118,7 @@ struct Change {
         let name = change["type"]?.text
         guard let type = name.map(ChangeType.init) ?? (isOurs ? implied : nil) else {
             guard ChangeType.mayBeNew(name ?? ""), isOurs || change["cursor"] != nil else {
-                throw CommandFailure("this is neither a change, nor a webhook's body, nor a page")
+                throw CommandError("this is neither a change, nor a webhook's body, nor a page")
             }
             return nil
         }
@@ -136,8 +136,8 @@ struct Change {
                 wish: $0["wish_id"]?.text ?? "", hold: $0["hold_id"]?.text ?? "",
                 expiresAt: $0["expires_at"]?.text ?? "")
         }
-        func needed(_ text: String?, _ name: String) throws(CommandFailure) -> String {
-            guard let text else { throw CommandFailure("this \(type.rawValue) has no \(name)") }
+        func needed(_ text: String?, _ name: String) throws(CommandError) -> String {
+            guard let text else { throw CommandError("this \(type.rawValue) has no \(name)") }
             return text
         }
         switch type {
@@ -204,12 +204,11 @@ struct Refund {
 
     var toWhom: String { creditor.map { " to \($0.text)" } ?? "" }
 
-    fileprivate init(in change: JSONValue, of order: String, _ stamp: Stamp) throws(CommandFailure)
-    {
+    fileprivate init(in change: JSONValue, of order: String, _ stamp: Stamp) throws(CommandError) {
         guard let refund = change["refund"], let id = refund["refund_id"]?.text,
             let status = refund.decode("status", as: Status.self),
             let amount = refund.money("amount")
-        else { throw CommandFailure("a refund lacks its id, status or amount") }
+        else { throw CommandError("a refund lacks its id, status or amount") }
         (self.id, self.status, self.amount, self.stamp) = (id, status, amount, stamp)
         payment = refund["payment_id"]?.text ?? ""
         beneficiary = change["refunded_order_id"]?.text ?? order
@@ -240,16 +239,16 @@ struct ChangeFile {
             isBlank = false
             do {
                 guard let document = try? JSONValue(parsing: Array(text)) else {
-                    throw CommandFailure("this is not JSON")
+                    throw CommandError("this is not JSON")
                 }
                 try read(document)
             } catch {
-                throw CommandFailure("\(path), line \(line): \(error)")
+                throw CommandError("\(path), line \(line): \(error)")
             }
         }
     }
 
-    private mutating func read(_ document: JSONValue) throws(CommandFailure) {
+    private mutating func read(_ document: JSONValue) throws(CommandError) {
         if case .array(let elements) = document["data"] ?? document {
             for element in elements { try read(element) }
         } else if let body = document.text.flatMap({ try? JSONValue(parsing: Array($0.utf8)) }) {

@@ -58,18 +58,18 @@ struct ChargeFile {
         }
     }
 
-    private mutating func read(_ report: JSONValue, _ path: String) throws(CommandFailure) {
+    private mutating func read(_ report: JSONValue, _ path: String) throws(CommandError) {
         guard case .array? = report["data"] else {
-            throw CommandFailure("\(path) has no list of charges, `data`")
+            throw CommandError("\(path) has no list of charges, `data`")
         }
         guard report["has_more"] != .boolean(true) else {
-            throw CommandFailure("\(path) has only the first page of the charges")
+            throw CommandError("\(path) has only the first page of the charges")
         }
-        charges = try report.list("data").map { charge throws(CommandFailure) in
+        charges = try report.list("data").map { charge throws(CommandError) in
             let names = ["attempt_id", "payment_id"].compactMap { charge[$0]?.text }
             let refunded = charge["amount_refunded"] == nil ? 0 : charge.money("amount_refunded")
             guard let amount = charge.money("amount"), let refunded, !names.isEmpty else {
-                throw CommandFailure("\(path) has a charge without an amount or an id")
+                throw CommandError("\(path) has a charge without an amount or an id")
             }
             return Charge(
                 id: names.last ?? "", names: names, amount: amount,
@@ -79,14 +79,14 @@ struct ChargeFile {
         }
     }
 
-    private mutating func read(_ table: DelimitedText, _ path: String) throws(CommandFailure) {
+    private mutating func read(_ table: DelimitedText, _ path: String) throws(CommandError) {
         var table = table
         let head = (table.next()?.cells ?? []).map { $0.lowercased().replacing(" ", with: "_") }
         let columns = Set(Self.ownColumns).isSubset(of: head) ? nil : try ChargeColumns(head, path)
         var rows: [OwnRow] = []
         while let record = table.next() {
-            do throws(CommandFailure) {
-                guard !record.isOpen else { throw CommandFailure("unclosed quote") }
+            do throws(CommandError) {
+                guard !record.hasUnclosedQuote else { throw CommandError("unclosed quote") }
                 guard record.cells.contains(where: { !$0.isEmpty }) else { continue }
                 guard let columns else {
                     rows.append(try OwnRow(record.cells, head))
@@ -99,7 +99,7 @@ struct ChargeFile {
                     charges.append(charge)
                 }
             } catch {
-                throw CommandFailure("\(path), line \(record.line): \(error)")
+                throw CommandError("\(path), line \(record.line): \(error)")
             }
         }
         try addOwnCharges(rows, path)
@@ -115,23 +115,23 @@ struct ChargeFile {
         let currency: Currency
         let amount: Int64
 
-        init(_ cells: [String], _ head: [String]) throws(CommandFailure) {
+        init(_ cells: [String], _ head: [String]) throws(CommandError) {
             let row = Dictionary(zip(head, cells)) { first, _ in first }
             (reference, refundOf) = (row["reference"] ?? "", row["refund_of"] ?? "")
             currency = Currency(row["currency"] ?? "")
             amount = try currency.minorUnits(inTable: row["amount"] ?? "")
             guard !reference.isEmpty, currency.code.count == 3, cells.count <= head.count else {
-                throw CommandFailure("this line lacks its reference or currency, or has more cells")
+                throw CommandError("this line lacks its reference or currency, or has more cells")
             }
         }
     }
 
-    private mutating func addOwnCharges(_ rows: [OwnRow], _ path: String) throws(CommandFailure) {
+    private mutating func addOwnCharges(_ rows: [OwnRow], _ path: String) throws(CommandError) {
         var refunds = Dictionary(grouping: rows.filter { !$0.refundOf.isEmpty }, by: \.refundOf)
         var seen: Set<String> = []
         for row in rows where row.refundOf.isEmpty {
             guard seen.insert(row.reference).inserted else {
-                throw CommandFailure("\(path) has the charge \(row.reference) twice")
+                throw CommandError("\(path) has the charge \(row.reference) twice")
             }
             let own = refunds.removeValue(forKey: row.reference) ?? []
             charges.append(
@@ -141,7 +141,7 @@ struct ChargeFile {
                     refunds: own.map { ($0.reference, $0.amount) }))
         }
         if let charge = refunds.keys.min() {
-            throw CommandFailure("\(path) has a refund of \(charge), but not that charge")
+            throw CommandError("\(path) has a refund of \(charge), but not that charge")
         }
     }
 }
@@ -162,19 +162,19 @@ private struct ChargeColumns {
         "failed", "canceled", "cancelled", "blocked", "created", "authorized", "uncaptured",
     ]
 
-    init(_ names: [String], _ path: String) throws(CommandFailure) {
+    init(_ names: [String], _ path: String) throws(CommandError) {
         columnIndexes = Dictionary(zip(names, names.indices)) { first, _ in first }
         let isRazorpays = columnIndexes[Self.orderIDColumn] != nil
         // Razorpay's report has no refund column. Its status shows what was refunded.
         let refunds = isRazorpays ? [] : [Self.refundColumns]
         for names in [Self.idColumns, ["amount"], ["currency"]] + refunds
         where !names.contains(where: { columnIndexes[$0] != nil }) {
-            throw CommandFailure(
+            throw CommandError(
                 "\(path) has no column \(names[0]); export all columns. Your own provider's list "
                     + "needs the columns reference, amount, currency and refund_of")
         }
         guard identifiesForeignCharges || isRazorpays else {
-            throw CommandFailure(
+            throw CommandError(
                 "\(path) has no column \(Self.ownIDColumn); export all columns and the metadata. "
                     + "If you already did, none of the charges came from Holdfast")
         }
@@ -185,7 +185,7 @@ private struct ChargeColumns {
     private static let ownIDKey = ownIDColumn.replacing(" ", with: "_")
 
     /// Nil if no money was taken.
-    func charge(_ cells: [String]) throws(CommandFailure) -> Charge? {
+    func charge(_ cells: [String]) throws(CommandError) -> Charge? {
         func cell(_ names: [String]) -> String {
             let index = names.lazy.compactMap { columnIndexes[$0] }.first
             return index.flatMap { cells.indices.contains($0) ? cells[$0] : nil } ?? ""
@@ -195,7 +195,7 @@ private struct ChargeColumns {
         // Stripe lists an attempt that has charged nothing without an id.
         guard !id.isEmpty || !["", "paid", "succeeded", "captured", "refunded"].contains(status)
         else {
-            throw CommandFailure("this charge has no id")
+            throw CommandError("this charge has no id")
         }
         guard !id.isEmpty, !["false", "0"].contains(cell(["captured"]).lowercased()),
             !Self.unpaid.contains(status)

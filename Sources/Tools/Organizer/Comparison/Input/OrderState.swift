@@ -83,12 +83,12 @@ struct OrderState {
 
     func money(_ amount: Int64) -> String { "\(currency.text(amount)) \(currency.code)" }
 
-    init(_ order: JSONValue) throws(CommandFailure) {
+    init(_ order: JSONValue) throws(CommandError) {
         guard let id = order["order_id"]?.text, let event = order["event_id"]?.text,
             let status = order.orderStatus,
             let amount = order.money("amount"), order["user_id"]?.text != nil,
             case .array? = order["seat_ids"]
-        else { throw CommandFailure("an order lacks its ids, status, seats or amount") }
+        else { throw CommandError("an order lacks its ids, status, seats or amount") }
         (self.id, self.event, self.status, self.amount) = (id, event, status, amount)
         hold = order["hold_id"]?.text ?? ""
         listedSeats = order.seatIDs
@@ -203,7 +203,7 @@ struct EventState {
     let holdSecondsMax: Int64?
     let settings: [JSONValue.Member]
     /// The venue's address and time zone, under the names that `PATCH /venues/{id}` takes.
-    let place: [JSONValue.Member]
+    let venueFields: [JSONValue.Member]
 
     init(_ event: JSONValue) {
         func text(_ key: String) -> String { event[key]?.text ?? "" }
@@ -211,7 +211,7 @@ struct EventState {
         (venue, currency) = (text("venue_id"), text("currency"))
         status = APIEventStatus(text("status"))
         cancelAt = event["cancel_at"]?.text
-        place = JSONValue.members([
+        venueFields = JSONValue.members([
             "address": event["venue_address"], "time_zone": event["time_zone"],
         ])
         ticketTypes = event.list("ticket_types").compactMap { $0["id"]?.text }

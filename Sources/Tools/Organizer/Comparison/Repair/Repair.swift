@@ -23,7 +23,7 @@ struct RepairLock {
     init(_ client: OrganizerClient) throws {
         let groups = client.groupsThatKnowKey
         var all: [JSONValue] = []
-        do throws(CommandFailure) {
+        do throws(CommandError) {
             for group in groups.numbers {
                 all += try client.list("/keys", groups.count > 1 ? [("group", "\(group)")] : [])
             }
@@ -42,7 +42,7 @@ struct RepairLock {
 
     func end(_ client: OrganizerClient) throws {
         for key in keys {
-            do throws(CommandFailure) {
+            do throws(CommandError) {
                 _ = try client.sendWrite(.delete, path("/keys", key))
             } catch {
                 // The repair key was used to revoke itself. If an earlier attempt succeeded but its
@@ -146,7 +146,7 @@ struct Repair {
         case .everything: return true
         case .lostOrders:
             if case .honour? = line.step { return true }
-            if input.lock.isHeld, line.step?.isFact == true { return true }
+            if input.lock.isHeld, line.step?.recordsExternalFact == true { return true }
             let id = line.order?.id
             return id.map { comparison.origin(of: $0) != $0 } ?? false
         }
@@ -177,7 +177,7 @@ struct Repair {
             ]
             do {
                 try Step.changeEvent(id, fields).take(with: client, secretFile: nil)
-            } catch let failure as CommandFailure where failure.isRefusal {
+            } catch let failure as CommandError where failure.isRefusal {
                 continue
             }
             taken = taken.filter { !$0.hasPrefix("\(id) ") }
@@ -190,13 +190,13 @@ struct Repair {
         for booking in comparison.bookings {
             do {
                 try keeper?.keep(booking, books)
-            } catch let failure as CommandFailure {
+            } catch let failure as CommandError {
                 let notes: [ProblemCode?: String] = [
                     .eventArchived: "unclear: the event is archived",
                     .seatsUnavailable: SeatKeeper.contestedNote,
                 ]
                 guard let note = notes[failure.problem] else {
-                    throw CommandFailure(
+                    throw CommandError(
                         "\(failure)\n  This happened at \(booking.order.id). Run the command "
                             + "again. Until it succeeds, you can't know who gets seats. Seats that "
                             + "it has set aside stay that way")
@@ -278,7 +278,7 @@ struct Repair {
         do {
             try act()
             return true
-        } catch let failure as CommandFailure where failure.isRefusal {
+        } catch let failure as CommandError where failure.isRefusal {
             refusals[line.key] = failure.reason
             return false
         }

@@ -108,7 +108,7 @@ struct SeatKeeper {
         let block = Step.block(event, seats, .allotted(name))
         do {
             try block.take(with: client, secretFile: nil)
-        } catch let failure as CommandFailure where failure.problem == .seatsUnavailable {
+        } catch let failure as CommandError where failure.problem == .seatsUnavailable {
             // The seats may be held for a wish (a buyer on the waiting list), because a restore
             // keeps such offers. If a lost order has the seats, the offer was paid for or had
             // ended, so it is released. That is only done in a paused sale, because in an open sale
@@ -220,7 +220,7 @@ struct SeatKeeper {
         let home = try self.home(of: booking.order)
         do {
             return try hold(booking, from: home, seconds: seconds)
-        } catch let failure as CommandFailure
+        } catch let failure as CommandError
             where home.name != allotment
             && [.notOnSale, .admissionRequired].contains(failure.problem)
         {

@@ -143,11 +143,11 @@ enum Step {
         case .recordPayment(let order, _, let seller):
             try send(.post, path("/payments", order.payment?.id ?? ""), as: seller)
         case .release(let order): try OrderRepairs.release(order, client)
-        case .honour: throw CommandFailure("only `SeatKeeper` sells lost orders")
+        case .honour: throw CommandError("only `SeatKeeper` sells lost orders")
         case .confirmRefund(let id, _): try send(.post, path("/payments", id, "/refunded"))
         case .recordDispute(let order, let payment, let dispute):
             guard let secretFile else {
-                throw CommandFailure.refused("pass the nodes' webhook secret with --secret-file")
+                throw CommandError.refused("pass the nodes' webhook secret with --secret-file")
             }
             try OrderRepairs.report(dispute, of: payment, of: order, secretFile: secretFile, client)
         case .changeEvent(let id, _): try send(.patch, path("/events", id))
@@ -171,7 +171,7 @@ enum Step {
 
     /// Whether the step only records what buyers or their banks have done. No restore can undo
     /// that, so the step is right even if the restore was meant to undo a mistake.
-    var isFact: Bool {
+    var recordsExternalFact: Bool {
         switch self {
         case .recordPayment, .confirmRefund, .recordDispute: true
         case .withdrawWish(_, _, let wasTaken): wasTaken
@@ -224,16 +224,16 @@ extension Seller {
     }
 }
 
-extension CommandFailure {
+extension CommandError {
     /// A step that can't be taken now, although the cluster answers.
-    static func refused(_ reason: String) -> CommandFailure {
-        var failure = CommandFailure(reason)
+    static func refused(_ reason: String) -> CommandError {
+        var failure = CommandError(reason)
         failure.problemCode = "refused"
         return failure
     }
 
     /// Whether the cluster has refused just this step, so that the repair can go on with others.
-    var isRefusal: Bool { problemCode != nil && problem != .unauthenticated && !isOfNode }
+    var isRefusal: Bool { problemCode != nil && problem != .unauthenticated && !isNodeUnavailable }
 }
 
 extension JSONValue {

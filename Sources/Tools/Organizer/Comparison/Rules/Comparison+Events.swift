@@ -10,7 +10,7 @@ extension Comparison {
         where books.events[id] == nil && books.replacements[id] == nil {
             reportLostEvent(id, input.shop.events[id]?.state)
         }
-        refundOrdersOfClosedSales()
+        adviseRefundsForClosedSales()
         let events = books.events.values.sorted { $0.id < $1.id }
         for event in events where event.status != .cancelled {
             let (record, log) = (shopsRecord(of: event.id), books.logs[event.id] ?? [])
@@ -73,7 +73,7 @@ extension Comparison {
 
     /// Advises a refund for lost orders of sales that have ended or were cancelled. A hold can be
     /// paid after its sale has ended, so such orders exist, but nobody can hold their seats again.
-    private mutating func refundOrdersOfClosedSales() {
+    private mutating func adviseRefundsForClosedSales() {
         let closed = books.events.filter { [.ended, .cancelled].contains($0.value.status) }
         bookings.removeAll { closed[$0.order.event] != nil }
         for (index, line) in lines.enumerated() {
@@ -133,7 +133,7 @@ extension Comparison {
         for (venue, events) in byVenue.sorted(by: { $0.key < $1.key }) {
             let records = events.compactMap { lostRecord(of: $0.id) }
             guard let last = records.max(by: { $0.stamp < $1.stamp }) else { continue }
-            let fields = last.state.place.differing(from: events[0].place)
+            let fields = last.state.venueFields.differing(from: events[0].venueFields)
             let isChanged = records.contains { record in
                 record.venueChange.map { feed.hasLost($0, of: record.state.id) } ?? false
             }

@@ -49,7 +49,8 @@ extension Comparison {
     /// Whether the order must be sold again.
     private func isLost(_ history: OrderHistory) -> Bool {
         let (order, last) = (history.booking.order, history.last.order)
-        guard history.current == nil || outgrown.contains(history.id), !order.listedSeats.isEmpty
+        guard history.current == nil || ordersToResell.contains(history.id),
+            !order.listedSeats.isEmpty
         else { return false }
         guard order.isBooked else {
             // This is a pay-later order. It may have ended in the cluster. Before feature level 12

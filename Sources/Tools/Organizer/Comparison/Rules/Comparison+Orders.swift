@@ -173,7 +173,7 @@ extension Comparison {
             !hasGrown(history, order.id),
             seats.isSubset(of: order.seats), order.isPayLater || seats.count == order.seats.count
         else {
-            outgrown.insert(history.id)
+            ordersToResell.insert(history.id)
             return release(order)
         }
         let change = order.isPayLater ? Self.change(from: order, to: agreed) : []

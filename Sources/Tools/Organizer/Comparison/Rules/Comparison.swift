@@ -76,7 +76,7 @@ struct Comparison {
     /// that it had when they were made.
     var dueExchanges: Set<String> = []
     /// The cluster's unpaid orders that must be released, and then sold again.
-    var outgrown: Set<String> = []
+    var ordersToResell: Set<String> = []
 
     init(_ input: Input, _ books: ClusterBooks, _ feed: ClusterFeed) throws {
         (self.input, self.books, self.feed) = (input, books, feed)

@@ -34,18 +34,18 @@ struct Registry {
         /// The index of the request that was accepted, from the first answer that shows a hold.
         var acceptedBody: UInt8 = 0
         /// The operation whose answer says that it created the hold.
-        var maker: Int?
+        var creator: Int?
         /// Whether that answer showed the deadline.
-        var isMakerTimed = false
+        var didCreatorShowDeadline = false
         /// The distinct deadlines in answers, each with an operation that saw it.
         var deadlines: [(time: WallTime, operation: Int)] = []
         /// Whether any request asks to extend the hold.
-        var isAmendedInTime = false
+        var hasExtensionRequest = false
         var order: (id: String, operation: Int)?
         var purchaseKeys: [String] = []
         var amendments: [AmendmentName] = []
         /// The reason, if any, why this key's history exceeds the checker's limits.
-        var excess: String?
+        var exceededLimit: String?
     }
 
     private(set) var seats: [SeatName] = []
@@ -107,11 +107,11 @@ struct Registry {
             keyOfHold[answer.view.hold] = key
         }
         if answer.isReplayed == false {
-            if let maker = keys[key].maker {
+            if let maker = keys[key].creator {
                 contradict([maker, operation], "one key was accepted twice")
             }
-            keys[key].maker = operation
-            keys[key].isMakerTimed = answer.view.expiresAt != nil
+            keys[key].creator = operation
+            keys[key].didCreatorShowDeadline = answer.view.expiresAt != nil
         }
     }
 
@@ -129,7 +129,7 @@ struct Registry {
         if let body = keys[key].requests.firstIndex(of: request) { return UInt8(body) }
         let count = keys[key].requests.count
         if request.seats.count > Body.seatsMax || count == Int(UInt8.max) {
-            keys[key].excess =
+            keys[key].exceededLimit =
                 "key \(request.key) asks for more than \(Body.seatsMax) seats, or in more than "
                 + "\(UInt8.max) ways"
         }
@@ -185,7 +185,7 @@ struct Registry {
 
     private mutating func enter(_ amendment: AmendmentName) {
         guard let key = keyOfHold[amendment.request.hold] else { return }
-        if amendment.request.extend != nil { keys[key].isAmendedInTime = true }
+        if amendment.request.extend != nil { keys[key].hasExtensionRequest = true }
         if !keys[key].amendments.contains(amendment) { keys[key].amendments.append(amendment) }
     }
 
@@ -221,7 +221,7 @@ struct Registry {
         if keys[key].purchaseKeys.count > HoldState.Payments.countMax
             || keys[key].amendments.count > UInt64.bitWidth
         {
-            keys[key].excess =
+            keys[key].exceededLimit =
                 "the hold of key \(keys[key].name.key) is committed with more than "
                 + "\(HoldState.Payments.countMax) keys, or amended more than "
                 + "\(UInt64.bitWidth) times"
@@ -230,7 +230,7 @@ struct Registry {
 
     /// Checks that answers show one deadline for the hold, or two if it may have been extended.
     private mutating func checkDeadlines(of key: Key) {
-        let allowed = key.isAmendedInTime ? 2 : 1
+        let allowed = key.hasExtensionRequest ? 2 : 1
         guard key.deadlines.count > allowed else { return }
         contradict(
             key.deadlines.prefix(allowed + 1).map(\.operation),
@@ -256,7 +256,7 @@ extension Registry.Key {
         let times = deadlines.map(\.time).sorted()
         switch times.count {
         case 0: return (nil, nil)
-        case 1: return isAmendedInTime && !isMakerTimed ? (nil, nil) : (times[0], nil)
+        case 1: return hasExtensionRequest && !didCreatorShowDeadline ? (nil, nil) : (times[0], nil)
         default: return (times[0], times[1])
         }
     }

@@ -79,7 +79,7 @@ extension SearchInput {
             input.steps[index].forgetAnswer()
         }
         input.steps.removeAll { $0.isIdle }
-        input.noteWhatAnswersShow()
+        input.collectHoldFacts()
         return input
     }
 
@@ -91,7 +91,7 @@ extension SearchInput {
             input.steps[index].forgetAnswer()
         }
         input.steps.removeAll { $0.isIdle }
-        input.noteWhatAnswersShow()
+        input.collectHoldFacts()
         return input
     }
 

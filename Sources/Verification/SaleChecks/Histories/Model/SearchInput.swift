@@ -90,7 +90,7 @@ extension HoldFacts {
 extension SearchInput {
     /// Collects the facts that `HoldFacts.mayEnd` needs. Call it again after dropping answers, or a
     /// verdict would blame the end of a hold instead of the answer that is wrong.
-    mutating func noteWhatAnswersShow() {
+    mutating func collectHoldFacts() {
         for hold in holds.indices { (holds[hold].begunPayments, holds[hold].droppedSeats) = (0, 0) }
         for step in steps {
             guard let hold = step.hold.map(Int.init), let claim = step.claim else { continue }

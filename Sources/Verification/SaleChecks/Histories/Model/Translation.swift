@@ -30,7 +30,7 @@ struct Translation {
         input.steps.sort { ($0.call, $0.operation) < ($1.call, $1.operation) }
         input.seats = registry.seats.indices.map { Int32($0) }
         input.holds = registry.keys.indices.map(facts)
-        input.noteWhatAnswersShow()
+        input.collectHoldFacts()
         checkPurchaseKeys()
     }
 
@@ -142,7 +142,7 @@ struct Translation {
             let body = registry.keys[key].requests.firstIndex(of: request).map({ UInt8($0) })
         else { return }
         step.hold = Int32(key)
-        let maker = registry.keys[key].maker
+        let maker = registry.keys[key].creator
         switch outcome {
         case .unknown:
             if maker == nil { step.effect = .accept(body: body) }
@@ -298,7 +298,7 @@ struct Translation {
     private func unrequested(among seats: [String], _ hold: Int) -> String? {
         let key = registry.keys[hold]
         // The key may have been accepted with a request that isn't checked.
-        guard key.excess == nil else { return nil }
+        guard key.exceededLimit == nil else { return nil }
         let requested = key.requests[Int(key.acceptedBody)].seats
         return seats.first { !requested.contains($0) }
     }

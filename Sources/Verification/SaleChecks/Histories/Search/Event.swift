@@ -9,7 +9,7 @@ enum Event: Hashable {
     /// The log's clock passes a hold's deadline.
     case lapse(Int32)
     /// A lapsed hold's expiry is recorded, which changes only seat maps.
-    case write(Int32)
+    case recordExpiry(Int32)
     /// The provider reports on a payment.
     case provider(ProviderReport, payment: UInt8, Int32)
 }

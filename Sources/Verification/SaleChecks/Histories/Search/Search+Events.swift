@@ -26,7 +26,7 @@ extension Search {
         case .held:
             return effects(of: hold) + [.lapse(hold)] + providerReports(on: hold, state)
         case .lapsed:
-            return effects(of: hold) + [.write(hold)] + providerReports(on: hold, state)
+            return effects(of: hold) + [.recordExpiry(hold)] + providerReports(on: hold, state)
         case .paying, .booked, .released, .expired:
             return effects(of: hold) + providerReports(on: hold, state)
         }

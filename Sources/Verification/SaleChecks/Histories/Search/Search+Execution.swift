@@ -64,7 +64,7 @@ extension Search {
         switch event {
         case .answer(let step), .effect(let step): input.steps[Int(step)].call
         case .lapse(let hold): input.holds[Int(hold)].lapseTime(of: before)
-        case .write: .min
+        case .recordExpiry: .min
         case .provider(_, _, let hold): lookahead.firstPayment[Int(hold)]
         }
     }

@@ -72,7 +72,7 @@ extension Search {
             var next = state
             next.status = isSeen ? .lapsed : .expired
             return .changes(next)
-        case .write:
+        case .recordExpiry:
             guard state.status == .lapsed else { return .impossible }
             var next = state
             next.status = .expired
@@ -130,7 +130,7 @@ extension Search {
     func hold(of event: Event) -> Int32? {
         switch event {
         case .answer(let step), .effect(let step): input.steps[Int(step)].hold
-        case .lapse(let hold), .write(let hold), .provider(_, _, let hold): hold
+        case .lapse(let hold), .recordExpiry(let hold), .provider(_, _, let hold): hold
         }
     }
 }

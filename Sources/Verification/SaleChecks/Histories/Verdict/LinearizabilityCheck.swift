@@ -23,7 +23,7 @@ package enum LinearizabilityCheck {
             counts.components = components.count
             for component in components {
                 let excesses = component.holds.compactMap {
-                    translation.registry.keys[Int($0.key)].excess
+                    translation.registry.keys[Int($0.key)].exceededLimit
                 }
                 guard excesses.isEmpty else {
                     undecidedReasons += excesses
