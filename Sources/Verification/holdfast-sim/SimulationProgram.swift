@@ -17,7 +17,7 @@ enum SimulationProgram {
           run     run seeds; report broken promises and how to replay them
           shrink  reduce a failing seed's plan to a minimum
           plan    print a seed's faults, one per line, in the format of --plan
-          mutants run seeds with each planted bug until it is caught, and print a table
+          mutants search for a seed that catches each planted bug, and print a table
           speed   measure how much virtual time passes per second
           check   check whether a recorded history is linearizable
           help    print this help; for a command, use `holdfast-sim COMMAND --help`
