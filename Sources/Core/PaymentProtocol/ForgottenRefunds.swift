@@ -46,10 +46,12 @@ extension RefundTerms {
     ///   have an empty id. They don't count, because they may be a gift.
     package func step(after found: [ProviderRefund]) -> RefundStep {
         let sameID = found.filter { $0.id == id }
-        // The cluster was never restored, so the refund's id is enough to recognize it.
+        // Without `settled`, the cluster was never restored, so the refund's id is enough to
+        // recognize it.
         guard let settled else {
             return sameID.first.map { .answer($0) } ?? .make(amount: amount, part: 0)
         }
+        // The refunds that Holdfast has requested, and that are paid or pending.
         let made = found.filter { !$0.id.isEmpty && $0.status != .failed }
         // Only these settled refunds account for money that the provider has paid. The others were
         // paid out by a person in another way.
@@ -64,13 +66,15 @@ extension RefundTerms {
         let unexplained = paid.filter { refund in !settled.contains { $0.matches(refund) } }
         // If nothing is missing, this existing refund is reported in place of a new one.
         let substitute = unexplained.first { $0.id == id } ?? unexplained.first ?? paid.first
-        // Otherwise, wait for a pending refund, or report that this refund has failed.
+        // If money is missing, report a pending refund, so that the node waits for it, or else this
+        // refund's failure. If there is neither, make a new refund.
         let answer =
             (missing <= 0 ? substitute : nil) ?? made.first { $0.status == .pending }
             ?? sameID.first { $0.status == .failed }
         guard var answer else {
             return .make(amount: Int64(min(missing, Int128(amount))), part: sameID.count)
         }
+        // The node expects the id and the amount that it asked for.
         (answer.id, answer.amount) = (id, amount)
         return .answer(answer)
     }
@@ -96,6 +100,7 @@ extension RefundTerms {
     /// - Returns: nil if nothing is left to refund.
     package func remainder(afterTotal total: Int64) -> RefundTerms? {
         let known = settled ?? []
+        // The part of `total` that no settled refund accounts for.
         let forgotten = known.reduce(max(0, total)) { max(0, $0 - $1.amount) }
         guard forgotten > 0 || known.contains(where: \.wasCoveredByEarlierRefund) else {
             return self

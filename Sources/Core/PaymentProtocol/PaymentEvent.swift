@@ -85,6 +85,7 @@ package enum PaymentEvent: Hashable, Sendable {
     }
 
     private init?(data reader: inout JSONReader) throws(JSONError) {
+        // Look ahead with a copy of the reader, because `object` may come after other members.
         var ahead = reader
         try ahead.beginObject()
         guard try ahead.skip(toMember: "object") else { return nil }

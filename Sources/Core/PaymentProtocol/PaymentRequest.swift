@@ -276,7 +276,9 @@ extension PaymentRequest {
     package init?(_ head: RequestHead, _ body: [UInt8]) throws(ProviderProblem) {
         let path = PathSegments(head.path)
         guard path.segment(0, is: "v1"), path.count == 2 || path.count == 4 else { return nil }
-        switch (path.segment(1, is: "payments"), path.count) {
+        let isUnderPayments = path.segment(1, is: "payments")
+        switch (isUnderPayments, path.count) {
+        // POST /v1/payments
         case (true, 2) where head.method == .post:
             let body = try BodyFields(body)
             var terms = PaymentTerms(
@@ -290,12 +292,14 @@ extension PaymentRequest {
                     key: key, receiptAddress: address.flatMap { try? percentDecoded($0, .plus) })
             }
             self = .create(terms)
+        // GET /v1/payments?attempt_id=…
         case (true, 2):
             try head.require(.get, .head, .post)
             guard let id = try head.parameter("attempt_id") else {
                 throw ProviderProblem(.badRequest, "attempt_id is missing")
             }
             self = .fetch(id: id, reference: try head.parameter("payment_id"))
+        // POST /v1/payments/{reference}/confirm, or …/cancel
         case (true, _):
             let isConfirm = path.segment(3, is: "confirm")
             guard isConfirm || path.segment(3, is: "cancel"), let reference = try? path.text(2)
@@ -311,6 +315,7 @@ extension PaymentRequest {
                 PaymentConfirmation(
                     reference: reference, id: id, token: try body.optionalText("token") ?? "",
                     proof: try body.proof(), receiptAddress: body.receiptAddress()))
+        // POST /v1/refunds
         case (false, 2) where path.segment(1, is: "refunds"):
             try head.require(.post)
             let body = try BodyFields(body)

@@ -83,6 +83,8 @@ extension String {
         let numbers = parts.filter(\.isDigits)
         guard 1...3 ~= numbers.count, parts.count <= 3, !contains("..") else { return false }
         let others = parts.filter { !$0.isDigits }
+        // A single word among the numbers must be a month. Without one, a date has three numbers,
+        // or two and a final point.
         if others.count == 1 {
             return months.contains(others[0].prefix(3)) && isMonth(others[0])
                 || otherMonths.contains(others[0]) && !contains { $0 == " " || $0.isUppercase }

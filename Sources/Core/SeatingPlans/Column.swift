@@ -130,6 +130,7 @@ enum Column: String, CaseIterable {
             let name = letters(of: String($0))
             return byName[name] ?? derived(from: name)
         }
+        // All languages in the cell must name the same column. The least certain rank counts.
         guard meanings.allSatisfy({ $0?.column == meanings[0]?.column }) else { return nil }
         return meanings.compactMap(\.self).max { $0.rank < $1.rank }
     }
@@ -143,12 +144,12 @@ enum Column: String, CaseIterable {
             if column == .seat, rank == .ambiguous, !name.hasPrefix("seat") { continue }
             // A `seat_category` or a `ticket_tier` is a price, or a kind of seat.
             if ["categ", "kateg", "tier"].contains(where: stem.hasPrefix) { continue }
-            let lesser: Rank = isKey ? .ambiguousKey : .ambiguousCode
+            let ambiguousRank: Rank = isKey ? .ambiguousKey : .ambiguousCode
             // A `zone_id` may be a price too, so any other name of a section is better.
-            if stem == "zone" { return (column, lesser) }
+            if stem == "zone" { return (column, ambiguousRank) }
             // A `seat_code` often repeats the section and the row.
             let isCode = isKey || name.contains("code") || name.contains("slug")
-            if rank == .ambiguous || isCode && column == .seat { return (column, lesser) }
+            if rank == .ambiguous || isCode && column == .seat { return (column, ambiguousRank) }
             return (column, isKey ? .key : .derived)
         }
         return nil

@@ -14,8 +14,11 @@ extension TableHeader {
     /// without it.
     func withoutNeedlessKeys(in text: [UInt8]) -> TableHeader {
         guard isDoubtful(.section) else { return self }
-        let plain = ignoring(.section)
-        let hasPrices = plain.hasCategories
+        // Returning `self` keeps the doubtful column, whose values are called keys here. In
+        // `keyless`, the sections come from another column, if there is one, whose values are
+        // called names.
+        let keyless = ignoring(.section)
+        let hasPrices = keyless.hasCategories
         var name = ""
         var keys: [[String?]: String] = [:]
         var seats: Set<[String?]> = []
@@ -25,19 +28,21 @@ extension TableHeader {
                 continue
             }
             // A line without a name belongs to the section above it.
-            name = plain.value(of: .section, in: record) ?? name
+            name = keyless.value(of: .section, in: record) ?? name
             guard let key = value(of: .section, in: record) else { continue }
+            // Keep a readable key if there is no name, or only a price category's number.
             if key.isReadable, hasPrices ? !name.isReadable : name.isEmpty { return self }
             let (row, seat) = (value(of: .row, in: record), value(of: .seat, in: record))
-            // A seat that is listed for two prices would otherwise become two seats.
+            // Keep the keys if a seat is listed for two prices, because it would become two seats.
             if hasPrices, seat != nil, !seats.insert([key, row, seat]).inserted { return self }
             // A level's name tells buyers where to go, unless two of its rows have the same name.
             // A price's name doesn't, so a readable key is better wherever it says more.
             let namesLocation = !name.isEmpty && !(hasPrices && key.isReadable)
             let location = namesLocation ? [name, row] : [name]
+            // Keep the keys if two of them share a location, which only they can tell apart.
             if let former = keys.updateValue(key, forKey: location), former != key { return self }
         }
-        return plain
+        return keyless
     }
 
     /// The sets of columns to leave out when reading a refused table again, beginning with the
@@ -46,6 +51,8 @@ extension TableHeader {
         // Keep the sections' names if no other column identifies the sections.
         let names: [Column] = columns[.section] == nil ? [] : [.sectionName]
         let details = (names + [.color, .standing, .quantity]).filter(isDoubtful)
+        // The second attempt also drops the section's key, if a column such as `Level` can replace
+        // it.
         let hasNames = isDoubtful(.section) && ignoring(.section).columns[.section] != nil
         let hasLevels = hasNames && !overridesCategories
         return [details, hasLevels ? details + [.section] : []].filter { !$0.isEmpty }

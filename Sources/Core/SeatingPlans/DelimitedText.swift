@@ -37,6 +37,7 @@ package struct DelimitedText {
         return record
     }
 
+    /// Reads one cell. It is quoted if its first character after any blanks is a quote.
     private mutating func cell(_ hasUnclosedQuote: inout Bool) -> String {
         let start = position
         while position < text.count, text[position] == UInt8(ascii: " "),
@@ -53,9 +54,9 @@ package struct DelimitedText {
         while position < text.count {
             if text[position] == Self.quote {
                 position += 1
-                guard position < text.count, text[position] == Self.quote else {
-                    return String(decoding: quoted, as: UTF8.self) + plainText()
-                }
+                // Two quotes in a row stand for one. A single quote ends the quoted text.
+                let isEscapedQuote = position < text.count && text[position] == Self.quote
+                if !isEscapedQuote { return String(decoding: quoted, as: UTF8.self) + plainText() }
             } else if isLineEnd(at: position) {
                 line += 1
                 if text[position] == UInt8(ascii: "\r"), text[position...].starts(with: "\r\n".utf8)

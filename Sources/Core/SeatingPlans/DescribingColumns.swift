@@ -53,7 +53,8 @@ private struct DescribingColumn {
     private(set) var hasMarked = false
     private var notes: [String] = []
     let index: Int
-    /// The trait that the column's name mentions. See `SeatTrait.mentioned`.
+    /// The trait, such as a restricted view, that the column's name mentions. `isPlain` means that
+    /// the text says nothing else: true for "wheelchair space", and false for "not accessible".
     private let traitOfName: (trait: SeatTrait, isPlain: Bool)?
     /// The losses that already have a note.
     private var losses: Set<String> = []
@@ -61,6 +62,7 @@ private struct DescribingColumn {
     private var firstValues: [[String]: String] = [:]
     /// A cache of the trait that each value mentions.
     private var mentions: [String: (trait: SeatTrait, isPlain: Bool)?] = [:]
+    /// Watches the values that mention no trait.
     private var varying: VaryingColumn
 
     var allNotes: [String] {
@@ -83,7 +85,7 @@ private struct DescribingColumn {
             compare(line, section: section, rows: rows)
             return false
         }
-        // The column `Accessible` takes priority.
+        // The column `Accessible` takes priority if it says anything but no. Empty counts as no.
         if trait == .wheelchair, AccessibleWords.yesOrNo(line[.accessible]) != false {
             return false
         }
@@ -112,9 +114,11 @@ private struct DescribingColumn {
         if mentions[shape] == nil, mentions.count < Self.textsMax {
             mentions[shape] = .some(SeatTrait.mentioned(in: shape))
         }
+        // The outer optional is the cache's entry, and the inner one is the value's trait.
         if case let own?? = mentions[shape], own.trait != .price { return own }
         guard let traitOfName, traitOfName.trait != .price else { return nil }
         let answer = AccessibleWords.yesOrNo(value)
+        // "No" means that the seat lacks the trait. But `Available: no` does matter to a sale.
         guard answer != false || traitOfName.trait == .availability else { return nil }
         return (traitOfName.trait, traitOfName.isPlain && answer == true)
     }

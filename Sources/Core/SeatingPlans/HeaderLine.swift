@@ -19,6 +19,7 @@ struct HeaderLine {
     private static let columnsMax = 16_384
 
     init(in text: [UInt8], overrides: [ColumnOverride]) throws(PlanErrors) {
+        // The index of the seats' column, if the user gave it by number. Then no header is needed.
         let seatsIndex = [Column.seat, .standing, .quantity].lazy.compactMap { column in
             overrides.first { $0.column == column }
         }.first?.index
@@ -77,6 +78,7 @@ struct HeaderLine {
                     && (index > gap || cells[index].hasNumberInName || cells[index].last == ":"
                         || !next.isEmpty && next.isDigits)
             })
+        // A candidate is a real name after all if its column has other text below it.
         guard !remarks.isEmpty else { return [] }
         forEachRecord(in: text) { record in
             for (index, cell) in record.cells.enumerated()
@@ -113,6 +115,7 @@ struct HeaderLine {
     }
 
     /// Finds the line that names the most columns, with any separator.
+    /// - Parameter mayBeAbsent: whether the table may have no header.
     private static func byNames(in text: [UInt8], _ overrides: [ColumnOverride], mayBeAbsent: Bool)
         -> (DelimitedText.Record, UInt8)?
     {

@@ -21,7 +21,7 @@ enum LabelList {
         var run: [SeatNumber] = []
         var rest = tokens[...]
         while let token = rest.popFirst() {
-            guard token == dots else {
+            if token != dots {
                 guard !mayKeepStep(token, of: run) else {
                     throw SeatCell.ParseError(
                         "may count in ones or in twos; write 5-11 or 1-11 odd")
@@ -30,6 +30,7 @@ enum LabelList {
                 if let number = single(token) { run.append(number) } else { run = [] }
                 continue
             }
+            // The dots need a single number on each side.
             guard let from = run.last, let last = rest.popFirst().flatMap(single) else {
                 throw SeatCell.ParseError(
                     "has entries that are left out; list them, or write the first numbers and the "

@@ -16,6 +16,7 @@ struct LabelRange {
         let (ends, remainder) = Self.split(text)
         guard !Self.isOfLetters(ends) else { throw Self.letterRangeError }
         guard ends.count(where: { $0.contains(where: \.isNumber) }) > 1 else { return nil }
+        // Both ends need the same stem (the text before the number), or only the first has one.
         guard ends.count == 2, let first = SeatNumber(ends[0]), let last = SeatNumber(ends[1]),
             first.stem == last.stem || last.stem.isEmpty && first.stem.first?.isNumber != true
         else {
@@ -24,6 +25,7 @@ struct LabelRange {
         }
         let distance = try first.distance(to: last)
         let direction = distance < 0 ? -1 : 1
+        // `2-9 odd` begins at 3.
         let skipsFirst = remainder.map { $0 != first.value % 2 } ?? false
         guard !skipsFirst || distance != 0 else {
             throw SeatCell.ParseError("has no seats; correct its ends")
@@ -58,7 +60,8 @@ struct LabelRange {
             if SeatWords.from.contains(bare(words[0])) { words.removeFirst() }
             words.removeAll { $0.allSatisfy { !$0.isNumber } && Column.isName($0, of: .seat) }
         }
-        // A capital letter alone is a prefix: `A 1 - A 12`.
+        // Find a word such as "to" or the French "a". A capital letter alone doesn't count, because
+        // it is a prefix: `A 1 - A 12`.
         let link = words.indices.dropFirst().dropLast().first {
             words[$0] != words[0]
                 && SeatWords.to.contains(words[$0].count == 1 ? words[$0] : words[$0].lowercased())
@@ -84,7 +87,7 @@ struct LabelRange {
     }
 
     private static func words(of text: String) -> [String] {
-        // `1bis12`. `1a12` may be a label.
+        // Split a range without blanks, such as `1bis12`. Leave `1a12` alone, which may be a label.
         let middle = text.drop(while: \.isNumber).prefix(while: \.isLetter)
         if middle != "a", SeatWords.to.contains(String(middle)), text.first?.isNumber == true,
             middle.endIndex < text.endIndex, text[middle.endIndex...].isDigits

@@ -13,6 +13,7 @@ struct LoneNumbers {
         var vote: Int {
             let sorted = numbers.sorted()
             guard sorted.last ?? 0 > 1 else { return 0 }
+            // Seats' numbers are usually 1 or 2 apart, and counts needn't be.
             let closeCount = zip(sorted, sorted.dropFirst()).count { $1 - $0 <= 2 }
             guard closeCount * 2 >= sorted.count else { return -1 }
             return sorted[0] <= 1 || sorted.count > 3 ? 1 : 0
@@ -36,12 +37,14 @@ struct LoneNumbers {
 
     /// - Parameter seats: nil if the line has an error.
     mutating func read(_ line: TableLine, seats: SeatCell?, rows keys: [[String]]) {
+        // A cell that differs from its first label is a range or a list.
         if let seats, !seats.isLoneNumber, line[.seat].idText != seats.firstLabel {
             hasLineOfSeveralSeats = true
         }
         let number = seats?.isLoneNumber == true ? Int(line[.seat].idText) : nil
         var mayBeCount = number ?? 0 > 1
         for key in keys {
+            // Only a row's first line is doubtful, and a second line removes the doubt.
             let isDoubtful = mayBeCount && rows[key] == nil
             rows[key, default: Row()].doubtful = isDoubtful ? line : nil
             if let number { rows[key]?.numbers.append(number) }

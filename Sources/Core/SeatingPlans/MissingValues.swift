@@ -11,7 +11,8 @@ struct MissingValues {
         let indexes = Set(
             [Column.section, .sectionName, .row, .color].compactMap { header.columns[$0] }
                 + [header.ignoring(.section).columns[.section]].compactMap(\.self))
-        // Most cells repeat the one above, so they needn't be checked again.
+        // The last cell of each column that wasn't a placeholder. Most cells repeat the one above,
+        // so they needn't be checked again.
         var above: [Int: String] = [:]
         header.source.forEachRecord(in: text) { record in
             for index in indexes where index < record.cells.count {

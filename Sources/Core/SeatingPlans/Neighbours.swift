@@ -62,6 +62,7 @@ struct Neighbours {
         guard case .list(let listed) = row.seats else { return row }
         let overlapping = sameID?.rows(withAnyOf: row.labels) ?? []
         var places: [RowPlace] = []
+        // How many of the listed places are in `places` already.
         var copied = 0
         for gap in row.gaps {
             let (one, other) = (gap.before, gap.after)
@@ -137,6 +138,7 @@ extension PlanRow {
                 one.flatMap { one in other.map { $0 - one } }
             } + [nil]
         let runsBothWays = steps.contains(2) && steps.contains(-2)
+        // Stretches of even differences. A nil difference marks an aisle or the row's end.
         let runs = steps.indices.split { steps[$0]?.isMultiple(of: 2) != true }
         let sides = runs.filter { run in
             let reachesEnd = steps[run.startIndex - 1] == nil || steps[run.endIndex] == nil

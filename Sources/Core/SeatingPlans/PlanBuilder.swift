@@ -19,6 +19,7 @@ struct PlanBuilder {
 
     /// Added to the error for a seat that appears twice.
     var repetitionAdvice = ""
+    /// Collects notes about the members of a JSON file that aren't read.
     var ignored = IgnoredMembers(besides: [])
     private(set) var errors: [PlanError] = []
     private var sections: [Section] = []
@@ -65,7 +66,8 @@ struct PlanBuilder {
             }
             if labels.range == nil { listedCount += labels.count }
         }
-        // `plan` refuses too many labels, and comparing them would take long.
+        // Check for duplicate seats, unless there are too many labels. Comparing those would take
+        // long, and `plan(name:)` refuses them anyway.
         let prefix = section.id.isEmpty ? "\(row)-" : "\(section.id)-\(row)-"
         guard listedCount > PlanLimits.labels || claim(runs, prefix: prefix, at: location) else {
             return

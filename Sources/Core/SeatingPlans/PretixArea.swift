@@ -35,6 +35,7 @@ struct PretixArea {
         let anchor = origin + (Position(node["position"]) ?? .zero)
         let rotate = Position.rotation(by: node["rotation"]?.thousandths ?? 0)
         let spot = Position(node["text"]?["position"])
+        // Whether the text becomes a shape of its own, at `spot`, instead of the outline's label.
         let isApart = outline.isEmpty || spot.map { Self.isBesideMiddle($0, of: outline) } == true
         let shapes = [
             PlanShape(points: outline, text: isApart ? nil : text, color: color),
@@ -56,6 +57,7 @@ struct PretixArea {
         case "ellipse": return Position(node["ellipse"]?["radius"]).map(Self.ellipse)
         case "polygon":
             let points = node["polygon"]?.elements("points")?.compactMap { Position($0) } ?? []
+            // If there are too many points, keep only every `step`th one.
             let step = (points.count - 1) / PlanLimits.points + 1
             return points.count < 2
                 ? nil : stride(from: 0, to: points.count, by: step).map { points[$0] }

@@ -138,6 +138,7 @@ struct PretixReader {
                             isAccessible: AccessibleWords.isAccessible(category: category),
                             position: start + position)))
             }
+            // Give the row's seats its usual distance between neighbours, to find aisles later.
             let drawn = spacing(of: seats[first...].map(\.seat))
             for index in first..<seats.count { seats[index].seat.spacing = drawn }
         }
@@ -162,6 +163,8 @@ struct PretixReader {
         var rows: [Row] = []
         var indexes: [[String]: Int] = [:]
         for seat in seats {
+            // The section is named after the zone. The category is added if the zone has several,
+            // or has no name.
             let isMixed = categories[seat.zone, default: []].count > 1
             let names = [seat.zone, isMixed || seat.zone.isEmpty ? seat.category : ""]
             let section = names.filter { !$0.isEmpty }.joined(separator: " ")

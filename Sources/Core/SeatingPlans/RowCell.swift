@@ -53,13 +53,16 @@ struct RowCell {
     /// an unknown language.
     private static func mayBeSeveral(_ words: [Substring]) -> Bool {
         guard words.count > 1 else { return false }
+        // `A and B`
         if words.count == 3, words[0].count <= 2, words[2].count <= 2,
             words[1] == "&" || SeatWords.and.contains(String(words[1]))
         {
             return true
         }
+        // `1-5 (front)`
         let numbers = words[0].split { "-–.".contains($0) }
         if numbers.count == 2, numbers.allSatisfy(\.isDigits) { return true }
+        // `5 rows`, or two numbers with a lower-case word between them.
         return words[0].isDigits
             && (plurals.contains(words[1].lowercased())
                 || words.count > 2 && words[2].isDigits && words[1].first?.isUppercase == false)

@@ -32,6 +32,7 @@ struct RowDraft {
         let followsAisle = endsInAisle
         endsInAisle = false
         seatCount += labels.count
+        // Extend the last run if these seats simply continue it, as 5-8 continues 1-4.
         if !followsAisle, runs.last?.isAccessible == isAccessible,
             runs[runs.count - 1].labels.extend(by: labels)
         {
@@ -59,6 +60,7 @@ struct RowDraft {
             if run.followsAisle { row.appendAisle() }
             let marks = accessible.containsEach(of: run.labels)
             var start = 0
+            // Split the run wherever the seats change between accessible and not.
             for end in 1...marks.count where end == marks.count || marks[end] != marks[start] {
                 row.append(run.labels.part(start..<end), isAccessible: marks[start])
                 start = end

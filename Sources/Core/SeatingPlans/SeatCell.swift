@@ -104,7 +104,8 @@ extension SeatCell {
     /// or those that the cell lists.
     mutating func markAccessible(by cell: String, _ budget: inout RangeBudget) throws(ParseError) {
         let count = places.seatCount
-        // In a line with several seats, a number may be a seat's label or a count.
+        // Accept a plain yes or no. `1` means yes only for a single seat, because in a line with
+        // several seats, it may be a seat's label or a count.
         if let answer = AccessibleWords.yesOrNo(cell), count == 1 || Int(cell) ?? 0 == 0 {
             if answer { places.markAllAccessible() }
             return
@@ -116,6 +117,7 @@ extension SeatCell {
             throw invalidCell
         }
         try budget.spend(seats: count + listed.seatCount)
+        // Every listed seat must be one of this line's seats.
         let own = labels(of: places)
         guard listed.runs.allSatisfy({ !own.containsEach(of: $0.labels).contains(false) }) else {
             throw invalidCell

@@ -3,7 +3,7 @@
 struct SeatCodes {
     private let header: TableHeader
     private let errors: [PlanError]
-    /// The indexes in `errors`, by line. It has only the errors of the seats' column count.
+    /// By line: the index in `errors` of the error in the seats' column.
     private var seatErrors: [Int: Int] = [:]
     /// The refused lines whose seats have the shape of a code.
     private var codes: [(line: Int, code: String, seat: SeatNumber)] = []
@@ -38,7 +38,9 @@ struct SeatCodes {
         let previous = previousInRow.updateValue(seat, forKey: [line[.section], line[.row]])
         guard seatErrors[line.number] != nil else { return }
         codes.append((line.number, cell, seat))
-        // `1-11` above `1-12` is more likely a row of two sections that weren't recognised.
+        // Codes count up by one or two. If the cells are valid ranges, the count must also begin at
+        // 0 or 1, as in `3-1` or `3-101`. `1-11` above `1-12` is more likely a row of two sections
+        // that weren't recognised.
         if let previous, previous.stem == seat.stem, 1...2 ~= seat.value - previous.value,
             previous.value % 100 <= 1 || isUnreadable(line.number)
         {
@@ -53,6 +55,7 @@ struct SeatCodes {
     }
 
     private var merged: PlanErrors? {
+        // Without counting, only unreadable cells such as `R01-S01` are clearly codes.
         let evident = codes.filter {
             hasCountingCodes
                 || isUnreadable($0.line) && $0.code.contains(where: \.isUppercase)

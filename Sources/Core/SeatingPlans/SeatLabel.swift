@@ -22,7 +22,7 @@ enum SeatLabel {
         }
         guard label.last != "-", !label.hasSuffix("…") else { throw unknownRangeError }
         let number = label.prefix(while: \.isNumber)
-        guard number.isEmpty else { return try check(label[number.endIndex...], after: number) }
+        if !number.isEmpty { return try check(label[number.endIndex...], after: number) }
         guard !label.contains(where: isStray), let verdict = classify(name: label) else {
             throw remarkError
         }
@@ -53,11 +53,16 @@ enum SeatLabel {
         guard !suffix.contains("-") else { throw unknownRangeError }
         let isCapitals = suffix.allSatisfy(\.isUppercase)
         let isShort = suffix.count <= 2 || suffix.count == 3 && isCapitals
+        // Drop a full stop after a word, as in `12 links.`.
         let word = suffix.dropLast(suffix.count > 3 && suffix.last == "." ? 1 : 0)
-        if !SeatWords.units.contains(suffix.lowercased()) || suffix.count <= 2 && isCapitals {
+        // A unit makes the number a count, as in `12 pax`. One or two capitals never do: `12X`.
+        let mayBeLabel =
+            !SeatWords.units.contains(suffix.lowercased()) || suffix.count <= 2 && isCapitals
+        if mayBeLabel {
             if isCode(word) || isAttached && isShort { return .usual }
             if isShort, isCapitals { return .doubtful }
         }
+        // The advice below makes no sense for 1, which is the same as a count and as a seat.
         guard number != "1" else { throw remarkError }
         throw SeatCell.ParseError(
             "may be a number of seats, or a seat with a remark; write 1-\(number) or "
@@ -76,15 +81,19 @@ enum SeatLabel {
             return .usual
         }
         guard !lead.isTotalLabel, !SeatWords.remarks.contains(lead) else { return nil }
+        // A word of a range, such as "from" or "to".
         let isLink = SeatWords.from.contains(lead) || SeatWords.to.contains(lead)
         let isNoun =
             first.first?.isLowercase != true || SeatWords.kinds.contains(lead)
             || Column.isName(lead, of: .seat)
-        guard last.contains(where: \.isNumber) || isCode(last) else {
+        let endsInNumberOrCode = last.contains(where: \.isNumber) || isCode(last)
+        if !endsInNumberOrCode {
+            // A plain name such as `Sofa` may be a seat, but `sold` isn't.
             let isRemark = words.contains { SeatWords.placeholders.contains($0.lowercased()) }
             return isNoun && !isLink && !isRemark && !hasNumber ? .doubtful : nil
         }
         guard words.count > 1 else { return .usual }
+        // Refuse `from 12`, and a remark after the number, as in `Box 1 near 2`.
         let afterNumber = words.drop { !$0.contains(where: \.isNumber) }.dropFirst()
         guard first.count == 1 || !isLink,
             afterNumber.allSatisfy({ $0.first?.isLowercase != true || isCode($0) })

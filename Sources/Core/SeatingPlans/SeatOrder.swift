@@ -25,7 +25,8 @@ func inOrder(_ seats: [PlacedSeat], spacing: Int128) -> [RowPlace] {
         if index > 0 {
             let drawn = max(seat.spacing ?? spacing, sorted[index - 1].spacing ?? spacing)
             let distance = distances[index - 1]
-            // The factors are the squares of 1.5 (9/4), 1.8 (81/25) and 3.
+            // Compare with 1.5 times this row's usual gap, 1.8 times that of the row as it was
+            // drawn, and 3 times the plan's. The factors are squared: 9/4, 81/25 and 9.
             if 4 * distance > 9 * usual || 25 * distance > 81 * drawn || distance > 9 * spacing {
                 places.append(.aisle)
             }

@@ -39,6 +39,8 @@ struct SeatSet {
             var entries = blocks.removeValue(forKey: block) ?? []
             let repeated = entries.reduce(0) { $0 | $1.bits } & bits
             if repeated != 0 {
+                // Some ids are in the set already. Report the first, count them all, and take them
+                // away from their earlier entries.
                 for index in indices where repetition == nil {
                     let bit = Self.bit(at: index, of: labels)
                     guard let entry = entries.first(where: { $0.bits & bit != 0 }) else { continue }
@@ -56,6 +58,7 @@ struct SeatSet {
     /// Whether each label is in the set, without a prefix.
     func containsEach(of labels: LabelRun) -> [Bool] {
         var answers: [Bool] = []
+        // An unknown stem gets the number -1, which no block has.
         Self.forEachBlock(of: labels, stem: stems[labels.stem] ?? -1) { block, _, indices in
             let known = blocks[block]?.reduce(0) { $0 | $1.bits } ?? 0
             answers += indices.lazy.map { known & Self.bit(at: $0, of: labels) != 0 }
@@ -79,10 +82,13 @@ struct SeatSet {
                 return visit(Block(stem: stem, width: -1, number: 0), 1, 0..<1)
             }
             let (base, isPadded) = (number / 64 * 64, number < padded)
+            // The block covers `low..<high`. Padded and unpadded numbers are in separate blocks.
             let low = isPadded ? base : max(base, padded)
             let high = isPadded ? min(base + 64, padded) : base + 64
+            // The run's labels at `index..<end` fit into this block.
             let space = labels.step > 0 ? high - 1 - number : number - low
             let end = min(labels.count, index + space / abs(labels.step) + 1)
+            // Consecutive numbers are a mask of consecutive bits, which needs no loop.
             let bits =
                 labels.step == 1
                 ? (UInt64.max >> (64 - (end - index))) << (number - base)

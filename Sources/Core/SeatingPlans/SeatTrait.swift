@@ -34,15 +34,16 @@ enum SeatTrait: CaseIterable {
     /// The trait that a text mentions, if any. `isPlain` is true if the text says nothing else:
     /// true for "wheelchair space", and false for "not accessible".
     static func mentioned(in text: String) -> (trait: SeatTrait, isPlain: Bool)? {
-        // PostgreSQL turns `isBlocked` into `isblocked`.
+        // Strip prefixes such as "is", because PostgreSQL turns `isBlocked` into `isblocked`.
         let words = text.plainWords.replacing(["wheel", "chair"], with: ["wheelchair"]).map {
             word in
             let prefix = ["is", "has", "seat"].first { word.hasPrefix($0) }?.count ?? 0
             return word.count > prefix + 3 ? String(word.dropFirst(prefix)) : word
         }
-        // German joins its words.
+        // German joins "wheelchair companion" into one word, which begins like "wheelchair".
         if words.contains(where: { $0.hasPrefix("rollstuhlbegleit") }) { return (.companion, true) }
         for (trait, stems) in allStems {
+            // The words that don't mention this trait.
             let others = words.filter { word in
                 !stems.contains { $0.utf8.count > 4 ? word.hasPrefix($0) : word == $0 }
             }

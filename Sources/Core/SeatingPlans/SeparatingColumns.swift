@@ -46,6 +46,7 @@ struct SeparatingColumns {
     ) throws(TableLine.LineError) {
         for (index, namesFloors) in columns where index < line.cells.count {
             let value = line.cells[index].looseForm
+            // Skip longer numbers, which are usually ids, unless the column names floors.
             guard !value.isEmpty,
                 namesFloors || value.count == 1 || value.contains(where: \.isLetter)
             else { continue }
@@ -53,12 +54,14 @@ struct SeparatingColumns {
             let before = values[key]?[value] ?? 0
             values[key, default: [:]][value] = before + seats
             let groupSizeMin = namesFloors ? 1 : 2
-            guard before < groupSizeMin, before + seats >= groupSizeMin else { continue }
+            let formsNewGroup = before < groupSizeMin && before + seats >= groupSizeMin
+            guard formsNewGroup else { continue }
             guard let first = grouped[key] else {
                 grouped[key] = line.cells[index]
                 continue
             }
-            // One verdict is enough for a column.
+            // This is the second group, so the column divides the seats. Stop watching it, because
+            // one verdict is enough.
             columns.removeAll { $0.index == index }
             if !namesFloors, Self.describeSeats([first, line.cells[index]]) { continue }
             throw TableLine.LineError(

@@ -54,6 +54,7 @@ struct SharedSeats {
 
     /// The note about such seats, or nil if there are none.
     func note(for plan: SeatingPlan) -> String? {
+        // First group the rows that may be the same physical row.
         var groups: [[(section: String, row: PlanRow)]] = []
         var groupIndexes: [[String]: Int] = [:]
         for section in plan.sections {
@@ -69,6 +70,7 @@ struct SharedSeats {
                 groups[index].append((section.id, row))
             }
         }
+        // Then list the labels that two sections of a group share. `pair` names the first two.
         var seats: [String] = []
         var pair: String?
         for group in groups where group.count > 1 {
@@ -96,6 +98,10 @@ struct SharedSeats {
 
     /// A key that is equal for all sections that may be the same part of the hall.
     private func area(of section: PlanSection) -> String {
+        // If the sections are prices and other columns give the location, the name is irrelevant.
+        // If only one of these holds, compare the names' words for a location, such as "rear" or
+        // "balcony", which `remoteness` sums up. Otherwise, compare names without words like
+        // "child".
         if hasPrices, !keys.isEmpty { return "" }
         if hasPrices || !keys.isEmpty { return "\(section.remoteness)" }
         let words = section.id.lowercased().split { !$0.isLetter && !$0.isNumber }

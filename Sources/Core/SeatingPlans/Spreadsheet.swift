@@ -29,6 +29,7 @@ package struct Spreadsheet<Role: Hashable> {
     ) throws(PlanErrors) {
         let text = try FileText(file)
         encodingNote = text.note
+        // The header is the line, among the first 100 and with any separator, with the most roles.
         var best = (
             meanings: [Meaning?](), count: 0, cells: [String](), line: 0, separator: UInt8(0)
         )
@@ -44,6 +45,7 @@ package struct Spreadsheet<Role: Hashable> {
             }
         }
         header = best.cells
+        // Give each role to the cell with the lowest rank. A tie is an error.
         for (index, meaning) in best.meanings.enumerated() {
             guard let (role, rank) = meaning,
                 !best.meanings.contains(where: { $0?.role == role && $0?.rank ?? rank < rank })

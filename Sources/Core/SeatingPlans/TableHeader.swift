@@ -142,11 +142,13 @@ struct TableHeader {
             columns[column] = section ?? indexes[0]
             let advice =
                 "means the same as \"\(cells[indexes[0]].excerpt)\"; rename or remove one of them"
+            // A tie is only an error between names that people write, not between a database's.
             for index in indexes.dropFirst() where rank < .derived {
                 errors.append(makeError(cells[index], advice))
             }
         }
-        // A Rang is a tier in German, but a row in French.
+        // "Rang" is a tier in German, but a row in French. Use it as the row if the seats' column
+        // has a French name, and there is no better row.
         let words = cells.map(Column.letters)
         let hasRow = columns[.row].map { names[$0]?.rank != .key } ?? false
         if !hasRow, let rang = words.firstIndex(of: "rang"), !source.isOverridden(rang),

@@ -84,6 +84,7 @@ struct TableLine {
         let runs: [LabelRun]
         do { runs = try RowCell(cell).ids } catch { throw makeError(.row, error.message) }
         let count = runs.reduce(0) { $0 + $1.count }
+        // The usual case: the cell is one row's name.
         if count == 1, runs[0][0] == cell { return [try checked(cell, .row)] }
         guard count <= PlanLimits.rows else {
             throw makeError(.row, "has more than \(PlanLimits.rows) rows")
@@ -160,6 +161,7 @@ struct TableLine {
     private func requireNoRangeEnd(after last: String) throws(LineError) {
         for index in header.rangeEnds.prefix(while: { $0 < cells.count }) {
             let end = cells[index].idText
+            // The cell looks like a range's end if it is another seat of the same kind.
             guard end != last, (try? SeatCell(end)) != nil,
                 end.contains(where: \.isNumber) == last.contains(where: \.isNumber)
             else { continue }
@@ -174,16 +176,19 @@ struct TableLine {
     func standingPlaces() throws(LineError) -> Int? {
         let places: Int
         switch AccessibleWords.yesOrNo(self[.standing]) {
+        // The Standing cell is empty or "no". A quantity without row and seat is still standing.
         case false?:
             guard text(.quantity) != nil, self[.row].isEmpty, self[.seat].isEmpty else {
                 return nil
             }
             places = try count(.quantity)
+        // The cell says "yes", so the number is in the quantity's column.
         case true?:
             guard text(.quantity) != nil else {
                 throw makeError(.standing, "must be a number of places, such as 400")
             }
             places = try count(.quantity)
+        // The cell itself is the number.
         case nil:
             places = try count(.standing)
         }

@@ -30,11 +30,15 @@ struct TableReader {
     /// sections.
     private let mayLackSection: Bool
     private var builder = PlanBuilder()
+    /// Limits the work that ranges such as `1-20000` cause.
     private var budget = RangeBudget()
     private var section: PlanBuilder.SectionText?
     private var heading: Heading?
     /// The first spelling of each id, by its `looseForm`.
     private var spellings: [[String]: (text: String, line: Int)] = [:]
+    /// The helpers that watch the lines. They look for numbers that may be counts of seats, columns
+    /// without a name, ignored columns that separate floors or describe seats, and seats that are
+    /// listed once for each price.
     private var loneNumbers: LoneNumbers
     private var unnamed: UnnamedColumns
     private var separating: SeparatingColumns
@@ -67,6 +71,8 @@ struct TableReader {
         var header = named.withoutNeedlessKeys(in: text)
         var table: Table
         do { table = try readDroppingDoubtfulColumns(text, header) } catch {
+            // If a database's section column has placeholders such as `NULL`, try again, and put
+            // those lines into a section without a name.
             guard missing.areInSectionKeys(of: header) else { throw error }
             header.allowsMissingSections = true
             table = try readDroppingDoubtfulColumns(text, header)
@@ -188,7 +194,8 @@ struct TableReader {
         do throws(TableLine.LineError) {
             try line.requireShape()
             let section = try section(of: line)
-            guard !line.hasOnly([.section, .sectionName, .color]) else {
+            let isHeading = line.hasOnly([.section, .sectionName, .color])
+            if isHeading {
                 heading = Heading(line: line)
                 return
             }
@@ -208,7 +215,8 @@ struct TableReader {
     ) throws(TableLine.LineError) {
         let names = try line.rows(&budget)
         for row in names { try requireOneSpelling(of: row, in: [section.id], line, .row) }
-        // A line with an error is still a line of its rows.
+        // Tell `loneNumbers` about the line even after an error, so that it doesn't mistake another
+        // line for the row's only one.
         var found: SeatCell?
         defer { loneNumbers.read(line, seats: found, rows: names.map { [section.id, $0] }) }
         let seats = try line.seats(inEachOf: names, &budget)
@@ -236,7 +244,8 @@ struct TableReader {
         else {
             return .init(id: "", color: try line.detail(.color))
         }
-        guard !line[column].isEmpty else {
+        // An empty cell means the section above, if there is one.
+        if line[column].isEmpty {
             guard let section else {
                 guard mayLackSection else {
                     throw line.makeError(column, "is empty; fill in the section's name")

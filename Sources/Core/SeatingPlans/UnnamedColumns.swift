@@ -46,6 +46,8 @@ struct UnnamedColumns {
         }
         guard !header.hasSections else { return nil }
         let different = Set(cells).count
+        // Before the seats' column, anything but line numbers may be a section. After it, only
+        // words that fill every line may be.
         let mayBeSections =
             index < header.columns[.seat] ?? 0
             ? !(hasNoWords && different == lineCount) : !hasNoWords && cells.count == lineCount

@@ -1,8 +1,8 @@
 /// Watches an ignored column of a table whose values mention no `SeatTrait`. If they differ within
 /// a section, or name several halls, the user gets a note on what is lost.
 ///
-/// For example, a column `AdmissionBasis` with the values North and South in one section leads to
-/// the note that tickets name no entrance.
+/// For example, a column `Entrance` with the values North and South in one section leads to the
+/// note that tickets name no entrance.
 struct VaryingColumn {
     private static let losses: [(words: Set<String>, loss: String)] = [
         (
@@ -63,10 +63,12 @@ struct VaryingColumn {
         if namesHalls, variesInARow || Set(values.values.flatMap(\.values)).count > 1 {
             return Self.mergedHalls
         }
-        guard !variesInARow else { return namedLoss }
+        if variesInARow { return namedLoss }
+        // The rows' values, for each section whose rows differ.
         let divided = values.values.map(\.values).filter { Set($0).count > 1 }
-        guard namedLoss == nil else { return divided.isEmpty ? nil : namedLoss }
-        // If each row has its own number, that is a key.
+        if namedLoss != nil { return divided.isEmpty ? nil : namedLoss }
+        // The values name parts of the hall if rows share them, or if they have no digits. If each
+        // row has its own number, that is only a database's key.
         let hasParts = divided.contains {
             Set($0).count < $0.count || !$0.joined().contains(where: \.isNumber)
         }

@@ -77,6 +77,7 @@ extension PlanBuilder {
                 places.appendAisle()
             } else if let label = (seat["id"] ?? seat).label {
                 let isAccessible = seat["accessible"]?.value == .boolean(true)
+                // A text such as "no" is tolerated, because it loses nothing. "yes" is an error.
                 if let mark = seat["accessible"], !isAccessible, mark.value != .boolean(false),
                     mark.label.flatMap(AccessibleWords.yesOrNo) != false
                 {

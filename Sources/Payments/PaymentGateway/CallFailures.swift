@@ -32,7 +32,10 @@ struct CallFailures {
         let status = status ?? 503
         // A 400 usually concerns the buyer's data. A payment's creation has no such data, so there
         // it means that our request or the account is wrong.
-        guard status == 403 || status >= 500 || status == 400 && operation == .createPayment else {
+        let isFailure =
+            status == 403 || status >= 500 || status == 400 && operation == .createPayment
+        guard isFailure else {
+            // Any other answer ends the streak, except "too many requests", which proves nothing.
             if status != 429 { streaks[operation] = nil }
             return
         }

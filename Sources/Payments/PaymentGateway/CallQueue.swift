@@ -20,6 +20,7 @@ struct CallQueue<Element> {
     /// One lane for each operation of payments, followed by one for each operation of refunds.
     private var lanes: [Lane]
     /// The rate limit of each operation, indexed by its raw value.
+    /// It applies to the operation's two lanes together.
     private var paces: [CallPace]
     /// The rate limit of all operations together.
     private var pace: CallPace
@@ -48,8 +49,11 @@ struct CallQueue<Element> {
     /// Whether a new conversation should be refused, because its first call would wait for more
     /// than a second, and its node waits for only three. Conversations that have begun may
     /// continue.
+    ///
+    /// A conversation is the series of calls that one request of a node needs.
     func isFull(for operation: OutgoingCall.Operation, ofRefund isForRefund: Bool = false) -> Bool {
         let own = lanes[laneIndex(operation, isForRefund)]
+        // The waiting calls that are at least as urgent. A smaller `urgency` goes first.
         let ahead = lanes.reduce(0) { $1.urgency > own.urgency ? $0 : $0 + $1.waiting.count }
         return own.waiting.count >= limits.operationsPerSecond || ahead >= limits.callsPerSecond
     }

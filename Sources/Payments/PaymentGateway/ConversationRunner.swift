@@ -79,8 +79,8 @@ final class ConversationRunner {
         switch conversation.begin() {
         case .end(let finding): completion(finding)
         case .call(let call):
-            let purpose = Recipient.conversation(conversation, completion: completion)
-            guard begin(purpose, isRefund: isRefund, with: call) else {
+            let recipient = Recipient.conversation(conversation, completion: completion)
+            guard begin(recipient, isRefund: isRefund, with: call) else {
                 return completion(
                     .problem(
                         ProviderProblem(
@@ -94,7 +94,8 @@ final class ConversationRunner {
         if !begin(.single(completion: completion), isRefund: false, with: call) { completion(nil) }
     }
 
-    private func begin(_ purpose: Recipient, isRefund: Bool, with call: OutgoingCall) -> Bool {
+    /// Queues the first call. Returns false if too many calls are waiting already.
+    private func begin(_ recipient: Recipient, isRefund: Bool, with call: OutgoingCall) -> Bool {
         guard running.count < limits.conversationsMax,
             !queue.isFull(for: call.operation, ofRefund: isRefund)
         else {
@@ -102,7 +103,7 @@ final class ConversationRunner {
             return false
         }
         lastID += 1
-        running[lastID] = Running(recipient: purpose, isRefund: isRefund, call: call)
+        running[lastID] = Running(recipient: recipient, isRefund: isRefund, call: call)
         queue.add(lastID, for: call.operation, ofRefund: isRefund)
         makeCalls()
         return true
@@ -143,6 +144,7 @@ final class ConversationRunner {
             switch conversation.takeResponse(response) {
             case .end(let finding):
                 running[id] = nil
+                // The provider has refused the creation for good, so count that now.
                 if wasRefused, case .problem(let problem) = finding,
                     problem.status == .unprocessableContent
                 {

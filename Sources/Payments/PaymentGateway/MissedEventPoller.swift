@@ -92,6 +92,8 @@ final class MissedEventPoller {
         schedule(after: pause)
     }
 
+    /// Reads one page of events, relays its new events, and goes on to the next page.
+    /// - Parameter number: counts the pages with new events, from 1.
     private func read(page: String?, number: Int) {
         let now = loop.instant.wall
         let since = WallTime(now.rawValue - adapter.reviewSpan.rawValue)

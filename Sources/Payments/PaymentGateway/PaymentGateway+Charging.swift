@@ -58,6 +58,7 @@ extension PaymentGateway {
     /// Fetches the email address that the buyer typed into the provider's form. This runs in
     /// parallel with the payment's creation, so it adds no delay. If the address arrives after the
     /// node's separate confirm request, no receipt is sent.
+    /// The fetch is skipped if the address is already known, or being fetched.
     private func readReceiptAddress(for terms: PaymentTerms) {
         guard terms.earlyConfirmation?.receiptAddress == nil, receipts[terms.token] == nil,
             let call = adapter.receiptCall(for: terms),
@@ -98,6 +99,7 @@ extension PaymentGateway {
             // All requests have timed out. A notice gives the nodes the result before they poll
             // again.
             if waiting.isEmpty, let event = finding.event { notifyNodes(event) { _ in } }
+            // Handle the webhooks about this payment that were waiting for the confirm's answer.
             for resume in earlyEvents.end(reference) { resume() }
         }
     }

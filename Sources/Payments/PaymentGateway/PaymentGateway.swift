@@ -38,7 +38,8 @@ package struct GatewayConfiguration: Sendable {
 ///
 /// For each request of a node, the provider's adapter supplies a *conversation*: the series of
 /// calls to the provider that the request needs. `ConversationRunner` makes the calls, and the
-/// result goes back to the node. A *stand-in* is a test double of a provider.
+/// result, a `Finding`, goes back to the node. A *stand-in* is a test double of a provider. A
+/// *reference* is the provider's id of a payment, and `key` is a request's idempotency key.
 package final class PaymentGateway {
     let loop: EventLoop
     let adapter: any ProviderAdapter
@@ -139,6 +140,7 @@ package final class PaymentGateway {
             served.record(payment: terms.id)
             eventPoller?.didSeePayment()
             create(terms, key, slot)
+        // A lookup of a payment that is still being created waits for the creation's result.
         case .fetch(let id, nil) where creates.isInFlight(id): joinCall(id, in: \.creates, slot)
         case .fetch(let id, let reference):
             let known = reference ?? recent.reference(of: id)
@@ -263,6 +265,7 @@ package final class PaymentGateway {
             guard let self else { return }
             switch response?.status {
             case 200?: form = adapter.form(from: providerURL)
+            // Any other definite answer means a proxy. From 429 on, the next request tries again.
             case (201...428)?: form = adapter.form(from: nil)
             default: return respond(withIncident(Self.slowProviderProblem.response), at: slot)
             }

@@ -69,15 +69,19 @@ struct RefundPauses {
 
     /// Records the provider's answer to a refund, which begins, extends or ends a pause.
     mutating func record(_ finding: Finding, of refund: RefundTerms, at now: MonotonicTime) {
+        // The provider has accepted the refund, but keeps it pending for lack of money.
         let low = lowBalances[refund.currency]
         if case .refund(let made) = finding, made.lacksFunds {
             return pause(refund, finding, at: now)
         }
         guard case .problem(let problem) = finding else {
+            // This refund wasn't refused. If it is as large as the refused one, the balance has
+            // recovered.
             if let low, refund.amount >= low.amount { lowBalances[refund.currency] = nil }
             pauses[refund.id] = nil
             return
         }
+        // 402 means that the balance is too low. 422 means that only this refund was refused.
         if problem.status == .paymentRequired {
             // Refunds that were in flight at the first refusal don't count as new attempts.
             if let low, !low.isProbing, now < low.endsAt {
@@ -96,6 +100,7 @@ struct RefundPauses {
         pauses[refund.id] = Self.next(pauses[refund.id], finding, at: now)
     }
 
+    /// The pause that follows `last`, which is twice as long, up to `spanMax`.
     private static func next(
         _ last: Pause?, _ finding: Finding, at now: MonotonicTime
     ) -> Pause {

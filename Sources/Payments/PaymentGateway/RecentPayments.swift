@@ -81,9 +81,11 @@ struct RecentPayments {
 
     /// Caches the payment's latest state.
     mutating func record(_ payment: ProviderPayment, at now: MonotonicTime) {
+        // The existing entry, if it already has this status.
         let unchanged = entry(payment.reference).flatMap {
             $0.payment.status == payment.status ? $0 : nil
         }
+        // The latest entry under our id. If it had ended, a new status revises that result.
         let last = reference(of: payment.id).flatMap(entry)
         let hadEnded = last.map { $0.isRevised || $0.payment.status.isFinal } ?? false
         if current.payments.count >= countMax {

@@ -69,6 +69,7 @@ package struct Rehearsal {
     ) -> Finding {
         let id = terms.id
         let request: PaymentRequest
+        // Whether the step expects the provider to refuse an optional field.
         var mayOmitField = false
         switch step {
         case .create: request = .create(terms)
@@ -95,7 +96,8 @@ package struct Rehearsal {
         }
         let (finding, rejection) = finish(
             adapter.conversation(for: request, key: "\(id):\(number)", at: caller.now))
-        // A payment goes on without a refused field, but the shop should know that it is missing.
+        // If the payment only worked after a refused field was left out, report that as a problem,
+        // because the shop should know that the field is missing.
         guard case .payment = finding, let rejection, !mayOmitField else { return finding }
         let detail = "the provider rejected a request: \(rejection.code) \(rejection.parameter)"
         return .problem(ProviderProblem(.badGateway, detail))

@@ -225,6 +225,7 @@ extension ProviderAdapter {
 extension PaymentForm {
     /// A form whose script and frames all come from one address.
     init(members: [JSONValue.Member], script: String, at standIn: String) {
+        // Keep the scheme and the host, such as `http://127.0.0.1:8901`, and drop any path.
         let origin = standIn.split(separator: "/", maxSplits: 3, omittingEmptySubsequences: false)
             .prefix(3).joined(separator: "/")
         self.init(

@@ -103,6 +103,8 @@ struct PaymentArguments {
             isCheck && arguments.value("--listen") == nil ? [] : try arguments.addresses("--listen")
         nodeSecretFile = try requiredUnlessChecking("--node-secret-file")
         nodes = try arguments.webhookURLs("--node", path: "/payments/webhooks/\(kind.rawValue)")
+        // The first node is the default return URL. A check needs no node, so it uses a
+        // placeholder.
         guard
             let firstNode = arguments.values("--node").first
                 ?? (isCheck ? "https://example.com" : nil)
@@ -173,6 +175,7 @@ struct PaymentArguments {
         let adapter: any ProviderAdapter
         switch kind {
         case .stripe:
+            // Both keys must be live, or both must be test keys.
             guard publishableKey.map({ $0.hasPrefix("pk_live_") == key.contains("_live_") }) ?? true
             else {
                 throw UsageError(

@@ -4,8 +4,8 @@ import Primitives
 /// The simulated provider's record of all payments and refunds. Every change is a `Record`, and
 /// replaying the records in order rebuilds the book. It grows with the payments, without limit.
 ///
-/// For example, a purchase writes `.created`, then `.moved` to `succeeded`. Its refund writes
-/// `.refunded`. A payment's *reference* is the provider's id for it.
+/// For example, a purchase writes `.created`, then `.statusChanged` to `succeeded`. Its refund
+/// writes `.refunded`. A payment's *reference* is the provider's id for it.
 struct ProviderBook {
     struct Payment: Hashable {
         /// The payment as nodes see it.

@@ -104,7 +104,8 @@ package final class ProviderService {
             for slot in slots { send(.payment(payment), at: slot) }
             return !slots.isEmpty
         }
-        // Sending makes space for more requests, whose answers belong to the next iteration.
+        // Write the answers to the sockets. That may let more requests in, whose answers wait for
+        // the next iteration's sync.
         server?.flush()
         for event in events { webhooks.announce(event) }
     }
@@ -114,6 +115,7 @@ package final class ProviderService {
     /// `hasNoConnections`.
     package func stop() {
         answerWaitingClients()
+        // With a limit of zero, later confirms are answered at once.
         waiting = PendingConfirms(countMax: 0)
         server?.drain()
     }
@@ -196,7 +198,8 @@ package final class ProviderService {
                 id: terms.id, reference: newID("pi"), status: .requiresConfirmation,
                 amount: terms.amount, currency: terms.currency)
             let payment = try provider.create(new, token: terms.token, at: loop.providerTime)
-            guard terms.confirmation(of: payment) != nil else { return .payment(payment) }
+            let mayConfirmAtOnce = terms.confirmation(of: payment) != nil
+            guard mayConfirmAtOnce else { return .payment(payment) }
             return try provider.confirm(payment.reference, page: page, at: loop.providerTime)
         case .fetch(let id, _):
             return try provider.find(id: id, page: page)

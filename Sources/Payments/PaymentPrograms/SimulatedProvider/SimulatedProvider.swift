@@ -143,6 +143,8 @@ struct SimulatedProvider<Store: Disk> {
     mutating func refund(
         _ terms: RefundTerms, as reference: String, at now: Instant
     ) throws(ProviderProblem) -> ProviderAnswer {
+        // Refuse an id that was used for another payment or amount. Only a cluster that was
+        // restored from a backup sends `settled`, and it may reuse an id with another amount.
         if let known = book.refund(id: terms.id),
             known.paymentReference != terms.paymentReference
                 || known.amount != terms.amount && terms.settled == nil
@@ -159,6 +161,7 @@ struct SimulatedProvider<Store: Disk> {
                     id: part == 0 ? terms.id : "\(terms.id)\(ProviderRefund.partMark)\(part)",
                     reference: reference, paymentReference: terms.paymentReference, amount: amount),
                 at: now)
+            // Even if only a part was missing, report the id and amount that the node asked for.
             (made.id, made.amount) = (terms.id, terms.amount)
             return .refund(made)
         }
@@ -226,6 +229,8 @@ struct SimulatedProvider<Store: Disk> {
         }
     }
 
+    /// Ends a refund's delay. A pending refund succeeds. A refund that has already succeeded is
+    /// only scheduled for `tok_refund_fails`, so it fails.
     private mutating func settleRefund(_ id: String) {
         guard let refund = book.refund(id: id) else { return }
         persistRecord(

@@ -154,11 +154,12 @@ struct RazorpayPayment: Conversation {
             switch ordering {
             case .notAsked: return createOrder(terms)
             case .unanswered: return RazorpayReply.unknown.problem
+            // After the first refusal, try again without the optional notes.
             case .refused(let reason) where rejection == nil && terms.purpose != nil:
                 rejection = ProviderRejection(code: reason, parameter: "notes")
                 return createOrder(terms)
             case .refused(let reason):
-                // The notes weren't the cause.
+                // The order was refused without the optional notes too, so don't blame them.
                 rejection = nil
                 return .problem(.refused, "Razorpay rejected the order: \(reason)")
             }
@@ -179,6 +180,7 @@ struct RazorpayPayment: Conversation {
     private mutating func createOrder(_ terms: PaymentTerms) -> ConversationStep {
         state = .ordering
         let amount = MinorUnits.razorpay.toProvider(terms.amount, terms.currency) ?? terms.amount
+        // The ids of the purchase are optional notes, which are left out after a refusal.
         let ids = rejection == nil ? terms.purpose?.ids ?? [] : []
         return .call(
             adapter.send(.createPayment, "/v1/orders") { order in
@@ -208,13 +210,15 @@ struct RazorpayPayment: Conversation {
         case .success(let value):
             guard let order = RazorpayOrder(value) else { return .unreadable }
             return finish(order, .requiresAction)
-        case .unknown: return findOrdered(.unanswered, reply)
-        case .refused(let reason): return findOrdered(.refused(reason), reply)
+        case .unknown: return findAfterFailedCreation(.unanswered, reply)
+        case .refused(let reason): return findAfterFailedCreation(.refused(reason), reply)
         case .absent, .busy, .misconfigured: return reply.problem
         }
     }
 
-    private mutating func findOrdered(
+    /// Looks for the order after a creation that was refused or not answered, because the order may
+    /// exist anyway.
+    private mutating func findAfterFailedCreation(
         _ ordering: Ordering, _ reply: RazorpayReply
     ) -> ConversationStep {
         guard case .create(let terms) = goal else { return reply.problem }
@@ -258,6 +262,7 @@ struct RazorpayPayment: Conversation {
             switch (goal, capture) {
             case (.capture(let proven), .notTried):
                 return self.capture(paid.first { $0.id == proven } ?? paid[0], of: order)
+            // Our capture has had no visible effect yet. Let the node ask again later.
             case (.capture, .unanswered), (.capture, .refused):
                 return RazorpayReply.unknown.problem
             case (.create, _), (.find, _), (.check, _), (.cancel, _):

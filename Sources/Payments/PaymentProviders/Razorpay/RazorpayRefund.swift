@@ -110,6 +110,7 @@ struct RazorpayRefund: Conversation {
             {
                 return .end(.refund(refund.refund(for: terms, order: order)))
             }
+            // Create the refund, unless Razorpay has just refused that.
             guard let refusal else { return create(terms, captured, amount, part: part) }
             return .problem(
                 refusal == RazorpayReply.lowBalance ? .balanceTooLow : .refused,

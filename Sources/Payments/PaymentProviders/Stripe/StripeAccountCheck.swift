@@ -34,6 +34,7 @@ extension StripeAdapter {
             try probe(intents, post(.cancelPayment, cancel, [:]))
             try probe(refunds, post(.createRefund, "/v1/refunds", ["payment_intent": id]))
         }
+        // The remaining calls only read, or are invalid on purpose.
         try probe(refunds, post(.createRefund, "/v1/charges", [:]))
         try probe("Payment Methods", post(.createMethod, "/v1/payment_methods/pm_none", [:]))
         try probe("Confirmation Tokens", get(.fetchToken, "/v1/confirmation_tokens/ctoken_none"))

@@ -56,11 +56,13 @@ struct StripeCreation {
             return nil
         }
         var next = self
+        // After a fresh refusal, first repeat the call unchanged. After that, drop the refused
+        // field.
         next.isRepetition = !isReplay && !isRepetition
         if next.isRepetition { return next }
         if isReplay { next.usedKeys += 1 }
         next.optional.removeAll { $0.name == rejection.parameter }
-        // Stripe doesn't always name the parameter.
+        // If no field matched, drop them all, because Stripe doesn't always name the parameter.
         if next.optional.count == optional.count { next.optional = [] }
         return next
     }

@@ -76,18 +76,21 @@ struct StripePayment: Conversation {
     mutating func begin() -> ConversationStep {
         switch request {
         case .create(let terms):
-            guard let beganAt = terms.beganAt, now - beganAt > StripeAdapter.keyLifetime else {
-                return create(terms)
+            // If Stripe may have forgotten the idempotency key, creating could make a duplicate.
+            if let beganAt = terms.beganAt, now - beganAt > StripeAdapter.keyLifetime {
+                return search(terms)
             }
-            return search(terms)
+            return create(terms)
         case .fetch(let id, let known):
             guard let known else { return list(PaymentWindow(id: id)) }
             reference = known
             return fetch()
         case .confirm(let confirmation):
             (reference, receiptAddress) = (confirmation.reference, confirmation.receiptAddress)
-            guard !confirmation.token.isEmpty else { return fetch(.fetchingActed) }
-            guard confirmation.token.hasPrefix("tok_") else { return confirm(confirmation.token) }
+            // The node sends no token once the buyer has acted at their bank.
+            if confirmation.token.isEmpty { return fetch(.fetchingActed) }
+            let isLegacyToken = confirmation.token.hasPrefix("tok_")
+            if !isLegacyToken { return confirm(confirmation.token) }
             state = .makingMethod
             return call(
                 adapter.post(
@@ -162,6 +165,10 @@ struct StripePayment: Conversation {
         state = .cancelling
         return call(adapter.post(.cancelPayment, "\(path)/cancel", body, idempotencyKey: key))
     }
+
+    /// Cancels an intent whose payment has failed. It gives Stripe no reason, because that is how a
+    /// declined intent is later told from an abandoned one.
+    private mutating func cancelAsDeclined() -> ConversationStep { cancel([:], "") }
 
     private mutating func fetch(_ next: State = .fetching) -> ConversationStep {
         state = next
@@ -255,13 +262,13 @@ struct StripePayment: Conversation {
             return confirm(method)
         case .declined(let reason):
             declineReason = reason
-            return cancel([:], "")
+            return cancelAsDeclined()
         case .refused(let rejection, _): return fetch(.fetchingRefused(rejection))
         // Stripe would replay this failure until the payment's deadline, so decline the payment
         // now.
         case .failed(isReplay: true):
             declineReason = .tryAgain
-            return cancel([:], "")
+            return cancelAsDeclined()
         case .keyConflict, .unexpectedState, .busy, .misconfigured, .failed, .unknown:
             return reply.problem
         }
@@ -274,7 +281,7 @@ struct StripePayment: Conversation {
             return isReplay ? fetch() : finish(intent)
         case .declined(let reason):
             declineReason = reason
-            return cancel([:], "")
+            return cancelAsDeclined()
         // Stripe doesn't always name the parameter, so any refusal may be about the address.
         case .refused(let rejection, _) where receiptAddress != nil:
             return fetch(.fetchingToRetry(rejection, token: token))
@@ -302,8 +309,9 @@ struct StripePayment: Conversation {
         case .fetchingRefused(let rejection) where intent.reportableStatus == .requiresConfirmation:
             self.rejection = rejection
             return cancel(["cancellation_reason": StripeIntent.refusalMark], "")
-        // Stripe may have stored the refusal under the key. A new key is safe, because an intent
-        // makes at most one successful charge.
+        // Confirm again without the address, and with a new key, because Stripe may have stored the
+        // refusal under the old key. An intent makes at most one successful charge, so that is
+        // safe.
         case .fetchingToRetry(let rejection, let token)
         where intent.reportableStatus == .requiresConfirmation:
             (self.rejection, receiptAddress) = (rejection, nil)
@@ -317,9 +325,10 @@ struct StripePayment: Conversation {
 
     /// Ends with the intent's status, once that is final enough to report.
     private mutating func finish(_ intent: StripeIntent) -> ConversationStep {
+        // An intent has no reportable status if it could still be paid, but must not be.
         guard let status = intent.reportableStatus else {
             if intent.hasFailed { declineReason = intent.declineReason }
-            return cancel([:], "")
+            return cancelAsDeclined()
         }
         var payment = intent.payment(status)
         guard status == .declined else { return .end(.payment(payment)) }

@@ -107,10 +107,11 @@ struct StripeRefund: Conversation {
     /// Ends with this refund. After a restore, it may only be the rest that forgotten refunds left
     /// open, but the node is told the whole amount that it asked for.
     private func end(with refund: StripeRefundObject) -> ConversationStep {
-        guard case .make(let terms) = goal, terms.settled != nil else {
-            return .end(.refund(refund.refund()))
+        // Only a restored cluster sends `settled`.
+        if case .make(let terms) = goal, terms.settled != nil {
+            return .end(.refund(refund.refund(for: terms)))
         }
-        return .end(.refund(refund.refund(for: terms)))
+        return .end(.refund(refund.refund()))
     }
 
     /// Handles the list that was read after a refusal. A person may have refunded money in Stripe's

@@ -78,6 +78,7 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
         if let page = Account.page(for: request) { return page }
         let kind = account.kind(of: request)
         var fault: Fault?
+        // Keys, rate limits and injected faults apply only to the shop's calls.
         if kind != .buyer {
             let refusal = account.refusal(of: request, inFlight: callsInFlight, at: time)
             callsInFlight += 1
@@ -162,6 +163,7 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
             _ = account.respond(to: input.request, failure: input.failure, at: input.time)
         }
         for var event in account.takeEvents() {
+            // The secret may have changed since the input was recorded, so assume that it has.
             event.isOlderThanSecret = true
             outbox.add(event, delays: [.zero])
         }

@@ -77,6 +77,7 @@ extension StandInInput {
         for header in headers { request.headers[header.key] = header.value.text }
         let name = value["fault"]?.text
         let fault = name.flatMap(Fault.init(name:))
+        // A record may have no fault, but not an unknown one.
         guard (name == nil) == (fault == nil) else { return nil }
         self = .request(Request(request, fault: fault, time: time))
     }

@@ -94,6 +94,7 @@ extension RazorpayAccount {
         guard (1...100).contains(count), skip >= 0 else {
             throw RazorpayProblem(field: "count", "count is between 1 and 100.")
         }
+        // With a receipt, only its order is a candidate, if there is one. Nil means all orders.
         let rows = receipt.map { ordersByReceipt[$0].flatMap { orders[$0] }.map { [$0] } ?? [] }
         let found = (rows ?? orders.rows).reversed().lazy.filter { order in
             let time = order.createdAt.rawValue / 1_000

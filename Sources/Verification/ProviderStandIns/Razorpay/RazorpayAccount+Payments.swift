@@ -43,7 +43,7 @@ extension RazorpayAccount {
         }
         let discount = try fields.integer("discount") ?? 0
         let fee = try fields.integer("fee") ?? 0
-        // An offer leaves more than one rupee to pay.
+        // A discount must leave something to pay.
         guard (0..<orders[slot].amount).contains(discount), (0..<1_000_000).contains(fee) else {
             throw RazorpayProblem(field: "discount", "An offer lowers the amount, a fee raises it.")
         }
@@ -94,7 +94,8 @@ extension RazorpayAccount {
         }
         payments[slot].state = .authorized
         emit("payment.authorized", [("payment", payments[slot].json)], at: now)
-        if order.payment != nil {
+        let isAlreadyPaid = order.payment != nil
+        if isAlreadyPaid {
             returnUncaptured(slot, at: now)
         } else if order.capturesManually {
             schedule.add(.returnUncaptured(payment: id), at: now + order.captureTimeout)

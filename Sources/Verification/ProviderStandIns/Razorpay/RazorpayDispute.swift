@@ -60,6 +60,7 @@ extension RazorpayAccount {
         else { return }
         let status = String(end.prefix { $0 != " " })
         disputes[slot].status = status
+        // Closing a dispute leaves the money where it is.
         if status != "closed" { disputes[slot].isDeducted = status == "lost" }
         let event: StaticString =
             switch status {

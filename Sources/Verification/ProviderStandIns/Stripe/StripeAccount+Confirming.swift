@@ -24,6 +24,7 @@ extension StripeAccount {
         case .requiresAction:
             if given == nil { throw unexpectedState(of: intent) }
         case .requiresConfirmation(_, let time):
+            // An earlier authentication counts only if the call names no new payment method.
             isAuthenticated = given == nil && time != nil
         case .requiresPaymentMethod:
             break
@@ -52,6 +53,7 @@ extension StripeAccount {
                 "return_url", "This payment may redirect, so return_url is required.")
         }
         if let token { confirmationTokens[token.id]?.intent = id }
+        // Each case either returns the intent's new state, or chooses the decline to throw.
         let decline: StripeTestMethod.Decline
         switch (method.behaviour, isAuthenticated) {
         case (.pays, _), (.isDisputed, _), (.authenticates(then: nil), true):

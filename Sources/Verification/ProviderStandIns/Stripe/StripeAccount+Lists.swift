@@ -129,6 +129,7 @@ private struct StripePage {
         _ records: Records<Row>, _ url: String, show: (Row) -> JSONFragment?
     ) throws(StripeProblem) -> JSONFragment {
         var rows: [(id: String, json: JSONFragment)] = []
+        // Collects up to one row more than the limit, which shows that there is another page.
         func take(_ row: Row) -> Bool {
             if let json = show(row) { rows.append((row.id, json)) }
             return rows.count <= limit

@@ -44,6 +44,7 @@ struct StripeConfirmationToken: Identifiable, Hashable, Sendable {
             throw StripeProblem(
                 400, "The form and the PaymentIntent collect payment methods in different ways.")
         }
+        // Only a ready-made test token has no creation time. It fits any amount, and never expires.
         guard let createdAt else { return }
         guard amount == nil || amount == intent.amount && currency == intent.currency else {
             throw StripeProblem(

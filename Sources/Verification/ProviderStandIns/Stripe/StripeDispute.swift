@@ -89,6 +89,7 @@ extension StripeAccount {
             "resolution": .prevented,
         ]
         let evidence = call.parameters["evidence"]?["uncategorized_text"]?.text ?? ""
+        // Known evidence decides an open dispute, or reverses a lost one. Anything else is ignored.
         guard let end = ends[evidence], let slot = disputes.slot(of: id),
             dispute.state == .needsResponse || dispute.state == .lost && end == .won
         else { return json(of: dispute, call) }

@@ -38,7 +38,7 @@ struct StripeParameters: Hashable, Sendable {
         switch kind {
         case .other: return
         case .integer:
-            guard text.flatMap({ Int64($0) }) == nil else { return }
+            if text.flatMap({ Int64($0) }) != nil { return }
             throw StripeProblem(
                 code: "parameter_invalid_integer", parameter: name, "\(name) must be an integer.")
         case .boolean:
@@ -53,7 +53,7 @@ struct StripeParameters: Hashable, Sendable {
             guard name != "description" || text.count <= 1_000 else {
                 throw .invalidParameter(name, "description has up to 1,000 characters.")
             }
-            guard text.isEmpty else { return }
+            if !text.isEmpty { return }
             throw StripeProblem(
                 code: "parameter_invalid_empty", parameter: name, "\(name) must not be empty.")
         }

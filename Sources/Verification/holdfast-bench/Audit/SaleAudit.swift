@@ -102,6 +102,7 @@ struct SaleAudit: Sendable {
     private mutating func check(_ order: OrderReceipt, _ promise: AcknowledgedOrder?) {
         let paid = order.payments.filter { $0.status == "succeeded" }
         switch order.status {
+        // Without a promise, no buyer was told that the order is confirmed, so it may fail.
         case "failed" where promise == nil: return
         // The order was cancelled after its payment was declined.
         case "cancelled" where promise == nil && paid.isEmpty: return

@@ -226,6 +226,7 @@ final class Caller {
     }
 
     private func handleResponse(_ response: ScannedResponse, _ connection: NodeConnection) {
+        // A call must be waiting, and no bytes may follow the response to its last request.
         guard case .attempting = phase,
             ends.count > 1 || response.byteCount == connection.unread.count
         else {
@@ -252,7 +253,8 @@ final class Caller {
         case .retryElsewhere: nodes.suspect(connection.node)
         }
         guard outcome == .definite else {
-            // The requests after this one are retried too.
+            // Close the connection if later requests are pipelined on it, because they are retried
+            // too, and their first answers must not be read.
             if ends.count > 1 { disconnect() }
             return retry(outcome, result)
         }
@@ -261,7 +263,7 @@ final class Caller {
         let body = (start + response.headBytes)..<(start + response.byteCount)
         answerTag = response.tag.map(text) ?? ""
         handler(response.status, bytes.span.extracting(body))
-        // A node that closes midway hasn't read the remaining requests.
+        // If the node has closed midway, it hasn't read the remaining requests, so send them again.
         if !ends.isEmpty, case .none = link { tryOnce() }
     }
 

@@ -19,6 +19,7 @@ enum ResponseScan: Hashable {
                 }
                 response.status = status
             } else if end - cursor <= 1 {
+                // An empty line ends the head.
                 self = response.finished(headBytes: end + 1, of: bytes)
                 return
             } else if !response.record(line: cursor..<end, of: bytes) {
@@ -97,7 +98,7 @@ struct ScannedResponse: Hashable {
 
     /// Records a header field. Returns false if the field makes the length unknown.
     fileprivate mutating func record(line: Range<Int>, of bytes: Span<UInt8>) -> Bool {
-        // The first letter is enough to skip most fields.
+        // The first letter, in lower case, is enough to skip most fields.
         switch bytes[line.lowerBound] | 0x20 {
         case UInt8(ascii: "c"):
             if let value = fieldValue(line, of: bytes, named: "content-length") {

@@ -47,6 +47,7 @@ final class FollowRun {
                 try streams.open(subscriber, at: nodes[subscriber % nodes.count])
             }
             opened = group.upperBound
+            // Wait until each connection of the group has received data, or is lost.
             loop.run(until: loop.now + .seconds(10)) { lastDataAt[group].contains(nil) }
         }
         progress.show("\(grouped(opened)) connections listen")

@@ -135,6 +135,7 @@ struct Browsers {
     /// Appends a payment by card. Each one is a new call, also if it repeats a pending payment.
     func appendCommit(of holdID: String, buyer: Int, to bytes: inout [UInt8]) {
         let body = #"{"payment_token":"\#(paymentToken)","idempotency_key":"pay-\#(holdID)-0"}"#
+        // A random call id of 32 hexadecimal digits. The lower bound prevents leading zeros.
         let halves = (0..<2).map { _ in String(UInt64.random(in: 1 << 60 ... .max), radix: 16) }
         appendPost(
             "/reservations/\(holdID)/commit", buyer: buyer, body: Array(body.utf8),
@@ -143,6 +144,7 @@ struct Browsers {
 
     /// Appends the idempotency key of a buyer's hold.
     func appendHoldKey(of buyer: Int, to bytes: inout [UInt8]) {
+        // Each buyer has two UUIDs: an even number gives the user id, and an odd one this key.
         appendUUID(2 * buyer + 1, to: &bytes)
     }
 

@@ -171,7 +171,8 @@ final class LoadRun {
         guard case .measuring = phase else { return }
         let now = SystemClock.monotonicNow()
         sendDueRequests(at: now)
-        // If the load ran out of requests, all this has been done already.
+        // Check again, because `sendDueRequests` calls this method if the load runs out of
+        // requests.
         guard case .measuring = phase else { return }
         phase = .draining
         figures.unsent = schedule?.countDue(at: now) ?? 0
@@ -222,7 +223,9 @@ final class LoadRun {
         let now = SystemClock.monotonicNow()
         let verdict = workload.classify(status, body, on: number)
         if verdict == .preparation {
-            // In an unpaced run, every due request has been sent.
+            // This answer only prepares the measured request, as a hold prepares a payment. Send
+            // that request now. After the end, only a paced run does so, because it was already
+            // due.
             guard isSending || schedule != nil else { return }
             // Time spent waiting for a connection counts as latency.
             let waited = clients[number].waited.rawValue
@@ -234,6 +237,7 @@ final class LoadRun {
         case .warmingUp: break
         case .measuring:
             figures.record(verdict, status, span)
+            // A counted run ends when it has the requested number of answers.
             if case .count(figures.answers) = options.length { stopMeasuring() }
         case .draining: figures.recordLate(verdict, status, span)
         }

@@ -48,7 +48,8 @@ struct LoadSetup {
             _ = try driver.client.perform("POST /cluster/flush", .node(node)) {
                 $0.appendRequest("POST", inGroup("/cluster/flush"), key: driver.key, body: [])
             }
-            // Followers forward a request with a token, so no redirect would lead to the leader.
+            // Find the leader now. Followers forward a request that has a buyer's token, so no
+            // redirect would lead to the leader later.
             if nodes.indices.count > 1, isResponding(node, "/leaderz", within: Milliseconds(200)) {
                 nodes.leader = node
             }

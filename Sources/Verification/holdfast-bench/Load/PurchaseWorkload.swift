@@ -107,6 +107,7 @@ struct HoldAnswer: Hashable {
     private mutating func read(_ bytes: UnsafeBufferPointer<UInt8>) {
         let quote = UInt8(ascii: "\"")
         var (index, depth) = (0, 0)
+        // The value that follows `key`, if that key begins at `index` in the outermost object.
         func value(after key: StaticString, while belongs: (UInt8) -> Bool) -> String? {
             let key = UnsafeBufferPointer(start: key.utf8Start, count: key.utf8CodeUnitCount)
             guard depth == 1, bytes[index...].starts(with: key) else { return nil }
@@ -126,6 +127,7 @@ struct HoldAnswer: Hashable {
                 if let text = value(after: #""revision":"#, while: { 0x30...0x39 ~= $0 }) {
                     revision = Int(text) ?? 0
                 }
+                // Skip to the string's closing quote, so that braces inside it don't count.
                 index += 1
                 while index < bytes.count, bytes[index] != quote {
                     index += bytes[index] == UInt8(ascii: "\\") ? 2 : 1

@@ -58,6 +58,7 @@ struct SeatSupply: Sendable {
 
     /// The next event and the first seat of a group, or nil if none is left.
     mutating func next() -> (event: Int, seat: SeatNumber)? {
+        // A round sells out `atOnce` events, which take turns. A group is the seats of one hold.
         let (groups, atOnce) = (offer.holdsPerEvent, offer.eventsAtOnce)
         let (round, position) = taken.quotientAndRemainder(dividingBy: groups * atOnce)
         var event = round * atOnce + position % atOnce

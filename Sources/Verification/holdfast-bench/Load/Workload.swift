@@ -158,6 +158,7 @@ final class ReadWorkload: Workload {
     }
 
     func classify(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> AnswerVerdict {
+        // A 200 must have a body, and a 304 must have none.
         status == expected && (body.count > 0) == (status == 200) ? .good : .wrong
     }
 }

@@ -22,11 +22,14 @@ final class Audience {
         var tag = ""
         /// The map's tag or the last message's id, from which a stream would continue.
         var cursor = ""
+        /// The revision of the map that the visitor sees. Nil until the first map has loaded.
         var revision: Int?
+        /// When the next poll is due, and when the visitor may ask for a stream again.
         var pollAt: MonotonicTime
         var streamAt: MonotonicTime
         var polls: Int
         var refusals = 0
+        /// Whether a stream has ended, so that the event's details must be read again.
         var mayHaveMissedEvent = false
     }
 
@@ -83,7 +86,7 @@ final class Audience {
             let delay = Self.pollEvery.rawValue * Int64(number) / Int64(count)
             let arrival = start + Milliseconds(delay)
             var visitor = Visitor(pollAt: arrival, streamAt: arrival, polls: number)
-            // This leaves `streamsMax` visitors, evenly spread, who ask at once.
+            // Start all but `streamsMax` visitors, who are evenly spread, as if they were refused.
             if number * streamsMax % count >= streamsMax {
                 visitor.refusals = 1
                 visitor.streamAt = arrival + draw(0..<Self.backoffMilliseconds[0] * 3 / 2)
@@ -125,7 +128,9 @@ final class Audience {
     /// Opens a stream if the visitor has a map and may try one, and otherwise polls the map.
     private func act(_ number: Int, at time: MonotonicTime) {
         let visitor = visitors[number]
-        guard visitor.revision != nil, visitor.streamAt <= time else {
+        let hasMap = visitor.revision != nil
+        let mayTryStream = hasMap && visitor.streamAt <= time
+        if !mayTryStream {
             visitors[number].pollAt = time + Self.pollEvery
             return send(.map(unless: visitor.tag), for: number, dueAt: visitor.pollAt)
         }

@@ -62,6 +62,7 @@ struct PeakReport: Report {
         return "carried"
     }
 
+    /// The CPU use during the measurement, in thousandths of a core.
     private func millicores(_ time: Nanoseconds) -> Int {
         rate(time.microseconds, in: span) / 1_000
     }

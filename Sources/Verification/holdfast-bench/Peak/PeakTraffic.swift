@@ -161,6 +161,7 @@ final class PeakTraffic {
     private func holdAnswered(_ hold: Hold, _ status: UInt16, _ body: Span<UInt8>) {
         record(status, isGood: status == 201, since: hold.dueAt, in: &figures.holds)
         let pays = mix.pays(buyer: hold.buyer)
+        // Parse the answer only if the hold's id or the event's revision is needed.
         guard status == 201, pays || changeHandler != nil else { return }
         guard let answer = HoldAnswer(body) else {
             return record(status, isGood: false, since: hold.dueAt, in: &figures.checkouts)

@@ -110,6 +110,7 @@ final class VisitorStreams {
         var (start, id) = (0, Range<Int>?.none)
         while let lineFeed = memchr(base + start, 10, bytes.count - start) {
             let end = UnsafeRawPointer(lineFeed) - base
+            // A line that ends in a carriage return was cut off by the end of a chunk.
             if bytes[start..<end].starts(with: "id: ".utf8), bytes[end - 1] != UInt8(ascii: "\r") {
                 id = (start + 4)..<end
             }

@@ -174,6 +174,8 @@ struct BuyerSession: Sendable {
     ) -> SessionStep {
         switch answer {
         case .order(let order) where order.status == "pending":
+            // The buyer must visit their bank, or the shop must report its own payment. Otherwise,
+            // repeat the purchase after a pause.
             if let path = order.bankPath {
                 state = .authenticating(method, attempt: attempt)
                 return .call(.authenticate(path: path))
@@ -260,6 +262,7 @@ struct BuyerSession: Sendable {
     }
 
     private mutating func leave(_ ending: SessionResult) -> SessionStep {
+        // Only a buyer with an order keeps their seats.
         if case .booked = ending {} else { seats = [] }
         return .leave(ending)
     }

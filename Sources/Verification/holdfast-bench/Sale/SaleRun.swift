@@ -29,6 +29,7 @@ final class SaleRun {
     private let mapReader: Caller
     private var buyers: [Buyer] = []
     private var phase = Phase.selling
+    /// The seats that buyers believe to be free.
     private var pool: SeatPool
     private var random: PRNG
     private var sessions = 0
@@ -143,7 +144,8 @@ final class SaleRun {
         for seat in after where !before.contains(seat) {
             pool.take(seat, for: session.plan.number)
         }
-        // From here on most answers are refusals, which is no fault of the cluster.
+        // When few seats are left, stop measuring the gaps between successful writes. From then on,
+        // most answers are refusals, which is no fault of the cluster.
         if pool.count < options.buyers * SessionPlan.seatsMax { figures.gaps.close(at: loop.now) }
     }
 

@@ -17,6 +17,7 @@ struct SaleWriter: Sendable {
             bytes.appendRequest(
                 "POST", "/events/\(eventID)/reservations", body: holdBody(session))
         case .purchase(let method, let attempt):
+            // A payment without a card is reported by the shop, which needs the key for that.
             bytes.appendRequest(
                 "POST", hold + "/commit", key: cards.token(for: method) == nil ? key : nil,
                 body: jsonObject { object in

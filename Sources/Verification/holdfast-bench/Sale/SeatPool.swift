@@ -38,6 +38,7 @@ struct SeatPool: Sendable {
         let before = states[seat.rawValue]
         states[seat.rawValue] = .promised(session: session)
         guard case .free(let index) = before else { return }
+        // Remove the seat from `free` by moving the last free seat to its index.
         let last = free.removeLast()
         guard last != seat else { return }
         free[index] = last

@@ -42,7 +42,8 @@ final class CrowdRun {
         let jumpers = QueueJumpers(
             loop: loop, edges: edges, crowd: crowd, writer: fixture.writer)
         line.begin()
-        // In a smaller crowd even the last people may be admitted, so there is nobody to reject.
+        // Let the last people in line try to buy too early. Skip that in a small crowd, where even
+        // they may be admitted.
         if options.people > 2 * options.sale.stadium.seatCount { jumpers.begin() }
         try setQueue(#"{"state": "open"}"#)
         let sale = try fixture.sell(at: edges, to: line)
@@ -100,6 +101,8 @@ final class CrowdRun {
         return result
     }
 
+    /// A load in which the first `count` people read their places.
+    /// - Parameter serving: the highest admitted number, or nil if it isn't checked.
     private func places(_ count: Int, serving: Int?) -> CrowdPlacesWorkload {
         CrowdPlacesWorkload(crowd, first: count, serving: serving, path: path, nodes: driver.nodes)
     }
@@ -125,21 +128,25 @@ final class CrowdRun {
         for node in driver.nodes.indices {
             while true {
                 let draw = try readQueue(.node(node)).draw
-                guard let draw, draw.secret.isEmpty else {
-                    guard node.rawValue == 0 else { break }
+                // The secret is published only when the draw has taken place.
+                if let draw, draw.secret.isEmpty {
+                    let areEntriesClosed = !draw.entriesDigest.isEmpty
+                    if areEntriesClosed { try setQueue(#"{"value": "\#(Hex.encode(value))"}"#) }
+                    guard loop.now < deadline else {
+                        throw .system(
+                            "the sale should have begun, but the draw has not taken place")
+                    }
+                    loop.run(until: loop.now + Milliseconds(100))
+                    continue
+                }
+                // Take the draw from the first node. The others only need to know of it.
+                if node.rawValue == 0 {
                     guard draw?.beaconValue == value else {
                         throw .system("the draw didn't use the public value")
                     }
                     crowd.draw(draw ?? QueueAnswer.Draw())
-                    break
                 }
-                if !draw.entriesDigest.isEmpty {
-                    try setQueue(#"{"value": "\#(Hex.encode(value))"}"#)
-                }
-                guard loop.now < deadline else {
-                    throw .system("the sale should have begun, but the draw has not taken place")
-                }
-                loop.run(until: loop.now + Milliseconds(100))
+                break
             }
         }
     }

@@ -35,6 +35,7 @@ final class CrowdJoinWorkload: Workload {
         guard sentCount < Self.requests(of: crowd.count), SystemClock.monotonicNow() < end else {
             return nil
         }
+        // The number of repeated requests so far. The nth repetition comes from person n.
         let earlier = sentCount / Self.repeatOneIn
         let isAgain = sentCount % Self.repeatOneIn == Self.repeatOneIn - 1
         let person = Person(isAgain ? earlier : sentCount - earlier)

@@ -43,6 +43,7 @@ final class QueueJumpers {
         default: visitor.ticket = nil
         }
         attempts += 1
+        // A negative number keeps the idempotency keys apart from those of the sale's buyers.
         let plan = SessionPlan(
             number: -attempts, seats: [SeatNumber(0)], intent: .buy, think: .zero)
         let session = BuyerSession(

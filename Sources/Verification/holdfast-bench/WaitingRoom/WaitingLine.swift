@@ -110,6 +110,7 @@ final class WaitingLine: VisitorSource {
     }
 
     func leave(_ visitor: Visitor, with order: OrderReceipt?) {
+        // A visitor who got nothing tries again, after the others who were admitted.
         guard let order else { return arrived.append(visitor) }
         guard let person = crowd.person(ofUser: visitor.user) else { return }
         stages[crowd.number(person) - 1] = .gone(seats: order.seats.count)
