@@ -81,13 +81,16 @@ package struct Inventory: Sendable {
             guard system.appliedIndex < entry.index else { return .done }
             let now = max(system.clock, entry.stamp)
             let outcome = system.apply(command, at: now, index: entry.index)
+            // A new venue may be the one that some restored events are waiting for.
             if case .venue(_, .first) = outcome { attachLayouts() }
             return outcome
         case .attributed(let owner, let shard, let command):
+            // The command names the API key that asked for it.
             return apply(command, to: shard, by: owner, at: entry.stamp)
         case .shard(let shard, let command):
             let index = shardIndex(shard)
             var isNewToShard = eventShards[index].appliedIndex < entry.index
+            // A planted bug, which only the simulator can switch on.
             plant(.appliedAgain) { isNewToShard = true }
             guard isNewToShard else { return .done }
             #if MUTANTS
@@ -102,6 +105,8 @@ package struct Inventory: Sendable {
             let scope = EntryScope(
                 index: entry.index, level: entry.level, venues: system.venues)
             let outcome = eventShards[index].apply(command, at: now, scope)
+            // An event was created or changed (`.first` means that this is no replay), so update
+            // the catalog that lists the events of all shards.
             if case .event(let event, .first) = outcome {
                 if case .amendEvent(let change) = command { catalog.remove(change.event) }
                 catalog.insert(event.content.event)
@@ -109,6 +114,7 @@ package struct Inventory: Sendable {
             if case .event(let event, let replay) = outcome {
                 return .event(withVenueLocation(event), replay)
             }
+            // A purge takes many steps. Remove the event from the catalog after the last one.
             if case .purgeEvent(let step) = command,
                 eventShards[index].rawIndex(of: step.event) == nil
             {
@@ -340,6 +346,8 @@ package struct ShardPosition: Hashable, Sendable {
     /// See `FileChecksum`.
     package var checksum: UInt64
 
+    /// - Parameter excludedDigest: the sum of the hashes of the rows that `digest` leaves out, such
+    /// as ended holds. Only the checksum covers them.
     init(appliedIndex: LogIndex, clock: WallTime, digest: UInt64, excludedDigest: UInt64) {
         self.appliedIndex = appliedIndex
         self.clock = clock

@@ -52,6 +52,7 @@ extension Command {
         case .shard(let shard, .setBlocked(let block)): visitor.visit(block, shard)
         case .shard(let shard, .feature(let command)): command.visit(&visitor, shard)
         case .shard(let shard, .hold(let hold)):
+            // `bySeller` is a prefix that precedes the command, like `signed` above.
             if hold.isBySeller { visitor.begin(.bySeller, of: shard) }
             visitor.visit(hold, shard)
         case .shard(let shard, .amendHold(let amendment)):

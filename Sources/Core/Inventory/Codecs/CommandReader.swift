@@ -44,7 +44,9 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
 
     package mutating func command() throws(CommandCodecError) -> Command {
         try begin()
-        guard kind == .signed else { return try unsignedCommand() }
+        if kind != .signed { return try unsignedCommand() }
+        // `signed` is only a prefix with the API key that asked. The command that follows names its
+        // shard again.
         let prefixShard = shard
         var owner = ""
         try require(group == .first)
@@ -88,6 +90,7 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
         }
     }
 
+    /// Reads the three bytes that begin a command: its kind, group and shard.
     private mutating func begin() throws(CommandCodecError) {
         let head = try read { input throws(ByteReaderError) in
             (kind: try input.u8(), group: try input.u8(), shard: try input.u8())
@@ -235,6 +238,7 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
     package mutating func numbered<Value: FieldValue>(
         _ tag: UInt8, _ name: StaticString, _ value: inout Value?
     ) throws(CommandCodecError) {
+        // Peek at the next byte. If it isn't this field's tag, the field is absent.
         var rest = input
         guard (try? rest.u8()) == tag else { return }
         input = rest

@@ -51,6 +51,7 @@ struct CommandWriter: CommandVisitor {
         invariant(
             value.group == group ?? value.group && isOfShard,
             "INV-46: an id of shard \(value.shard) in a command of shard \(shard)")
+        // The command's first id decides its group, so correct the byte that `begin` wrote.
         if group == nil, value.group != .first {
             output.patch(u8: value.group.rawValue, at: groupOffset)
         }

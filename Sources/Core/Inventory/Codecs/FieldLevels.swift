@@ -33,6 +33,7 @@ extension CommandRecord {
         _ field: WritableKeyPath<Self, Value?>, if noOp: Value, at level: FeatureLevel
     ) {
         guard self[keyPath: field] == noOp else { return }
+        // Find the field's level by measuring a command that has only this field.
         var alone = Self.blank
         alone[keyPath: field] = noOp
         if level < alone.featureLevel { self[keyPath: field] = nil }

@@ -52,7 +52,8 @@ package struct FieldsJSON: AddedFieldVisitor, FieldVisitor {
         var separator: StaticString = ",\""
         switch progress {
         case .empty(let own?) where own.bytes.hasSameBytes(as: name.bytes):
-            return progress = .alone(name: name, start: text.count)
+            progress = .alone(name: name, start: text.count)
+            return
         case .empty: separator = "{\""
         case .alone(let own, let start): text.insert(contentsOf: "{\"\(own)\":".utf8, at: start)
         case .object: break
@@ -95,6 +96,7 @@ package struct FieldsJSON: AddedFieldVisitor, FieldVisitor {
     package mutating func number<Number: FixedWidthInteger>(
         _ name: StaticString, _ value: inout Number
     ) {
+        // A number beyond `Int64` is written as a string.
         guard let integer = Int64(exactly: value) else { return string(name, String(value)) }
         beginMember(name)
         text.appendDecimal(integer)

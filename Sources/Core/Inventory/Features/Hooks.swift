@@ -37,6 +37,8 @@ extension EventShard {
         case .waitingRoom(let command): with(\.waitingRooms) { $0.apply(command, at: now, &$1) }
         case .door(let command): with(\.doors) { $0.apply(command, at: now, $1) }
         case .wishes(let command):
+            // Withdrawing a wish may leave the hold of its offer, which only the kernel can
+            // release.
             perform(with(\.wishes) { $0.apply(command, at: now, &$1) }) { shard, offer in
                 shard.performRelease(offer, at: now)
             }
@@ -169,6 +171,7 @@ extension EventShard {
 
     /// The organizer is about to block or unblock seats.
     mutating func prepareBlocking(ofEvent index: EventIndex, at now: WallTime) {
+        // If a lottery of wishes is due, it records the seats on sale before they change.
         with(\.wishes) { $0.closeDueLot(ofEvent: index, at: now, &$1) }
     }
 
@@ -291,6 +294,7 @@ extension EventShard {
             with(\.waitingRooms) { $0.endAdmission(byHold: slot, ofEvent: index, $1) }
         }
         Certificates.recordOrigin(ofHold: slot, event: index, &self)
+        // Email addresses are stored in holds' terms, so without any there is nothing to index.
         if !holdTerms.isEmpty { with(\.resending) { $0.indexAddress(ofOrder: order, $1) } }
     }
 
@@ -355,6 +359,7 @@ extension EventShard {
         if row.kind == .wishOffered {
             (change.offer, change.seats) = (features.wishes.offer(in: row), [])
         } else {
+            // In a change of an event, the feed's `amount` field has the allotment's number.
             change.allotment = features.allotments.allotmentName(
                 UInt8(clamping: row.amount), ofEvent: index)
         }

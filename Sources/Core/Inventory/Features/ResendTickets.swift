@@ -30,6 +30,7 @@ package struct ResendTickets: Hashable, Sendable {
 
     /// The hash by which addresses are compared.
     fileprivate func addressHash(at level: FeatureLevel) -> UInt64 {
+        // Below feature level 11, `readable(at:)` drops the `key`, so the address as typed is used.
         readable(at: level).key ?? address
     }
 
@@ -47,6 +48,7 @@ package struct ResendTickets: Hashable, Sendable {
     }
 
     /// Anybody may send this command, so `user` is set, which gives it a lower priority than sales.
+    /// The sender has no user id, so the address's hash stands in for one.
     var traits: FeatureCommandTraits { .init(event: event, name: "resend", user: "\t\(address)") }
 }
 
@@ -84,6 +86,7 @@ extension Resending {
         let tag = UInt32(truncatingIfNeeded: wanted)
         let candidates = Set(
             (addresses[index] ?? []).filter { $0.tag == tag }.map { OrderIndex(packed: $0.order) })
+        // The index may have an address that the order no longer has, so each order is checked.
         var found: [OrderIndex] = []
         for order in candidates.sorted(by: >) where found.count < ResendTickets.ordersMax {
             guard kernel.orders[order].row.status == .confirmed,
@@ -91,8 +94,8 @@ extension Resending {
             else { continue }
             found.append(order)
         }
-        let last = found.compactMap { kernel.orders[$0].row.origin.resentAt }.max()
-        if let last, now < last + ResendTickets.interval { return .done }
+        let lastResentAt = found.compactMap { kernel.orders[$0].row.origin.resentAt }.max()
+        if let lastResentAt, now < lastResentAt + ResendTickets.interval { return .done }
         for order in found.reversed() {
             kernel.updateOrigin(ofOrder: order) { $0.resentAt = now }
             kernel.appendToFeed(.ticketsRequested, ofOrder: order, subject: 0, at: now)
@@ -102,6 +105,7 @@ extension Resending {
 
     /// Called when the order is booked or loaded, and when its holder has changed.
     mutating func indexAddress(ofOrder index: OrderIndex, _ kernel: some ResendingKernel) {
+        // Addresses are stored in holds' terms, so a shard without any terms has none.
         guard !kernel.holdTerms.isEmpty, kernel.orders[index].row.status == .confirmed,
             !kernel.isArchived(order: index), let request = request(forOrder: index, kernel)
         else { return }

@@ -84,7 +84,7 @@ extension KernelView {
     ) -> [SeatHistoryView.Moment] {
         let exchanges = exchanges(of: seat, ofEvent: index)
         let claim = events[index].isArchived ? nil : events[index].claim(of: seat)
-        var held = claim.map { slot in
+        var currentHold = claim.map { slot in
             SeatHistoryView.Moment(
                 at: holds[slot].row.createdAt, change: .held, hold: holds[slot].row.id,
                 user: holds[slot].row.user)
@@ -98,11 +98,12 @@ extension KernelView {
             let order = orders[orderIndex].row
             let moments = order.moments(of: seat, exchangedAt: exchangedAt)
             guard !moments.isEmpty else { return nil }
-            guard let first = held, first.hold == order.hold else { return moments }
-            held = nil
+            // If the seat's current hold belongs to this order, it begins the order's stay.
+            guard let first = currentHold, first.hold == order.hold else { return moments }
+            currentHold = nil
             return [first] + moments
         }
-        if let held { stays.append([held]) }
+        if let currentHold { stays.append([currentHold]) }
         return stays.sorted { $0[0].at ?? .zero < $1[0].at ?? .zero }.flatMap(\.self)
     }
 
@@ -112,6 +113,8 @@ extension KernelView {
         var exchanges: [OrderIndex: WallTime] = [:]
         for orderIndex in ordersInMemory(ofEvent: index) {
             let order = orders[orderIndex].row
+            // A move is an exchange for seats of another event. The old order records it. An
+            // exchange within the event is recorded by the new order's hold.
             if let move = order.terms?.moves.first(where: { $0.seats.contains(seat) }) {
                 exchanges[orderIndex] = move.movedAt
             }
@@ -166,6 +169,8 @@ extension OrderRow {
                 return moments
             case .seatsCancelled: break
             case .handedOver(let former):
+                // The entry names only the former holder. The new one is named by the next
+                // handover, or else is today's `holder`.
                 pass(to: former)
                 pass(to: past[(offset + 1)...].nextHolder ?? holder, at: moment.at)
             }
@@ -174,6 +179,7 @@ extension OrderRow {
             record(.exchanged, exchangedAt)
             return moments
         }
+        // Earlier versions kept no history, so the order's present state supplies what is missing.
         pass(to: holder)
         if wasCancelledAlone || status == .cancelled {
             record(.cancelled, wasCancelledAlone ? nil : cancelledAt)

@@ -48,6 +48,7 @@ struct Shops: Sendable {
     /// The command's answer if it changes nothing.
     func dryRun(_ shop: Shop) -> Outcome? {
         guard let former = self[shop.organization] else {
+            // An organization needs an API key, so shops share the limit for keys.
             return rows.count < Keyring.countMax ? nil : .refused(.feature(.tooManyShops))
         }
         return former.digest == shop.digest ? .feature(.shop(shop)) : nil

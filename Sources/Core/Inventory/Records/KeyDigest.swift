@@ -33,6 +33,7 @@ enum KeyDigest {
         writer.u32(amendment.extendSeconds ?? 0)
         for seat in amendment.releaseSeats { writer.u32(seat.rawValue) }
         if !amendment.addSeats.isEmpty {
+            // No seat has this number, so it separates the added seats from the released ones.
             writer.u32(.max)
             for seat in amendment.addSeats { writer.u32(seat.rawValue) }
         }

@@ -146,6 +146,7 @@ package struct OrderView: Sendable {
     package var buyer: String
     /// The number of the order's hold, which says which of the event's former prices apply. Nil if
     /// a seller had set the prices, and an earlier version has forgotten them.
+    /// The default, `.max`, is later than every change of prices, so the current ones apply.
     package var holdNumber: UInt64? = .max
     package var successor: Successor?
     /// If the order is a reissue, the payments of the order that was paid for.
@@ -312,6 +313,7 @@ extension SeatMapView {
     package var seenStates: [SeatState] {
         guard allotment != nil, !allotmentNumbers.isEmpty else { return states }
         var seen = states
+        // An allotment's free seats are `.blocked` for the public.
         for seat in seen.indices where allotmentNumbers[seat] == number && seen[seat] == .blocked {
             seen[seat] = .available
         }

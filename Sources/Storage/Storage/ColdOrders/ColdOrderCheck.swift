@@ -27,11 +27,13 @@ extension ColdOrderReader {
                 check.lastOrder = last
                 return true
             }
+            // All orders are checked. Go on with one event at a time.
             let next = try connection.prepare(
                 "SELECT event_no FROM shelved_events WHERE event_no > ? ORDER BY 1")
             guard let event: UInt32 = try next.firstValue(for: check.lastEvent) else {
                 return false
             }
+            // This throws if the event's list lacks an order.
             _ = try self.numbers(ofEvent: event)
             check.lastEvent = event
             return true
@@ -40,11 +42,13 @@ extension ColdOrderReader {
 
     private typealias Keys = [(key: ColdOrderKey, rank: Int64)]
 
+    /// The order's keys in the index of the times at which money moved. Older formats have none.
     private func times(of cold: ColdOrder) throws(StoreError) -> Keys {
         guard try format >= ColdOrderTimesTable.format else { return [] }
         return cold.movementTimes.map { (.movements, $0.rawValue) }
     }
 
+    /// Checks that a search for each key finds the order.
     private func checkKeys(_ keys: Keys, of cold: ColdOrder) throws(StoreError) {
         for (key, rank) in keys {
             let cursor = ColdOrderCursor(rank: rank, order: cold.order.number)
@@ -74,6 +78,8 @@ extension ColdOrderReader {
                 }
                 last = highest
             }
+            // Each event's stored count and digest must match its orders, and no orders may be
+            // left.
             for row in try ColdOrderIndexTables.events.load(connection)
             where sums.removeValue(forKey: row.number) ?? (0, 0) != (row.orderCount, row.digest) {
                 throw connection.damaged("event \(row.number) has lost shelved orders")

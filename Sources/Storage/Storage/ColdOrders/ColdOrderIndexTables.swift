@@ -153,6 +153,8 @@ enum ColdOrderIndexTables: TableGroup {
                 try makeCold(cold, transaction)
                 newKeys += keys(of: cold)
             case .makeHot(let cold):
+                // The order returns to memory. Insert the pending keys first, because they may
+                // include its own, which `makeHot` deletes.
                 try insert(&newKeys, transaction)
                 try makeHot(cold, transaction)
             }

@@ -42,7 +42,8 @@ package final class ColdOrderStore {
 
     private func open(_ shard: ShardID) throws(StoreError) -> ColdOrderReader {
         let connection = try Connection(path: "\(directory)/\(shard.name).sqlite", mode: .existing)
-        // See `ShardCopy`.
+        // This connection must not checkpoint when it closes, because it wouldn't know if the
+        // writing connection had failed.
         connection.leaveWAL()
         // The kernel caches the pages anyway.
         try connection.execute(
@@ -94,6 +95,7 @@ final class ColdOrderReader {
 extension ColdOrderReader: ColdOrderFile {
     func cursors(_ search: ColdOrderSearch) throws(StoreError) -> [ColdOrderCursor] {
         let (key, first) = (search.key, search.first)
+        // Ids of orders, payments and refunds are indexed by their own tables.
         if let sql = key.ownIndex { return try order(withID: key, sql) }
         let byKey = """
             SELECT rank, order_no FROM shelved_keys k
@@ -103,10 +105,12 @@ extension ColdOrderReader: ColdOrderFile {
             ORDER BY 1, 2 LIMIT ?
             """
         let rows = try statements.prepared(
+            // A search for the times at which money moved has an index of its own.
             key == .movements ? ColdOrderTimesTable.query(for: search, format: format) : byKey)
         for value in [key.column, Int64(key.kind.rawValue), first.rank, Int64(first.order)] {
             rows.bind(value)
         }
+        // An event's `owner` begins with its organization, so `?5` is matched as a prefix.
         search.organization.map { Owner(name: "", organization: $0).text }.bind(to: rows)
         search.count.bind(to: rows)
         var found: [ColdOrderCursor] = []
@@ -133,8 +137,9 @@ extension ColdOrderReader: ColdOrderFile {
         }
         let present = try statements.prepared(
             "SELECT 1 FROM present_rows WHERE table_name = 'orders' AND row_no = ?")
-        return try present.firstValue(for: number) == 1
-            ? [] : [ColdOrderCursor(rank: 0, order: number)]
+        // `present_rows` lists the rows that startup loads.
+        let isInMemory = try present.firstValue(for: number) == 1
+        return isInMemory ? [] : [ColdOrderCursor(rank: 0, order: number)]
     }
 
     func numbers(ofEvent event: UInt32) throws(StoreError) -> [UInt64] {

@@ -57,6 +57,7 @@ enum ColdOrderTimesTable: TableGroup {
     /// The query for orders by time. `ColdOrderReader.cursors` binds its parameters. Until the
     /// whole cluster is upgraded, files lack the table, and the query reads all their payments
     /// instead.
+    /// `?5` is the organization followed by the separator, character 31, which `rtrim` removes.
     static func query(for search: ColdOrderSearch, format found: Int) -> String {
         """
         SELECT DISTINCT at_ms, order_no FROM \(found < format ? "(\(olderRows))" : "shelved_times")

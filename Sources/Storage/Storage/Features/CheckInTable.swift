@@ -58,10 +58,11 @@ enum CheckInTable: TableGroup {
     static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
         var tickets: [CheckInRow] = []
         try checkIns.forEach(connection) { row, _ in
-            let last = tickets.last.map { ($0.eventNumber, $0.seat) }
-            if last?.0 != row.ticket.eventNumber || last?.1 != row.ticket.seat {
-                tickets.append(row.ticket)
-            }
+            // The table is sorted by seat, so a seat's check-ins follow each other.
+            let isSameSeat =
+                tickets.last?.eventNumber == row.ticket.eventNumber
+                && tickets.last?.seat == row.ticket.seat
+            if !isSameSeat { tickets.append(row.ticket) }
             tickets[tickets.count - 1].checkIns.append(row.checkIn)
         }
         image.features.checkIns = tickets

@@ -123,10 +123,11 @@ enum QueueTables: TableGroup {
             if writer.bytes.isEmpty { first = row.key }
             writer.u128(row.ticketBits.byteSwapped)
             writer.u128(row.user.byteSwapped)
-            let isLast =
+            // A row ends when it is full, or when no place follows directly.
+            let endsRow =
                 writer.bytes.count == Self.placesPerRow * Self.placeBytes
                 || position + 1 == order.count || places[order[position + 1]].key != row.key + 1
-            guard isLast else { continue }
+            guard endsRow else { continue }
             try transaction.save((first, writer.bytes), in: blocks)
             transaction.betweenRows()
             writer = ByteWriter(capacity: Self.placesPerRow * Self.placeBytes)

@@ -48,7 +48,8 @@ package final class SeatStore {
         let sizes = try shards.map { shard throws(StoreError) in
             try shard.connection.loadingBytes(of: shard.shard)
         }
-        guard sizes.reduce(0, +) <= bytesMax / 2 else {
+        let fitsInMemory = sizes.reduce(0, +) <= bytesMax / 2
+        if !fitsInMemory {
             return try shards.map { shard throws(StoreError) in try shard.loadInPieces() }
         }
         return try loadAll { shard throws(StoreError) in

@@ -35,6 +35,8 @@ extension ShardStore {
                     try tables.load(piece, into: &image)
                 }
             }
+            // The feed of changes may name orders that weren't loaded, so look up their events. If
+            // all orders are loaded, their stored totals are dropped, or they would count twice.
             if skipsColdOrders {
                 image.coldOrderEventsOfFeed = try ColdOrderIndexTables.eventsOfFeed(
                     in: KeyRange(), connection)
@@ -52,6 +54,8 @@ extension ShardStore {
     package func loadInPieces(rowsMax: Int = rowsPerPiece) throws(StoreError) -> ShardLoad {
         try read { image, check throws(StoreError) in
             let (image, sums) = (image, try sums(of: image, rowsMax, &check))
+            // `RestoredShard` reads each table as a sequence of pieces. An iterator can't throw, so
+            // it stores the first error and ends, and the error is thrown below.
             var failure: StoreError?
             let load = Result { () throws(InventoryRestoreError) in
                 try RestoredShard(image, sums) { table in
@@ -125,6 +129,8 @@ extension ShardStore {
             image.coldOrderTotals = try ColdOrderIndexTables.events.load(connection)
         }
         var check = shard.isSystem ? nil : try BookedSeatsCheck(of: image, connection)
+        // Earlier versions left rows of archived events in `booked_seats`. They are deleted once
+        // the read has ended.
         let staleEvents = check?.eventsWithStaleRows ?? []
         let value = try body(&image, &check)
         connection.rollBack()
@@ -195,5 +201,6 @@ extension Connection {
         return min(bytes, rows * 1_024) + seats * 48
     }
 
+    /// The features' tables that can have very many rows.
     private static let tablesOfCrowds = ["queue_places", "wishes", "check_ins", "event_log"]
 }

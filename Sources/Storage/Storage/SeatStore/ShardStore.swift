@@ -108,10 +108,12 @@ package final class ShardStore {
                 (delta.appliedIndex > index || addsColdOrders) && delta.clock >= time,
                 "INV-80: \(shard.name) at \(index) \(time) got \(delta.appliedIndex) \(delta.clock)"
             )
-            let foreign =
+            let misplacedRowCount =
                 shard.isSystem
                 ? delta.changes.count - delta.changes.systemRowCount : delta.changes.systemRowCount
-            invariant(foreign == 0, "\(foreign) rows that \(shard.name) has no table for")
+            invariant(
+                misplacedRowCount == 0,
+                "\(misplacedRowCount) rows that \(shard.name) has no table for")
             index = delta.appliedIndex
             time = delta.clock
         }

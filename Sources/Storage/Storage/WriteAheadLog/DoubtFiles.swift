@@ -45,8 +45,10 @@ extension DoubtMarks {
             try disk.sync(file)
         }
         try disk.sync(directory: directory)
-        for name in present where !names.contains(name) && Self(names: [name]) != Self() {
-            try disk.remove("\(directory)/\(name)")
+        // Remove the marks that no longer apply. The directory also has the log's own files.
+        for name in present where !names.contains(name) {
+            let isMark = Self(names: [name]) != Self()
+            if isMark { try disk.remove("\(directory)/\(name)") }
         }
     }
 }

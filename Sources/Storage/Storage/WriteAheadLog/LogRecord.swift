@@ -96,12 +96,12 @@ struct LogRecord {
         let bodyBytes = Int(try reader.u32())
         let kind = RecordKind(rawValue: try reader.u8())
         let zero = try reader.u8()
-        let low = try reader.u16()
+        let segmentLowBits = try reader.u16()
         let synced = Int(try reader.u32())
         let previous = try reader.u32()
         let body = offset + headBytes..<offset + headBytes + bodyBytes
         let end = offset + Self.bytes(body: bodyBytes)
-        guard let kind, zero == 0, low == UInt16(truncatingIfNeeded: number.rawValue),
+        guard let kind, zero == 0, segmentLowBits == UInt16(truncatingIfNeeded: number.rawValue),
             end <= bytes.count
         else { return nil }
         return LogRecord(

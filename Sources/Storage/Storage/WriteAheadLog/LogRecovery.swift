@@ -119,6 +119,8 @@ struct LogRecovery<D: Disk> {
                     ? Newest(header: header, file: file, bytes: bytes, before: before) : nil
             }
             try scan.scan(bytes, of: header, file: file, before: found[index + 1].header)
+            // `baseIsLive` is false if a later record has truncated the entry that the first of
+            // these segments continues from.
             guard scan.baseIsLive else { return nil }
         }
         return nil
@@ -149,9 +151,10 @@ struct LogRecovery<D: Disk> {
         let end = scan.segments[scan.segments.count - 1].end
         let (oldest, syncedEnd) = (scan.segments[0].number, scan.syncedEnd)
         let isEndInDoubt = scan.isEndInDoubt
-        guard scan.isKnownSynced, newest.isBlank(from: end) else {
-            // This comes before any change, because it finds damage if `syncedEnd` is inside a
-            // record.
+        let endsCleanly = scan.isKnownSynced && newest.isBlank(from: end)
+        if !endsCleanly {
+            // Scan the newest segment again, but only its synced part. This comes before any
+            // change, because it finds damage if `syncedEnd` is inside a record.
             scan = newest.before
             try scan.scan(newest.bytes, of: newest.header, file: newest.file, upTo: syncedEnd)
             if isEndInDoubt { try recordDoubt() }
@@ -160,7 +163,8 @@ struct LogRecovery<D: Disk> {
         }
         if isEndInDoubt { try recordDoubt() }
         try removeLeftovers(before: oldest)
-        // Marks hold nothing that was reported, so they may be written in place.
+        // Write the closing marks again, in case their sync failed. They are empty records that
+        // only state that everything before them is synced, so they may be rewritten in place.
         let (start, marks) = (scan.closingMarks, newest.bytes[scan.closingMarks..<end])
         try onDisk { () throws(DiskError) in
             if !marks.isEmpty { try disk.write(newest.file, at: start, Array(marks)) }

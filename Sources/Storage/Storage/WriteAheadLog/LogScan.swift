@@ -61,7 +61,10 @@ struct LogScan {
         guard end == next.previousEnd, lastChecksum == next.previousChecksum else {
             throw .damaged(header.number, offset: end, .wrongEnd)
         }
-        guard !baseIsLive || metadata.last == next.base, metadata.hardState == next.hardState else {
+        // The next header repeats the log's last entry and its term and vote. The entry can't be
+        // compared once the base is truncated, because entries are no longer collected then.
+        let reachesNextBase = !baseIsLive || metadata.last == next.base
+        guard reachesNextBase, metadata.hardState == next.hardState else {
             throw .damaged(next.number, offset: 0, .disorder)
         }
     }
@@ -103,12 +106,17 @@ struct LogScan {
             if record.kind != .mark { closingMarks = offset }
         }
         let stated = Self.statedSynced(in: bytes, after: offset, of: header.number, seed: seed)
-        var isTornTail = stated ?? 0 <= offset
+        // `offset` is where the valid records end. The rest is a torn tail, unless a later record
+        // states that the segment was synced beyond that.
+        var isTornTail = (stated ?? 0) <= offset
+        // A planted bug, which only the simulator can switch on.
         plant(.damageTakenForTail) { isTornTail = true }
         guard isTornTail else {
             throw .damaged(header.number, offset: offset, .record)
         }
-        isEndInDoubt = stated != nil || !bytes[offset...].starts(with: Self.terminator)
+        // A log that is whole ends with its terminator, and has no valid record after that.
+        let hasLaterRecord = stated != nil
+        isEndInDoubt = hasLaterRecord || !bytes[offset...].starts(with: Self.terminator)
         plant(.shortFileTrusted) { if offset == bytes.count { isEndInDoubt = false } }
     }
 
@@ -161,6 +169,8 @@ struct LogScan {
         lastChecksum = record.checksum
     }
 
+    /// Removes the entries from `index` on. The base is the entry before the first segment that was
+    /// read.
     private mutating func truncate(from index: LogIndex) {
         guard index > metadata.base.index else {
             baseIsLive = false

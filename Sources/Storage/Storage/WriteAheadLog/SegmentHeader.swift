@@ -57,7 +57,7 @@ struct SegmentHeader: Hashable {
         _ bytes: [UInt8], of number: SegmentNumber, expecting identity: NodeIdentity?
     ) throws(WALError) -> SegmentHeader {
         let damaged = WALError.damaged(number, offset: 0, .header)
-        guard bytes.count == Self.bytes, let version = soundVersion(of: bytes) else {
+        guard bytes.count == Self.bytes, let version = verifiedVersion(of: bytes) else {
             throw damaged
         }
         guard version == formatVersion else {
@@ -80,7 +80,7 @@ struct SegmentHeader: Hashable {
 
     /// The format's version, which is at the same offset in every format. Nil if the sector is
     /// damaged.
-    private static func soundVersion(of bytes: [UInt8]) -> UInt32? {
+    private static func verifiedVersion(of bytes: [UInt8]) -> UInt32? {
         var head = ByteReader(bytes)
         var tail = ByteReader(bytes, range: checksumOffset..<Self.bytes)
         guard let magic = try? head.u64(), magic == Self.magic, let version = try? head.u32(),

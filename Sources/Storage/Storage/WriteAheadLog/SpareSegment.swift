@@ -57,12 +57,14 @@ extension WriteAheadLog {
                 let step = min(options.zeroStepBytes, options.segmentBytes - bytes)
                 try disk.write(file, at: bytes, [UInt8](repeating: 0, count: step))
                 try disk.sync(file)
-                guard bytes + step == options.segmentBytes else {
+                let isComplete = bytes + step == options.segmentBytes
+                if !isComplete {
                     spare = .zeroing(file, bytes: bytes + step)
                     return .more
                 }
                 spare = .ready(file)
                 spareRefusal = nil
+                // Undo any growth that `rollOver` has allowed while the disk refused.
                 segmentEnd = options.segmentBytes
                 return .ready
             }
@@ -96,6 +98,7 @@ extension WriteAheadLog {
     /// next segment's existence proves that it is complete. If the disk refuses, the current
     /// segment grows by `preallocatedBytes` before the next attempt.
     mutating func rollOver() throws(WALError) {
+        // Postpone the next attempt, in case this one is refused. A success resets the limit below.
         segmentEnd = segments[segments.count - 1].end + options.preallocatedBytes
         do {
             try flush()

@@ -24,19 +24,21 @@ extension WriteAheadLog {
     package mutating func compact(
         targetIndex: LogIndex, safeIndex: LogIndex, bytesMax: Int
     ) throws(WALError) {
-        var oldest = beginning(after: targetIndex) ?? 0
-        var kept = segments[oldest...].reduce(0) { $0 + $1.end }
-        while kept > bytesMax,
-            let next = segments.indices[(oldest + 1)...].first(where: mayBegin),
+        // Choose the first segment to keep. Then move it forward while the log is too large.
+        var firstKept = beginning(after: targetIndex) ?? 0
+        var keptBytes = segments[firstKept...].reduce(0) { $0 + $1.end }
+        while keptBytes > bytesMax,
+            let next = segments.indices[(firstKept + 1)...].first(where: mayBegin),
             segments[next].base.index <= safeIndex
         {
-            kept -= segments[oldest..<next].reduce(0) { $0 + $1.end }
-            oldest = next
+            keptBytes -= segments[firstKept..<next].reduce(0) { $0 + $1.end }
+            firstKept = next
         }
-        guard oldest > 0 else { return try requireRunning() }
+        // Even with nothing to remove, a log that has stopped reports that.
+        guard firstKept > 0 else { return try requireRunning() }
         try stoppingOnFailure { (log) throws(WALError) in
             defer { log.metadata.terms.compact(to: log.segments[0].base) }
-            for _ in 0..<oldest { try log.removeOldest() }
+            for _ in 0..<firstKept { try log.removeOldest() }
         }
     }
 

@@ -70,6 +70,7 @@ extension WriteAheadLog {
             var scan = LogScan(oldest: found[0].header)
             let newest = try recovery.scan(found, into: &scan)
             try scan.requireReaching(committed)
+            // Files may be skipped only if the shards' files have the changes of all their entries.
             if let old, scan.metadata.base.index > old.durable {
                 throw .damaged(found[0].header.number, offset: 0, .previousSegmentMissing)
             }
@@ -92,11 +93,13 @@ extension WriteAheadLog {
     /// committed.
     private mutating func restored(committed: LogIndex) throws(WALError) -> RestoredLog {
         var start = metadata.last.index.next
-        var space = options.tailBytesMax
+        // Go back from the log's end until the size limit is reached. Uncommitted entries are taken
+        // even beyond it.
+        var bytesLeft = options.tailBytesMax
         scan: for segment in segments.reversed() {
             for location in segment.entries.reversed() {
-                space -= Int(location.dataBytes)
-                guard space >= 0 || start > committed.next else { break scan }
+                bytesLeft -= Int(location.dataBytes)
+                guard bytesLeft >= 0 || start > committed.next else { break scan }
                 start = start.previous
             }
         }

@@ -36,10 +36,12 @@ extension WriteAheadLog {
         var range: Range<Int>
     }
 
+    /// The entries from `index` on that one read of at most `bytesMax` bytes can fetch.
+    /// - Parameter mustAdvance: whether to include the first entry even if it is too large.
     private func window(from index: LogIndex, bytesMax: Int, mustAdvance: Bool) -> Window? {
-        let holder = segments.lastIndex { !$0.entries.isEmpty && $0.first <= index }
-        guard let holder, index < segments[holder].endIndex else { return nil }
-        let segment = segments[holder]
+        let segmentIndex = segments.lastIndex { !$0.entries.isEmpty && $0.first <= index }
+        guard let segmentIndex, index < segments[segmentIndex].endIndex else { return nil }
+        let segment = segments[segmentIndex]
         let start = index.distance(from: segment.first)
         var range = segment.entries[start].range
         guard mustAdvance || range.count <= bytesMax else { return nil }
@@ -51,7 +53,8 @@ extension WriteAheadLog {
             end += 1
         }
         return Window(
-            segment: holder, first: index, locations: segment.entries[start..<end], range: range)
+            segment: segmentIndex, first: index, locations: segment.entries[start..<end],
+            range: range)
     }
 
     private mutating func read(

@@ -51,8 +51,9 @@ package struct WriteAheadLog<D: Disk> {
     var segmentEnd: Int
     private var pending: [LogWrite] = []
     private var lastWrite = WriteID.zero
-    /// Marks that are stored once the buffered records are synced.
-    private var newMarks: DoubtMarks?
+    /// Raft's notes on whether this log may have lost entries. They are files, and unrelated to the
+    /// mark record above. They are stored once the buffered records are synced.
+    private var pendingDoubtMarks: DoubtMarks?
     private var failure: DiskError?
 
     /// A log whose last segment is durable up to its end, in a file of `fileEnd` bytes.
@@ -100,6 +101,8 @@ package struct WriteAheadLog<D: Disk> {
     /// unless a segment ends. After `refused`, call it again until it succeeds.
     package mutating func sync() throws(WALError) -> DurabilityReport {
         try stoppingOnFailure { (log) throws(WALError) in
+            // A segment grows this large only while the disk refuses the next one. It must not grow
+            // further, so the write is refused too.
             if log.segments[log.segments.count - 1].end > WALOptions.segmentBytesMax {
                 try log.rollOver()
                 if let refusal = log.spareRefusal { throw .refused(refusal) }
@@ -107,7 +110,7 @@ package struct WriteAheadLog<D: Disk> {
             for write in log.pending { try log.encode(write) }
             log.pending.removeAll(keepingCapacity: true)
             try log.flush()
-            try log.storeMarks()
+            try log.storeDoubtMarks()
         }
         return DurabilityReport(syncedUpTo: lastWrite)
     }
@@ -116,7 +119,9 @@ package struct WriteAheadLog<D: Disk> {
     /// newest record already does. Call this when idle. Without the mark, damage to the newest
     /// batch would look like a torn tail.
     package mutating func appendIdleMark() throws(WALError) {
-        guard pending.isEmpty, !waitsForSpace, !isMarked || buffer.count > 0 else { return }
+        // A mark that the disk has refused is still in the buffer, and is written again.
+        let isMarkDurable = isMarked && buffer.count == 0
+        guard pending.isEmpty, !waitsForSpace, !isMarkDurable else { return }
         try stoppingOnFailure { (log) throws(WALError) in
             if !log.isMarked { try log.encode(.mark, bodyBytes: 0) { _ in } }
             try log.flush()
@@ -158,6 +163,7 @@ package struct WriteAheadLog<D: Disk> {
         guard buffer.count > 0 else { return }
         let current = segments[segments.count - 1]
         let start = current.end - buffer.count
+        // Eight zero bytes show startup where the log ends. The next batch overwrites them.
         buffer.raw(LogScan.terminator)
         do {
             try disk.write(current.file, at: start, buffer.bytes)
@@ -172,6 +178,7 @@ package struct WriteAheadLog<D: Disk> {
         buffer.removeAll()
         if current.end + LogScan.terminator.count > fileEnd { preallocate(behind: current) }
         var mustSync = true
+        // A planted bug, which only the simulator can switch on.
         plant(.logNotSynced) { mustSync = false }
         if mustSync { try onDisk { () throws(DiskError) in try disk.sync(current.file) } }
         synced = current.end
@@ -179,11 +186,11 @@ package struct WriteAheadLog<D: Disk> {
 
     /// Stores the doubt marks. A full disk must not stop the log for their sake, so the next sync
     /// then tries again.
-    private mutating func storeMarks() throws(WALError) {
-        guard let marks = newMarks else { return }
+    private mutating func storeDoubtMarks() throws(WALError) {
+        guard let marks = pendingDoubtMarks else { return }
         do {
             try marks.store(in: directory, on: &disk)
-            newMarks = nil
+            pendingDoubtMarks = nil
         } catch {
             guard error.isTransient else { throw .disk(error) }
         }
@@ -203,7 +210,7 @@ package struct WriteAheadLog<D: Disk> {
         if let state = write.hardState { try encode(state) }
         if let index = write.truncateFrom { try encodeTruncation(from: index) }
         for entry in write.entries { try encode(entry) }
-        if let marks = write.marks { newMarks = marks }
+        if let marks = write.marks { pendingDoubtMarks = marks }
     }
 
     private mutating func encode(_ state: HardState) throws(WALError) {
@@ -246,6 +253,7 @@ package struct WriteAheadLog<D: Disk> {
         let bytes = LogRecord.bytes(body: bodyBytes)
         let end = segments[segments.count - 1].end
         let fits = end + bytes + LogScan.terminator.count <= segmentEnd
+        // An empty segment takes a record of any size.
         if end > SegmentHeader.bytes, !fits { try rollOver() }
         let current = segments.count - 1
         isMarked = kind == .mark

@@ -17,7 +17,10 @@ extension ExpireDue: CommandRecord {
         if kind == .expireSystem { return }
         // This old kind has no replay window, so the step forgets no ended holds. The next step
         // will.
-        if kind == .expireShard { return replayWindowSeconds = .max }
+        if kind == .expireShard {
+            replayWindowSeconds = .max
+            return
+        }
         try visitor.field("replay_window_seconds", &replayWindowSeconds)
         if kind == .expireAll { try visitor.present("feed_seconds", &feedSeconds) }
     }

@@ -68,8 +68,12 @@ extension SetQueue: CommandRecord {
         of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
         try visitor.field("event_id", &event)
-        if kind == .setQueue { try visitor.present("state", &state) }
-        if kind != .setQueue { try visitor.field("state", &state) }
+        // The oldest kind always has a state. In the later kinds it is optional.
+        if kind == .setQueue {
+            try visitor.present("state", &state)
+        } else {
+            try visitor.field("state", &state)
+        }
         try visitor.field("rate_per_second", &ratePerSecond)
         try visitor.field("active_max", &activeMax)
         try visitor.field("session_seconds", &sessionSeconds)

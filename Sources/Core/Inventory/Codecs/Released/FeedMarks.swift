@@ -47,6 +47,6 @@ extension FeedRow {
     var eventMark: EventMark? { kind == .eventChanged ? EventMark(rawValue: amount) : nil }
     var exchange: ExchangeMark? { ExchangeMark(subject: subjectNumber) }
     var changesTickets: Bool { subjectNumber == ExchangeMark.ticketsChanged }
-    /// For a show that has moved.
+    /// The show's former start, if this change has moved it to another time.
     var formerStart: WallTime? { kind == .eventChanged && refunded != 0 ? WallTime(refunded) : nil }
 }

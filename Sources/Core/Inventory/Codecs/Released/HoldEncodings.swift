@@ -8,7 +8,8 @@ import Primitives
 
 extension HoldSeats: CommandRecord {
     package var kindInLog: CommandKind {
-        if isAnnotated, options?.exchangedTypes.isEmpty != false {
+        // An exchange with ticket types has its own kind, which can carry annotations too.
+        if isAnnotated, options?.exchangedTypes.isEmpty ?? true {
             return .createHoldWithDetails
         }
         if let options { return options.kindInLog }
@@ -127,6 +128,7 @@ extension HoldSeats {
         if parts.contains(.pick) { try visitor.present("", &options.pick) }
         if parts.contains(.allotment) { try visitor.present("", &options.allotment) }
         if parts.contains(.exchange) { try visitor.present("", &options.exchange) }
+        // Whether the exchanged seats go to another user. Older kinds say so by the kind itself.
         var changesHands = options.exchange?.changesHands ?? false
         if kind == .typedExchange { try visitor.field("", &options.exchangedTypes) }
         if kind == .createHoldWithDetails || kind == .typedExchange {
@@ -136,6 +138,8 @@ extension HoldSeats {
             try visitor.field("fares", &options.fares)
             try visitor.field("", &annotations)
             try visitor.require(
+                // Only a move to another event inherits annotations, and a move can't also be an
+                // exchange.
                 options.move == nil ? options.inherited == nil : options.exchange == nil)
             if var pick = options.pick {
                 try visitor.field("accessible_count", &pick.accessibleCount)
@@ -163,11 +167,12 @@ extension TicketHolder: FieldValue {
         // Released commands and rows have no field for the language, so it follows the address
         // after a tab, which no address can have.
         let packed = language.map { "\(email ?? "")\t\($0)" } ?? email
-        var both = packed
-        try visitor.field("email", &both)
-        guard both != packed else { return }
-        (email, language) = (both, nil)
-        both?.withUTF8 { bytes in
+        var stored = packed
+        try visitor.field("email", &stored)
+        // Writing leaves the value as it was. Only after reading must it be split again.
+        guard stored != packed else { return }
+        (email, language) = (stored, nil)
+        stored?.withUTF8 { bytes in
             guard let tab = bytes.firstIndex(of: UInt8(ascii: "\t")) else { return }
             email = tab == 0 ? nil : String(decoding: bytes[..<tab], as: UTF8.self)
             language = String(decoding: bytes[(tab + 1)...], as: UTF8.self)

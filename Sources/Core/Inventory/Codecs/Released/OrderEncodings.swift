@@ -25,9 +25,10 @@ extension OrderCorrection: CommandRecord {
         case .reissue(let fields): reissue = fields
         case .refund(let field): amount = field
         }
-        guard kind == .reissueOrder else {
+        if kind != .reissueOrder {
             try visitor.field("amount", &amount)
-            return action = .refund(amount)
+            action = .refund(amount)
+            return
         }
         try visitor.field("moved_to", &reissue.order)
         try visitor.field("hold_id", &reissue.hold)
@@ -44,9 +45,13 @@ extension GiveOrder: CommandRecord {
         of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
         try visitor.field("order_id", &order)
-        guard kind == .annotateOrder else { return try visitor.present("user_id", &user) }
-        try visitor.field("user_id", &user)
-        try visitor.present("", &annotations)
+        // `present` encodes an optional that this kind always has.
+        if kind == .annotateOrder {
+            try visitor.field("user_id", &user)
+            try visitor.present("", &annotations)
+        } else {
+            try visitor.present("user_id", &user)
+        }
     }
 }
 
@@ -64,6 +69,7 @@ extension MoveStep: CommandRecord {
         of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
         try visitor.field("order_id", &order)
+        // The new hold is in another event, so its id is written with its own group and shard.
         var remote = RemoteID(hold)
         try visitor.field("new_hold_id", &remote)
         hold = remote.id
@@ -117,6 +123,7 @@ extension ResendTickets: CommandRecord {
 }
 
 extension CorrectionRecord: FieldValue {
+    /// The hashes by which a retry of the correction is recognised.
     init(_ command: OrderCorrection) {
         key = KeyDigest.of(.correction, command.key, "\(command.kindInLog.rawValue)")
         switch command.action {

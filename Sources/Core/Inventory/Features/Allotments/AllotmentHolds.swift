@@ -16,6 +16,7 @@ extension Allotments {
         if let closesAt = row.closesAt, closesAt <= now { throw .optionRefused(.allotmentClosed) }
         if areAllAllotted(seats, allotment: number, ofEvent: index, kernel) { return row.opensAt }
         if Mutant.allotmentOpenedEarly.isPlanted { return nil }
+        // Some of the seats are public. If at least one is the allotment's, both must have opened.
         guard kernel.level.appliesHoursBySeat, let opensAt = row.opensAt,
             seats.contains(where: {
                 areAllAllotted([$0], allotment: number, ofEvent: index, kernel)
@@ -60,6 +61,7 @@ extension EventAllotments {
             throw .optionRefused(.unknownAllotment)
         }
         var isCodeRight = row.accepts(code: key.code, level)
+        // A planted bug, which only the simulator can switch on.
         plant(.codeNotCompared) { isCodeRight = true }
         guard isCodeRight else { throw .optionRefused(.wrongCode) }
         return row
@@ -72,8 +74,9 @@ extension EventAllotments {
     ) throws(Refusal) -> AllotmentRow {
         let rows = rows.filter { $0.code != nil && $0.accepts(code: code, level) }
         let open = rows.first { row in
-            row.opensAt ?? clock <= clock && row.closesAt.map { clock < $0 } ?? true
-                && pools.counts(of: row.number).free > 0
+            let hasOpened = (row.opensAt ?? clock) <= clock
+            let hasClosed = row.closesAt.map { $0 <= clock } ?? false
+            return hasOpened && !hasClosed && pools.counts(of: row.number).free > 0
         }
         guard let row = open ?? rows.last else { throw .optionRefused(.wrongCode) }
         return row
@@ -90,6 +93,7 @@ extension PresaleView {
     /// Whether a hold may have these seats without a turn in the waiting room. That is so if it
     /// gives back at least as many seats in an exchange, or if the seats belong to a presale.
     /// - Parameters:
+    ///   - allotment: the number of the allotment that the hold names, or 0 for none.
     ///   - count: how many seats the hold will have.
     ///   - exchanged: how many seats it gives back.
     func needNoTurn(

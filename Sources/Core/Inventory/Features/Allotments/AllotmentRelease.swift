@@ -10,9 +10,11 @@ extension Allotments {
     /// Adds the event to `eventsToRelease`, or removes it. Called when the event's allotments are
     /// loaded, changed or forgotten.
     mutating func updateEventsToRelease(ofEvent index: EventIndex) {
-        _ =
-            self[index].rows.contains { $0.afterClosing != nil }
-            ? eventsToRelease.insert(index) : eventsToRelease.remove(index)
+        if self[index].rows.contains(where: { $0.afterClosing != nil }) {
+            _ = eventsToRelease.insert(index)
+        } else {
+            _ = eventsToRelease.remove(index)
+        }
     }
 
     /// The allotment with free seats that closes first. Paused sales are skipped, because the
@@ -42,13 +44,17 @@ extension Allotments {
         guard let (closesAt, number, index) = nextRelease(kernel), closesAt <= now else {
             return nil
         }
-        // A ballot gives out the seats that were free when the sale opened. If this allotment
-        // closed after that, the ballot's seats must be recorded before these are unblocked.
+        // A ballot (a lottery among buyers' wishes) gives out the seats that were free when the
+        // sale opened. If this allotment closed after that, its seats must stay out of the ballot.
+        // So `prepareBlocking` records the ballot's seats first.
         if closesAt > kernel.events[index].row.content.onSaleAt ?? .zero {
             kernel.prepareBlocking(ofEvent: index, at: now)
         }
-        let (numbers, states) = (kernel.events[index].pools.numbers, kernel.events[index].states)
-        let seats = states.indices.lazy.filter { numbers[$0] == number && states[$0] == .blocked }
+        // An allotment's free seats have the state `.blocked`, because the public can't hold them.
+        let allotmentOfSeat = kernel.events[index].pools.numbers
+        let states = kernel.events[index].states
+        let seats = states.indices.lazy
+            .filter { allotmentOfSeat[$0] == number && states[$0] == .blocked }
             .prefix(Int(max(1, budget.remaining))).map { SeatIndex(UInt32($0)) }
         let command = SetBlocked(
             event: kernel.events[index].row.content.event, seats: Array(seats), target: .available)

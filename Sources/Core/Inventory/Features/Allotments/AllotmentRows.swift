@@ -83,6 +83,7 @@ package struct AllotmentImage: Sendable {
 }
 
 extension RowHash {
+    /// The first argument of `start` is a fixed number for each kind of row.
     static func allotment(_ row: AllotmentRow) -> UInt64 {
         var hash = start(23, UInt64(row.eventNumber) << 8 | UInt64(row.number))
         hash.combine(row.name)
@@ -90,7 +91,7 @@ extension RowHash {
         hash.combine(row.code ?? "")
         hash.combine(row.opensAt)
         hash.combine(row.closesAt)
-        if let then = row.afterClosing { hash.combine(UInt64(then.rawValue)) }
+        if let ending = row.afterClosing { hash.combine(UInt64(ending.rawValue)) }
         return hash.value &+ row.addedFieldsHash
     }
 

@@ -45,6 +45,7 @@ extension Allotments {
         return .allotment(view(of: row, ofEvent: index, kernel))
     }
 
+    /// The row for a new allotment, which gets the event's next unused number.
     func nextAllotment(_ name: String, ofEvent index: EventIndex) -> AllotmentRow {
         AllotmentRow(
             eventNumber: index.number,
@@ -55,6 +56,7 @@ extension Allotments {
     mutating func put(_ row: AllotmentRow) {
         let index = EventIndex(number: row.eventNumber)
         let rowIndex = AllotmentIndex(number: row.number)
+        // The shard's digest is a sum of row hashes, so the new hash replaces the old one in it.
         var change = RowHash.allotment(row)
         if rowIndex < self[index].rows.endIndex {
             change &-= RowHash.allotment(self[index].rows[rowIndex])
@@ -71,6 +73,7 @@ extension Allotments {
     // MARK: blocked seats
 
     /// The allotment's number, or the number that it will get if it doesn't exist yet.
+    /// Without a name, the result is 0, which stands for the public.
     func allotment(named name: String?, ofEvent index: EventIndex) throws(Refusal) -> UInt8 {
         guard let name else { return 0 }
         let rows = self[index].rows

@@ -7,7 +7,9 @@ import Primitives
 
 extension AllotmentRow {
     func accepts(code typed: String?, _ level: FeatureLevel) -> Bool {
-        guard let code, !code.hasSameUTF8(as: typed ?? "") else { return true }
+        // An allotment without a code accepts everybody.
+        guard let code else { return true }
+        if code.hasSameUTF8(as: typed ?? "") { return true }
         guard level.matchesTypedCodes, let letters = typed?.normalizedCode, !letters.isEmpty else {
             return false
         }
@@ -28,6 +30,7 @@ extension String {
     /// characters that every Swift 6 knows are folded.
     fileprivate var normalizedCode: [Unicode.Scalar]? {
         guard utf8.count <= Self.typedCodeBytesMax,
+            // A character's `age` is the Unicode version that introduced it.
             unicodeScalars.allSatisfy({ $0.isASCII || $0.properties.age?.major ?? .max <= 14 })
         else { return nil }
         let kept = unicodeScalars.map(\.inFullWidth).filter { !$0.isSeparator }

@@ -56,8 +56,10 @@ extension ArraySlice<LimitPeriod> {
     /// booking. The whole span counts, because seats can be added to a hold at any time, and a late
     /// payment takes them again.
     func highest(for order: OrderRow) -> UInt32 {
+        // A reissued order stores the limit under which its seats were first bought.
         if let limit = order.origin.limit { return limit }
         // The period in which the hold was created.
+        // `lastHold` is the number of the last hold before a period began.
         let first = lastIndex { $0.lastHold < order.holdNumber } ?? startIndex
         return self[first...].reduce(0) { highest, period in
             period.since <= order.confirmedAt ?? .zero

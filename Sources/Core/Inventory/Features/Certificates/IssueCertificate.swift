@@ -43,6 +43,7 @@ extension Certificates {
             return .refuse(.notFound(.event))
         }
         let row = kernel.events[index].row
+        // Only events that an earlier version created, or that are being purged, have no record.
         guard let record = row.record else { return .answer(refuse(.saleNotRecorded)) }
         guard let ending = ending(ofEvent: index, at: now, kernel) else {
             return .answer(refuse(.saleNotFinished))
@@ -87,8 +88,8 @@ extension Certificates {
         }
         let end = min(row.content.lastsUntil, row.terms?.offSaleAt ?? row.content.lastsUntil)
         if end <= now || row.archivedAt != nil { return .over }
-        let hasOpened = row.content.onSaleAt ?? now <= now
-        return hasOpened && counts.booked > 0 && counts.available + counts.held == 0
-            ? .soldOut : nil
+        let hasOpened = (row.content.onSaleAt ?? now) <= now
+        let isSoldOut = hasOpened && counts.booked > 0 && counts.available + counts.held == 0
+        return isSoldOut ? .soldOut : nil
     }
 }

@@ -53,7 +53,8 @@ extension Certificates {
     @inline(__always) static func recordOpening(
         ofEvent index: EventIndex, at now: WallTime, _ kernel: inout some CertificateKernel
     ) {
-        // The event has a record, but the record has no opening yet.
+        // Continue only if the event has a record without an opening, and the public sale has
+        // begun.
         guard case .some(nil) = kernel.events[index].row.record.map(\.opening),
             kernel.events[index].row.content.onSaleAt ?? now <= now
         else { return }
@@ -90,9 +91,10 @@ extension Certificates {
             last.seatsMax != seatsMax
         else { return }
         let certified = kernel.events[index].row.record?.certificates.last?.limitCount ?? 0
-        if limits.count < LimitPeriod.countMax
-            || kernel.level.sealsCertificates && certified == limits.count
-        {
+        let isLastPeriodCertified = kernel.level.sealsCertificates && certified == limits.count
+        // If the list is full, the last period gets the higher of the two limits instead. But a
+        // period that a certificate already shows must not change.
+        if limits.count < LimitPeriod.countMax || isLastPeriodCertified {
             limits.append(
                 LimitPeriod(since: now, lastHold: kernel.holds.lastNumber, seatsMax: seatsMax))
         } else {
@@ -120,6 +122,7 @@ extension Certificates {
         if let terms = plan.terms {
             let exchanged = kernel.countReturned(terms.exchangedSeats, terms.moveSource)
             if plan.seats.count <= exchanged { return AdmissionBasis(kind: .exchange) }
+            // `pool` is the number of the allotment that the hold names, or 0 for none.
             if plan.pool > 0, kernel.isPresale(plan.seats, of: plan.pool, ofEvent: index) {
                 return AdmissionBasis(kind: .presale)
             }
@@ -140,6 +143,7 @@ extension Certificates {
             !kernel.needNoTurn(seats, toHold: hold.number, having: count, ofEvent: index)
         else { return former }
         guard kernel.hasWaitingRoom(atEvent: index) else {
+            // Without a waiting room, the seats need no basis. An offer for a wish stays marked.
             return kernel.level.sealsCertificates && former?.kind == .wish ? former : nil
         }
         let turn = kernel.turn(ofUser: hold.user, atEvent: index)
@@ -157,12 +161,12 @@ extension Certificates {
         else {
             return
         }
-        let entrance = AdmissionBasis(of: kernel.holds[slot].row)
+        let basis = AdmissionBasis(of: kernel.holds[slot].row)
         let received =
             kernel.holdTerms.isEmpty ? 0 : receivedSeats(of: kernel.holds[slot].row, kernel)
-        guard entrance != nil || received > 0 else { return }
+        guard basis != nil || received > 0 else { return }
         kernel.updateOrigin(ofOrder: order) { origin in
-            origin.admissionBasis = entrance
+            origin.admissionBasis = basis
             origin.receivedSeatCount = received > 0 ? received : nil
         }
     }
@@ -193,6 +197,8 @@ extension Certificates {
             let terms = kernel.holdTerms[hold.number]
         else { return 0 }
         let (order, count) = (kernel.orders[former].row, UInt32(terms.exchangedSeats.count))
+        // The order's `user` bought it, and its `holder` has it now. If the buyer exchanges seats,
+        // they count as received only as far as the former order's seats did.
         if order.user.hasSameUTF8(as: hold.user) {
             return min(count, order.origin.receivedSeatCount ?? 0)
         }
@@ -208,6 +214,8 @@ extension Certificates {
     ) -> CertifiedSeats? {
         let event = kernel.orders[index].row.eventIndex
         let count = UInt32(kernel.events[event].row.record?.certificates.count ?? 0)
+        // Mark the latest certificate as outdated, so that the next request issues a new one. An
+        // archived event needs this, because its revision no longer changes with its orders.
         if count > 0, kernel.level.outdatesCertificates, kernel.events[event].isArchived,
             !kernel.events[event].row.isForgotten
         {

@@ -74,8 +74,9 @@ package struct CheckInRow: Hashable, Sendable {
     mutating func append(_ checkIn: CheckIn, _ level: FeatureLevel) {
         if checkIns.count == Self.checkInsMax {
             let ended = checkIns.indices.filter { !checkIns[$0].isInside }
-            let plain = level.keepsDoorRecords ? ended.dropLast().first { !isInConflict($0) } : nil
-            if let oldest = plain ?? ended.first { checkIns.remove(at: oldest) }
+            let oldestWithoutConflict =
+                level.keepsDoorRecords ? ended.dropLast().first { !isInConflict($0) } : nil
+            if let oldest = oldestWithoutConflict ?? ended.first { checkIns.remove(at: oldest) }
         }
         checkIns.append(checkIn)
     }
@@ -133,8 +134,8 @@ extension [CheckInRow] {
     /// The index of the seat's row among sorted rows. Inserts `row` if the seat has none.
     package mutating func findOrInsert(for row: CheckInRow) -> Int {
         let position = partitionIndex { ($0.eventNumber, $0.seat) >= (row.eventNumber, row.seat) }
-        let isThere = position < count && self[position].eventNumber == row.eventNumber
-        if !isThere || self[position].seat != row.seat { insert(row, at: position) }
+        let isSameEvent = position < count && self[position].eventNumber == row.eventNumber
+        if !isSameEvent || self[position].seat != row.seat { insert(row, at: position) }
         return position
     }
 
@@ -181,7 +182,9 @@ struct Door: Sendable {
         return position == .max ? nil : rows[CheckInIndex(packed: position)]
     }
 
-    /// - Returns: the change of the digest.
+    /// Stores a seat's row.
+    /// - Parameter slot: the hold with which the row's order was bought.
+    /// - Returns: the amount to add to the shard's digest, which is a sum of row hashes.
     mutating func put(_ row: CheckInRow, ofHold slot: HoldSlot?) -> UInt64 {
         let (seat, former) = (Int(row.seat.rawValue), self[row.seat])
         if former == nil {
@@ -190,9 +193,12 @@ struct Door: Sendable {
         } else {
             rows[CheckInIndex(packed: rowPositions[seat])] = row
         }
-        holdsInside[seat] = row.inside == nil ? -1 : Int32(slot?.position ?? -1)
-        holdsCheckedOut[seat] =
-            row.inside == nil && row.lastVisit != nil ? Int32(slot?.position ?? -1) : -1
+        let noHold: Int32 = -1
+        let hold = slot.map { Int32($0.position) } ?? noHold
+        let isInside = row.inside != nil
+        let hasLeft = !isInside && row.lastVisit != nil
+        holdsInside[seat] = isInside ? hold : noHold
+        holdsCheckedOut[seat] = hasLeft ? hold : noHold
         duplicates.replace(former?.duplicate, with: row.duplicate)
         voids.replace(former?.void, with: row.void)
         let change = row.hash &- (former?.hash ?? 0)

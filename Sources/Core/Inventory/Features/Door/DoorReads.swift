@@ -76,16 +76,20 @@ extension Doors {
         ofEvent index: EventIndex, _ layout: Layout, _ kernel: some DoorKernel
     ) -> Attendance {
         let (event, door) = (kernel.events[index], byEvent[kernel.events[index].row.number])
-        let (guests, leavers) = (door?.holdsInside ?? [], door?.holdsCheckedOut ?? [])
+        let (holdsInside, holdsCheckedOut) = (door?.holdsInside ?? [], door?.holdsCheckedOut ?? [])
         let sections = layout.sections.indices.map { section in
             var counts = (tickets: 0, admitted: 0, checkedOut: 0)
+            // A cancelled event has no valid tickets.
             for number in event.isCancelled ? 0..<0 : layout.seats(ofSection: section) {
                 let seat = SeatIndex(UInt32(number))
                 guard event.state(of: seat) == .booked else { continue }
                 counts.tickets += 1
-                guard !guests.isEmpty, let claim = event.claim(of: seat) else { continue }
-                if claim.position == Int(guests[number]) { counts.admitted += 1 }
-                if claim.position == Int(leavers[number]) { counts.checkedOut += 1 }
+                // The door stores, for each seat, the hold whose guest is inside or has left. A
+                // guest counts only if that hold is still the seat's `claim`. Otherwise their
+                // ticket was cancelled, and the seat was sold again.
+                guard !holdsInside.isEmpty, let claim = event.claim(of: seat) else { continue }
+                if claim.position == Int(holdsInside[number]) { counts.admitted += 1 }
+                if claim.position == Int(holdsCheckedOut[number]) { counts.checkedOut += 1 }
             }
             return counts
         }
@@ -103,6 +107,7 @@ extension Doors {
     ) -> TicketPage {
         var page = TicketPage(layout: layout, tickets: [], next: nil)
         let event = kernel.events[index]
+        // A cancelled event has no valid tickets, so all its seats are skipped.
         for number in (0..<layout.seatCount).dropFirst(event.isCancelled ? .max : first) {
             let seat = SeatIndex(UInt32(number))
             guard event.state(of: seat) == .booked,

@@ -7,7 +7,7 @@ import Primitives
 /// can look up.
 extension Doors {
     /// The answer to a code, and the seat's new row if the code changes it.
-    private typealias Step = (verdict: ScanVerdict, row: CheckInRow?)
+    private typealias ScanResult = (verdict: ScanVerdict, changedRow: CheckInRow?)
 
     /// An exit within this time after another one is ignored, because a scanner or a proxy may
     /// repeat a request. If the repetition counted as the end of an unreported visit, it would hide
@@ -25,9 +25,9 @@ extension Doors {
         case .admit(let admission):
             var verdicts: [ScanVerdict] = []
             for scan in admission.scans {
-                let step = step(of: scan, in: admission, event, at: now, kernel)
-                guard step.row == nil else { return nil }
-                verdicts.append(step.verdict)
+                let result = decideScan(scan, in: admission, event, at: now, kernel)
+                guard result.changedRow == nil else { return nil }
+                verdicts.append(result.verdict)
             }
             return admission.outcome(verdicts)
         case .letOut(let exit): return decideExit(exit, event, at: now, kernel).answer
@@ -42,9 +42,9 @@ extension Doors {
         case (.perform(let event), .admit(let admission)):
             var verdicts: [ScanVerdict] = []
             for scan in admission.scans {
-                let step = step(of: scan, in: admission, event, at: now, kernel)
-                if let row = step.row { record(row, kernel) }
-                verdicts.append(step.verdict)
+                let result = decideScan(scan, in: admission, event, at: now, kernel)
+                if let row = result.changedRow { record(row, kernel) }
+                verdicts.append(result.verdict)
             }
             return admission.outcome(verdicts)
         case (.perform(let event), .letOut(let exit)):
@@ -95,6 +95,7 @@ extension Doors {
             kernel.order(booking: code.seat, ofEvent: index) == order
         else { return .cancelled(code.seat) }
         let (row, number) = (checkIns(of: code.seat, ofEvent: index), order.number)
+        // If the seat's row belongs to an earlier order, the new ticket starts without check-ins.
         return .valid(row.orderNumber == number ? row : row.passed(toOrder: number, kernel.level))
     }
 
@@ -103,21 +104,24 @@ extension Doors {
         return byEvent[event]?[seat] ?? CheckInRow(eventNumber: event, seat: seat, orderNumber: 0)
     }
 
-    private func step(
-        of scan: Scan, in command: AdmitGuests, _ event: EventIndex, at now: WallTime,
+    private func decideScan(
+        _ scan: Scan, in command: AdmitGuests, _ event: EventIndex, at now: WallTime,
         _ kernel: some DoorKernel
-    ) -> Step {
+    ) -> ScanResult {
         switch ticket(scan.code, ofEvent: event, kernel) {
         case .unknown: return (.unknown, nil)
         case .cancelled(let seat):
             let verdict = ScanVerdict.cancelled(seat: name(of: seat, ofEvent: event, kernel))
             var row = checkIns(of: seat, ofEvent: event)
+            // `admittedAt` means that an offline scanner has already let the guest in. With a
+            // cancelled ticket, that is stored as a *void*, unless the scan was reported before.
             guard kernel.level.keepsDoorRecords, let time = scan.admittedAt,
                 !(row.checkIns + row.voids).contains(where: { $0.isFrom(scan) })
             else { return (verdict, nil) }
             row.appendVoid(CheckIn(at: time, gate: scan.gate, scanID: scan.id))
             return (verdict, row)
-        case .valid(let row): return step(of: scan, row, isReport: command.isBatch, at: now, kernel)
+        case .valid(let row):
+            return decideValidScan(scan, row, isReport: command.isBatch, at: now, kernel)
         }
     }
 
@@ -126,16 +130,19 @@ extension Doors {
     /// Scanners' clocks aren't trusted, so the log's order decides who is inside. The one exception
     /// is a late report that supplies the missing entry of an earlier exit.
     /// - Parameter isReport: whether the scan came in a batch, which a scanner may send again.
-    private func step(
-        of scan: Scan, _ row: CheckInRow, isReport: Bool, at now: WallTime,
+    private func decideValidScan(
+        _ scan: Scan, _ row: CheckInRow, isReport: Bool, at now: WallTime,
         _ kernel: some DoorKernel
-    ) -> Step {
+    ) -> ScanResult {
         let known = row.checkIns.first { $0.isFrom(scan) }
-        // A single scan without an id could be another guest, even with the same time and gate.
+        // A scan that is sent again gets its first answer. But a single scan without an id could be
+        // another guest, even with the same time and gate, so it never counts as repeated.
         let repeated = isReport || scan.id != nil ? known : nil
         if let repeated, !repeated.isDuplicate { return (admitted(repeated, row, kernel), nil) }
         var checkIn = CheckIn(at: scan.admittedAt ?? now, gate: scan.gate, scanID: scan.id)
         var changed = row
+        // The guest's exit may have been recorded before an offline scanner reported their entry.
+        // Then the two become one finished visit.
         if known == nil, let time = scan.admittedAt,
             let exit = row.checkIns.firstIndex(where: { $0.isExitWithoutEntry && time <= $0.at })
         {
@@ -143,7 +150,10 @@ extension Doors {
             changed.checkIns[exit] = checkIn
             return (admitted(checkIn, changed, kernel), changed)
         }
+        // The ticket is refused if a guest is inside, or if this scan was a duplicate the first
+        // time.
         var conflicting = row.inside ?? repeated
+        // A planted bug, which only the simulator can switch on.
         plant(.admittedTwice) { conflicting = nil }
         guard let other = conflicting else {
             changed.append(checkIn, kernel.level)
@@ -181,6 +191,8 @@ extension Doors {
                 row.checkIns[inside].leftAt = now
                 return .perform(row)
             }
+            // Nobody is inside, perhaps because an offline scanner hasn't reported the entry yet.
+            // Store the exit alone, so that the late report can complete it.
             let isRepeat = row.checkIns.contains {
                 $0.leftAt.map { now < $0 + Self.repeatedExitSpan } ?? false
             }

@@ -21,6 +21,8 @@ extension Doors {
     @discardableResult
     mutating func put(_ row: CheckInRow, _ kernel: some DoorKernel) -> UInt64 {
         let seatCount = Int(kernel.events[row.eventIndex].row.seatCount)
+        // A row without check-ins has only admissions with cancelled tickets, and may have no
+        // order.
         let slot = row.checkIns.isEmpty ? nil : kernel.holdSlot(ofOrder: row.orderIndex)
         return byEvent[row.eventNumber, default: Door(seatCount: seatCount)].put(row, ofHold: slot)
     }

@@ -18,6 +18,7 @@ extension Inventory {
     /// The event that a code was made for, among the live events of this event's organization.
     package func event(ofCode text: String, near id: EventID) -> EventView? {
         guard let code = TicketCode(text), let owner = owner(of: id) else { return nil }
+        // Names are compared as bytes, because Swift's `==` treats some different names as equal.
         let organization = Owner(owner).organization.map { Array($0.utf8) }
         for shard in eventShards.indices {
             guard let found = eventShards[shard].liveEvent(of: code).flatMap({ event($0) }),
@@ -40,6 +41,7 @@ extension Doors {
     ) -> TicketPage {
         var page = TicketPage(layout: layout, tickets: [], next: nil)
         let all = kernel.events[index].isCancelled ? [] : kernel.events[index].orders
+        // The pass matches orders with the search, and limits the work for one page (`effortLeft`).
         var pass = search.pass(overEvent: index, in: kernel)
         for offset in all.indices.dropFirst(skipped) {
             guard page.tickets.count < Self.foundTicketsMax, pass.effortLeft > 0 else {
@@ -64,9 +66,11 @@ extension KernelView {
     /// The event of this shard that the code belongs to, unless it is archived. A code has its
     /// order's number only modulo `numberPeriod`, so every order with that remainder is tried.
     fileprivate func liveEvent(of code: TicketCode) -> EventID? {
-        let last = events.presentIndices.reduce(0) { max($0, events[$1].orders.last?.number ?? 0) }
+        let lastOrderNumber = events.presentIndices.reduce(0) {
+            max($0, events[$1].orders.last?.number ?? 0)
+        }
         for number in stride(
-            from: code.orderNumber, through: last, by: Int(TicketCode.numberPeriod))
+            from: code.orderNumber, through: lastOrderNumber, by: Int(TicketCode.numberPeriod))
         where orders.contains(OrderIndex(number: number)) {
             let row = orders[OrderIndex(number: number)].row
             let event = row.eventIndex

@@ -69,13 +69,14 @@ struct Drawings: Sendable {
         }
         digest = published.values.reduce(0) { $0 &+ $1.digest }
         incomplete = nil
-        for row in rows where published[row.venue]?.hash != row.hash { keep(row) }
+        for row in rows where published[row.venue]?.hash != row.hash { appendToIncomplete(row) }
     }
 
     /// The part's answer if it changes nothing.
     func dryRun(_ part: DrawingPart) -> Outcome? {
         let present = published[part.venue]
         if let present, present.hash == part.hash { return .feature(.drawing(present)) }
+        // Refuse if somebody else has replaced the drawing that the organizer last read.
         if let seen = part.replaces, seen != present?.hash ?? DrawingPart.noDrawing {
             return .refused(.feature(.drawing(.replaced)))
         }
@@ -85,17 +86,19 @@ struct Drawings: Sendable {
 
     mutating func apply(_ part: DrawingPart, _ changes: inout [DrawingChange]) -> Outcome {
         if let answer = dryRun(part) { return answer }
+        // A first part discards the parts of an upload that was never finished.
         if part.number == 0 { remove(incomplete.take(), &changes) }
         var row = part
         row.replaces = nil
-        keep(row)
+        appendToIncomplete(row)
         changes.append(.add(row))
+        // The last part publishes the drawing, and removes the venue's former one.
         guard part.number + 1 == part.count, let drawing = incomplete.take() else { return .done }
         remove(published.updateValue(drawing, forKey: part.venue), &changes)
         return .feature(.drawing(drawing))
     }
 
-    private mutating func keep(_ row: DrawingPart) {
+    private mutating func appendToIncomplete(_ row: DrawingPart) {
         if incomplete == nil { incomplete = Drawing(venue: row.venue, hash: row.hash) }
         incomplete?.append(row)
         digest &+= row.rowHash

@@ -75,6 +75,9 @@ struct DrawnEvent {
         isPaused = event.row.terms?.status == .paused
         // A paused event without an opening time is a draft, whose lobby stays open.
         hasOpened = event.hasOpened(at: now) && !(level.fixesDraws && isPaused && opensAt == nil)
+        // The lobby closes when the sale opens. If the organizer has moved the opening into the
+        // past, it closes at the time of that change (`openedEarlyAt`). Older feature levels always
+        // used `now`.
         closingTime =
             level.fixesDraws ? min(now, max(opensAt ?? now, event.row.openedEarlyAt ?? .zero)) : now
         closedLateAt = event.row.closedLateAt
@@ -119,8 +122,10 @@ extension EntryDraw {
         guard closedAt != nil || event.hasOpened else { return nil }
         guard let beacon else { return .draw }
         let deadline = deadline(closedLateAt: event.closedLateAt) ?? WallTime(.max)
-        let isReady = beacon.value != nil || entries == 0 || deadline <= now && !event.isPaused
-        return isReady ? .draw : closedAt == nil ? .close : nil
+        let hasTimedOut = deadline <= now && !event.isPaused
+        if beacon.value != nil || entries == 0 || hasTimedOut { return .draw }
+        // The draw must wait for the beacon's value, but the lobby closes now.
+        return closedAt == nil ? .close : nil
     }
 
     /// When the draw stops waiting for the beacon's value. Nil while the lobby is open.

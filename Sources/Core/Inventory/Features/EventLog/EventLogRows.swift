@@ -56,6 +56,7 @@ package struct EventLogRow: Hashable, Sendable {
 
     /// Nil for a change of an order.
     package var decodedCommand: Command? {
+        // The reader expects a batch, which begins with a version byte.
         var reader = try? CommandReader(batch: [0] + command, version: 0, bytesMax: command.count)
         return try? reader?.command()
     }

@@ -15,6 +15,7 @@ extension ShardCommand {
             .observeRefund,
             .beginPayment, .bookPaid, .settlePayment, .feature(.wishes(.set)):
             true
+        // Holds, and moves to another event, are attributed only when they begin an exchange.
         case .hold(let hold): hold.options?.exchange != nil
         case .moveStep(let step): if case .pledge = step.action { true } else { false }
         case .feature(.waitingRoom(.join)), .feature(.waitingRoom(.admit)), .amendHold,
@@ -80,6 +81,7 @@ extension EventLogs {
             reportToFeed(
                 .allotmentChanged, of: change.event, allotment: change.name, at: now, &kernel)
         case .feature(.waitingRoom(.set(var change))):
+            // The log must not reveal the secret that decides a draw.
             change.secret = .zero
             log(.queueChanged, .setQueue(change), of: change.event, at: now, kernel)
             reportToFeed(.queueChanged, of: change.event, at: now, &kernel)
@@ -98,19 +100,10 @@ extension EventLogs {
         case .settlePayment(let report):
             // A refused report gets here too, because the payment remembers it. It isn't logged.
             if case .refused = outcome { return }
-            // Skips a report from the key that began the payment, because a shop's checkouts fail
-            // by the thousand. Reports about pay-later orders are always logged.
-            guard kernel.level.logsSettlements, let index = kernel.paymentIndex(report.payment),
-                kernel.payments[index].row.seller?.hasSameUTF8(as: kernel.requestingKey ?? "")
-                    != true
-                    || kernel.payments[index].row.reservedUntil != nil
-            else { return }
-            log(
-                report.isPaid ? .paymentSucceeded : .paymentFailed,
-                of: kernel.orders[kernel.orderIndex(ofPayment: index)].row.id,
-                subject: report.payment.text, at: now, kernel
-            )
+            logSettlement(report, at: now, kernel)
         case .moveStep(let step):
+            // A move is an exchange for seats of another event. Its `pledge` step sets the old
+            // seats aside, so that step is logged as the offer.
             guard case .pledge(let seats, _, _) = step.action else { return }
             log(.exchangeOffered, of: step.order, seats, at: now, kernel)
         case .observeRefund(let report):
@@ -133,6 +126,26 @@ extension EventLogs {
             .feature(.certificate), .feature(.resend):
             break
         }
+    }
+
+    /// Logs a seller's report that a payment has succeeded or failed.
+    private mutating func logSettlement(
+        _ report: SettlePayment, at now: WallTime, _ kernel: some EventLogKernel
+    ) {
+        guard kernel.level.logsSettlements, let index = kernel.paymentIndex(report.payment) else {
+            return
+        }
+        let isFromItsSeller =
+            kernel.payments[index].row.seller?.hasSameUTF8(as: kernel.requestingKey ?? "") == true
+        let isPayLater = kernel.payments[index].row.reservedUntil != nil
+        // Skips a report from the key that began the payment, because a shop's checkouts fail
+        // by the thousand. Reports about pay-later orders are always logged.
+        guard !isFromItsSeller || isPayLater else { return }
+        log(
+            report.isPaid ? .paymentSucceeded : .paymentFailed,
+            of: kernel.orders[kernel.orderIndex(ofPayment: index)].row.id,
+            subject: report.payment.text, at: now, kernel
+        )
     }
 
     mutating func logBlocking(
@@ -205,6 +218,7 @@ extension EventLogs {
         at now: WallTime, _ kernel: inout some EventLogKernel
     ) {
         guard let index = kernel.rawIndex(of: event) else { return }
+        // A row of the feed has two numeric fields. Here the first is the allotment's number, or 0.
         let number = try? kernel.allotment(named: allotment, ofEvent: index)
         kernel.appendToFeed(
             ofEvent: index, kind, seats: seats, numbers: (Int64(number ?? 0), 0), at: now)

@@ -126,7 +126,9 @@ extension IssueKey {
 
     /// Whether an admin of this organization may see and revoke the key.
     package func isVisible(to other: String?) -> Bool {
-        other.map { organization?.hasSameUTF8(as: $0) ?? false } ?? true
+        // An admin without an organization sees all keys.
+        guard let other else { return true }
+        return organization?.hasSameUTF8(as: other) ?? false
     }
 }
 

@@ -35,6 +35,7 @@ struct Admissions: Sendable {
 
     /// When the number's admission ends. Nil if it was never admitted or its admission is over.
     func until(_ number: UInt32, at now: WallTime) -> WallTime? {
+        // `ordered` lists the numbers whose buyers already have their order.
         guard let index = index(of: number), rows[index].until > now,
             !rows[index].ordered.contains(number)
         else { return nil }
@@ -51,9 +52,8 @@ struct Admissions: Sendable {
     mutating func end(_ number: UInt32) -> AdmissionRow? {
         guard let index = index(of: number) else { return nil }
         let slot = rows[index].ordered.partitionIndex { $0 >= number }
-        guard slot == rows[index].ordered.count || rows[index].ordered[slot] != number else {
-            return nil
-        }
+        let hasEnded = slot < rows[index].ordered.count && rows[index].ordered[slot] == number
+        if hasEnded { return nil }
         rows[index].ordered.insert(number, at: slot)
         activeCount -= 1
         return rows[index]

@@ -41,6 +41,7 @@ extension Inventory {
             let queue = eventShards[shard].features.waitingRooms.position(ofEvent: index),
             eventShards[shard].features.waitingRooms.rooms[queue].entriesDigest != nil
         else { return nil }
+        // The entries are the room's first `lobbyCount` places, which count arrivals from 0.
         let count = eventShards[shard].features.waitingRooms.rooms[queue].row.lobbyCount
         let first = min(place, count)
         let end = min(count, first + DrawEntries.countMax)

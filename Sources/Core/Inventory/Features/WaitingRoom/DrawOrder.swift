@@ -38,6 +38,7 @@ struct DrawOrder: Sendable {
         codes.append(code)
         successors.append(heads[bucket])
         heads[bucket] = place
+        // Count the place in the Fenwick tree. `node & -node` is the node's lowest set bit.
         var node = bucket + 1
         while node <= Self.bucketCount {
             sums[node] += 1
@@ -50,12 +51,14 @@ struct DrawOrder: Sendable {
     ///   bits.
     func rank(of place: UInt32, _ ticketAt: (UInt32) -> UInt128) -> UInt32 {
         let code = codes[QueuePlaceIndex(packed: place)]
+        // First count the places in all earlier buckets.
         var rank: UInt32 = 0
         var node = Self.bucket(code)
         while node > 0 {
             rank += sums[node]
             node -= node & -node
         }
+        // Then count the places in the same bucket that have a lower code.
         var other = heads[Self.bucket(code)]
         while other != Self.end {
             let otherCode = codes[QueuePlaceIndex(packed: other)]

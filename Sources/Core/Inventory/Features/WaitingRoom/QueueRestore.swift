@@ -19,6 +19,8 @@ extension WaitingRooms {
         }
         for row in image.places {
             let queue = try queue(ofEvent: row.eventNumber, kernel)
+            // Places count arrivals from 0, and a ticket's last 32 bits are its place. A user has
+            // only one place in a room from an earlier version, where `allowsRejoin` is nil.
             guard row.place == rooms[queue].joinedCount,
                 UInt32(truncatingIfNeeded: row.ticketBits) == row.place,
                 rooms[queue].row.allowsRejoin != nil
@@ -30,6 +32,8 @@ extension WaitingRooms {
         for row in image.admissions {
             let queue = try queue(ofEvent: row.eventNumber, kernel)
             let last = rooms[queue].admissions.rows.last
+            // Each group of admitted numbers follows the previous one, and doesn't end before it.
+            // `ordered` lists the group's numbers whose buyers have their order.
             guard row.first <= row.last, last.map({ $0.last + 1 == row.first }) ?? true,
                 last.map({ $0.until <= row.until }) ?? true,
                 row.ordered.allSatisfy({ row.first...row.last ~= $0 })
@@ -38,11 +42,14 @@ extension WaitingRooms {
         }
         for queue in rooms.indices {
             let row = rooms[queue].row
+            // `serving` is the highest admitted number, so the last group must end with it.
             guard row.lobbyCount <= rooms[queue].joinedCount,
                 row.serving <= rooms[queue].joinedCount,
                 rooms[queue].admissions.rows.last.map({ $0.last == row.serving })
                     ?? true
             else { throw .inconsistent("the waiting room of event \(row.eventNumber)") }
+            // Derive what isn't stored: the draw's order, and who has lost a second place by
+            // buying.
             rooms[queue].settleLobby()
             loadForfeits(queue, kernel)
         }

@@ -95,6 +95,7 @@ extension WaitingRooms {
             row.terms = QueueTerms(turnClock: turns, draw: row.terms?.draw)
         }
         changeQueue(queue) { $0.set(row, &$1) }
+        // If the command has brought the value that the draw was waiting for, draw at once.
         if row.hasBeaconValue, !rooms[queue].isDrawn {
             take(.draw, inLobby: queue, at: now, &kernel)
         }
@@ -137,7 +138,9 @@ extension WaitingRooms {
         }
         let user = QueuePlaceRow.digest(ofUser: command.user)
         var existingPlace = rooms[queue].place(ofUser: user)
+        // A planted bug, which only the simulator can switch on.
         plant(.secondPlaceGiven) { existingPlace = nil }
+        // A user who already has a place gets its ticket again, unless they may take a new one.
         if let place = existingPlace,
             !mayRejoin(command.user, after: place, ofEvent: index, queue, at: now, kernel)
         {
@@ -211,13 +214,15 @@ extension WaitingRooms {
             kernel.events[index].counts.available > 0,
             !kernel.isSaleDelayed(atEvent: index)
         {
+            // `serving` is the highest number that has been admitted.
             let waiting = UInt32(rooms[queue].joinedCount) - room.serving
             let active = UInt32(
                 clamping: rooms[queue].admissions.activeCount(at: turnTime))
             var isLimited = room.activeMax > 0
             plant(.roomOverfilled) { isLimited = false }
-            let free = isLimited ? room.activeMax - min(active, room.activeMax) : .max
-            plan.count = min(waiting, free, credit / 1_000, command.limit)
+            let freeTurns = isLimited ? room.activeMax - min(active, room.activeMax) : .max
+            let allowedByRate = credit / 1_000
+            plan.count = min(waiting, freeTurns, allowedByRate, command.limit)
             plan.credit -= plan.count * 1_000
         }
         let isDue =
@@ -250,11 +255,13 @@ extension WaitingRooms {
         let hold = kernel.holds[slot].row
         let user = QueuePlaceRow.digest(ofUser: hold.user)
         rooms[queue].forfeitRejoinedPlace(ofUser: user)
-        guard
-            rooms[queue].row.terms == nil
-                || !kernel.needNoTurn(
-                    hold.seats, toHold: hold.number, having: hold.seats.count, ofEvent: index)
-        else { return }
+        // In a room from before feature level 9, every order ends its buyer's turn.
+        let isLegacyRoom = rooms[queue].row.terms == nil
+        let endsTurn =
+            isLegacyRoom
+            || !kernel.needNoTurn(
+                hold.seats, toHold: hold.number, having: hold.seats.count, ofEvent: index)
+        guard endsTurn else { return }
         changeQueue(queue) { $0.endAdmission(ofUser: user, &$1) }
     }
 
@@ -309,7 +316,8 @@ extension SetQueue {
         in row: inout QueueRow, isEmpty: Bool, hasOpened: Bool, at now: WallTime,
         _ level: FeatureLevel
     ) throws(Refusal) {
-        if let hasDraw, hasDraw != (row.secret != nil) {
+        let hadDraw = row.secret != nil
+        if let hasDraw, hasDraw != hadDraw {
             guard isEmpty else { throw .drawInvalid(.drawFixed) }
             row.secret = hasDraw ? secret : nil
             row.setDraw(hasDraw && level.drawsEntries ? EntryDraw() : nil, at: now)

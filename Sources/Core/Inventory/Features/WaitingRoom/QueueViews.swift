@@ -210,6 +210,7 @@ extension Inventory {
                     .content.event
                 let step = AdmitNext(event: event, limit: row.limit(ofStep: percent))
                 let command = Command.shard(event.shard, .admitNext(step))
+                // A dry run has no answer if the command would change something.
                 if dryRun(command, at: now, by: level) == nil { due.append(command) }
             }
         }

@@ -16,6 +16,7 @@ extension WaitingRooms {
             turnError(ofPlace: place, ofEvent: index, queue, at: now, kernel) == .over
         else { return false }
         var isBuyer = hasBought(user, atEvent: index, kernel)
+        // A planted bug, which only the simulator can switch on.
         plant(.buyerRejoins) { isBuyer = false }
         return !isBuyer
     }
@@ -25,18 +26,19 @@ extension WaitingRooms {
         _ user: String, atEvent index: EventIndex, _ kernel: some WaitingRoomKernel
     ) -> Bool {
         let key = KeyHash.of(.user, user)
+        // An order that was handed over is listed under its new holder, so its buyer is kept apart.
         if buyersWhoHandedOver[index]?.contains(key) == true { return true }
         guard let first = kernel.events[index].orders.first else { return false }
         let all = kernel.ordersByUser[key]
         // Skip the user's orders that are older than the event's first order.
-        var later = all[all.partitionIndex { $0 >= first }...]
+        var candidates = all[all.partitionIndex { $0 >= first }...]
         // Orders of archived events may not be in memory, so they must not count.
         if kernel.level.allowsColdOrders {
-            let live = later.lazy.filter { !kernel.isArchived(order: $0) }
-            later = ArraySlice(live.prefix(Self.ordersSearchedMax + 1))
+            let live = candidates.lazy.filter { !kernel.isArchived(order: $0) }
+            candidates = ArraySlice(live.prefix(Self.ordersSearchedMax + 1))
         }
-        return later.count > Self.ordersSearchedMax
-            || later.contains { orderIndex in
+        return candidates.count > Self.ordersSearchedMax
+            || candidates.contains { orderIndex in
                 let order = kernel.orders[orderIndex].row
                 return order.eventIndex == index && order.user.hasSameUTF8(as: user)
                     && (order.status == .pending || order.confirmedAt != nil)

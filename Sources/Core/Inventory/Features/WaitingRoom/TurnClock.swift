@@ -75,7 +75,9 @@ struct SaleHours: Sendable {
     }
 
     func areOpen(at time: WallTime) -> Bool {
-        !isInterrupted && opensAt ?? time <= time && closesAt.map { time < $0 } ?? true
+        let hasOpened = (opensAt ?? time) <= time
+        let hasClosed = closesAt.map { $0 <= time } ?? false
+        return !isInterrupted && hasOpened && !hasClosed
     }
 
     /// How long the sale was open between `start` and `end`.

@@ -54,6 +54,7 @@ extension WaitingRooms {
         ofTurnEnd end: WallTime, ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime,
         _ kernel: some WaitingRoomKernel
     ) -> WallTime {
+        // A room from before feature level 9 has no turn clock, so `end` is already a wall time.
         guard rooms[queue].row.terms != nil else { return end }
         let opensAt = kernel.events[index].row.content.onSaleAt ?? now
         return max(now, opensAt) + (end - turnTime(ofEvent: index, queue, at: now, kernel))
@@ -78,6 +79,7 @@ extension WaitingRooms {
         -> Bool
     {
         if command.isBySeller, command.ticketBits == nil { return false }
+        // Only a presale or an exchange is exempt, and a plain hold without `terms` is neither.
         guard kernel.level.hasTurnClock, let terms = plan.terms else { return true }
         return !kernel.needNoTurn(
             command.seats, count: Int(command.options?.pick?.quantity ?? 0) + command.seats.count,
@@ -120,6 +122,7 @@ extension WaitingRooms {
         let error =
             place.map { turnError(ofPlace: $0, ofEvent: index, queue, at: now, kernel) }
             ?? .noTicket
+        // A user can rejoin only after a turn, so a rejoined place also proves an earlier turn.
         let hadTurn = error == .over || place.map(rooms[queue].isRejoined) == true
         guard let error, !isBySeller || hadTurn else { return }
         throw .admissionRequired(error)

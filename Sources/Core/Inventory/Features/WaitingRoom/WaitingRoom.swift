@@ -116,12 +116,14 @@ struct WaitingRoom: Sendable {
 
     // MARK: the lobby
 
+    /// What is due now: closing the lobby, or running its draw. Nil for neither.
     func lobbyStep(at now: WallTime, of event: DrawnEvent) -> EntryDraw.Step? {
         guard !isDrawn else { return nil }
         return (row.terms?.draw ?? EntryDraw())
             .step(at: now, of: event, entries: row.lobbyCount)
     }
 
+    /// Carries out the step that `lobbyStep` has returned.
     mutating func take(
         _ step: EntryDraw.Step, of event: DrawnEvent, at now: WallTime,
         _ changes: inout QueueChanges
@@ -158,16 +160,18 @@ struct WaitingRoom: Sendable {
 
     /// Changes the settings. A draw can be added or removed only while nobody has joined.
     mutating func set(_ row: QueueRow, _ changes: inout QueueChanges) {
-        let isOtherDraw =
-            row.secret != self.row.secret
-            || (row.terms?.draw == nil) != (self.row.terms?.draw == nil)
-            || row.drawnAt == nil && self.row.drawnAt != nil
+        let hasOtherSecret = row.secret != self.row.secret
+        let hasOtherKindOfDraw = (row.terms?.draw == nil) != (self.row.terms?.draw == nil)
+        let isDrawReset = row.drawnAt == nil && self.row.drawnAt != nil
+        let isOtherDraw = hasOtherSecret || hasOtherKindOfDraw || isDrawReset
         update(&changes) { $0 = row }
         guard isOtherDraw else { return }
         invariant(places.count == 0, "a draw changes for \(places.count) who wait")
         setDraw()
     }
 
+    /// Prepares an empty draw of the kind that the row asks for. A row without a secret has no
+    /// draw.
     private mutating func setDraw() {
         draw = row.secret.map { secret in
             row.terms?.draw == nil
@@ -247,6 +251,7 @@ struct WaitingRoom: Sendable {
         let admission = AdmissionRow(
             eventNumber: row.eventNumber, first: first, last: last,
             until: admissions.end(ofSession: row.sessionSeconds, from: turnTime),
+            // People who already have an order are marked at once, so they get no turn.
             ordered: forfeited.isEmpty ? [] : (first...last).filter(forfeited.contains))
         load(admission)
         changes.admissions.append(admission)
@@ -275,6 +280,7 @@ struct WaitingRoom: Sendable {
         guard let number = place(ofUser: user).flatMap({ number(ofPlace: $0) }),
             let row = admissions.end(number)
         else { return }
+        // Rebuild the row as it was before, to replace its hash in the digest.
         var before = row
         before.ordered.removeAll { $0 == number }
         digest = digest &- RowHash.admission(before) &+ RowHash.admission(row)

@@ -17,6 +17,8 @@ package struct Ballot: Sendable {
     fileprivate var hall: EventState
 
     package init(_ record: HallRow, _ layout: Layout) {
+        // Build a stand-in event with the recorded seats and prices, so that the ballot can use the
+        // same seat search as a hold.
         var row = EventState.vacant.row
         (row.seatCount, row.content.prices) = (UInt32(layout.seatCount), record.prices)
         row.content.ticketTypes = [TicketType(id: "", name: "", prices: record.typePrices)]
@@ -54,8 +56,9 @@ extension WishLists {
         var event = DrawnEvent(kernel.events[index], at: now, kernel.level)
         if wasOff { event.closingTime = now }
         changeWishes(list) { $0.draw(at: now, of: event, &$1) }
-        guard kernel.level.fixesDraws, before.draw.closedAt == nil, before.entries > 0,
-            lists[list].row.lot?.draw.closedAt != nil, let content = kernel.events[index].content
+        let hasJustClosed = before.draw.closedAt == nil && lists[list].row.lot?.draw.closedAt != nil
+        guard kernel.level.fixesDraws, hasJustClosed, before.entries > 0,
+            let content = kernel.events[index].content
         else { return }
         if !lists[list].isDrawn { event.recordLateClosing(index, at: now, &kernel) }
         recordHall(list, content, kernel)
@@ -82,7 +85,10 @@ extension WishLists {
         guard !budget.isSpent, let lot = lists[list].row.lot,
             let content = kernel.events[index].content
         else { return }
-        guard lot.entries > 0 else { return changeWishes(list) { $0.endBallot(at: now, &$1) } }
+        if lot.entries == 0 {
+            changeWishes(list) { $0.endBallot(at: now, &$1) }
+            return
+        }
         var ballot = lists[list].ballot.take() ?? resumeBallot(list, content, kernel)
         var matcher = WishMatcher(sections: [], kernel.level)
         var (rank, isInterrupted) = (Int(lot.decidedCount), false)
@@ -92,7 +98,8 @@ extension WishLists {
             budget.pay(.rank)
             if let seats = matcher.choose(for: pick, in: &ballot.hall, &budget) {
                 // The ballot ends early if the organizer has blocked these seats since the hall was
-                // recorded.
+                // recorded. Before `fixesDraws`, a changed price ended it too. Type 0 is the
+                // default ticket type.
                 isInterrupted = seats.contains { seat in
                     kernel.events[index].state(of: seat) != .available
                         || !kernel.level.fixesDraws
@@ -100,6 +107,8 @@ extension WishLists {
                                 != ballot.hall.content?.price(of: seat, asType: 0)
                 }
                 if isInterrupted { break }
+                // A wish that no longer waits, for example because it was withdrawn, gets no offer.
+                // The public record shows it as absent.
                 if admit(wish: place, list, &budget, at: now, kernel) {
                     for seat in seats { ballot.take(seat) }
                     offer(
@@ -221,6 +230,7 @@ extension Inventory {
         let end = Int(kind == .entries ? lot.entries : lot.decidedCount)
         var (text, number) = ([UInt8](), first)
         while number < end, number < first + 512, text.count < 64 * 1_024 {
+            // Entries are listed by their place in the order of arrival, and results by rank.
             let place =
                 kind == .entries
                 ? number : Int(all.lists[list].line[number].place)

@@ -35,9 +35,11 @@ extension WishLists {
         _ kernel: inout some WishKernel
     ) {
         guard let list = position(ofEvent: index), kernel.level.boundsWishes else { return }
+        // `endOfWishes` is nil as long as the sale and the show aren't over.
         let count = UInt32(lists[list].wishes.count)
         let haveEnded = before.endOfWishes(at: now) != nil
-        // A mistyped date must not cost buyers their places.
+        // If the wishes ended only because the show's date was moved into the past, the date was
+        // mistyped. Correcting it must not cost buyers their places.
         let wasMistyped = before.dateHistory?.movedIntoPastAt != nil
         if count > 0, haveEnded, !wasMistyped, kernel.events[index].endOfWishes(at: now) == nil {
             kernel.updateEvent(index) { $0.endedWishCount = count }
@@ -64,8 +66,9 @@ extension WishLists {
     {
         guard let list = position(ofEvent: index), lists[list].waitingCount > 0 else { return nil }
         if Mutant.wishesOvertaken.isPlanted { return nil }
-        // In these cases the buyer's request is refused, and a request that a dry run refuses must
-        // not change anything.
+        // Don't search if the buyer will be refused anyway: the list can't be served, a ballot is
+        // pending, or an earlier entry's search is unfinished (`dirtyLists` has those that this
+        // entry began). A request that a dry run refuses must not change anything.
         guard canServe(list, at: now, kernel), !lists[list].row.isBallotPending,
             lists[list].row.search == nil || dirtyLists.contains(index)
         else { return nil }
@@ -91,6 +94,7 @@ extension WishLists {
             lists[list].row.state != .off, kernel.events[index].servesWishes(at: now)
         else { return }
         if Mutant.wishesOvertaken.isPlanted { return }
+        // Allotment number 0 stands for the public.
         let arePublic =
             allotment == 0
             || seats.contains {
@@ -99,6 +103,7 @@ extension WishLists {
             }
         guard arePublic else { return }
         if lists[list].row.isBallotPending { throw .wishes(.ballotRuns) }
+        // A search that has taken too long is overdue, and no longer holds up the public.
         if lists[list].row.search?.isOverdue == false { throw .wishes(.searchRuns) }
     }
 
@@ -131,10 +136,14 @@ extension WishLists {
                 } else if !lists[list].isDrawn, isPaused,
                     row.lot?.draw.closedAt != nil || event.content.onSaleAt == nil
                 {
+                    // During a pause, a closed lobby keeps waiting, and a draft's stays open.
                     nil
                 } else if !lists[list].isDrawn {
+                    // The lobby closes at the opening. Then the draw may wait for a public random
+                    // value until its deadline.
                     row.lot?.draw.deadline(closedLateAt: event.closedLateAt) ?? opening
                 } else if !lists[list].isLinedUp {
+                    // Some wishes still need their ranks, which is due at once.
                     .zero
                 } else if row.isBallotPending || row.search != nil, !isPaused {
                     opening
@@ -142,10 +151,12 @@ extension WishLists {
                     nil
                 }
             // Readers see that wishes have ended once the log's clock has passed that time.
-            let ends = lists[list].waitingCount > 0 && event.endOfWishes(at: kernel.clock) == nil
-            return [next, lists[list].nextLapse, ends ? event.wishDeadline : nil].compactMap(
-                \.self
-            ).min()
+            let hasWishesToEnd =
+                lists[list].waitingCount > 0 && event.endOfWishes(at: kernel.clock) == nil
+            return [next, lists[list].nextLapse, hasWishesToEnd ? event.wishDeadline : nil]
+                .compactMap(
+                    \.self
+                ).min()
         }.min()
     }
 
@@ -229,8 +240,8 @@ extension WishLists {
         guard lists[list].restoredOffers.isEmpty else { return }
         let (index, end) = (lists[list].eventIndex, lists[list].line.count)
         var matcher = WishMatcher(sections: search.sections, kernel.level)
-        // The budget that is left at the end is subtracted again, so this adds what the pass
-        // spends.
+        // `waste` measures the work that led to no offer. It gets the whole budget now, and the
+        // unspent part is subtracted after the loop.
         var (rank, waste) = (Int(search.rank), Int(search.wastedWork) + budget.units)
         while rank < end, !budget.isSpent, kernel.events[index].counts.available > 0 {
             rank = matcher.firstCandidate(in: lists[list].line, from: rank, &budget)
@@ -244,10 +255,12 @@ extension WishLists {
             guard let seats, admit(wish: place, list, &budget, at: now, kernel) else { continue }
             offer(seats, to: place, list, &budget, at: now, &kernel)
             waste -= WishBudget.wasteAllowedPerOffer
+            // A planted bug, which only the simulator can switch on.
             plant(.wishSkipped) { rank += 1 }
         }
         var rest = search
         (rest.rank, rest.wastedWork) = (UInt32(rank), UInt32(clamping: waste - budget.units))
+        // Seats came back while the search was overdue, so it starts over at the front of the line.
         if rank >= end, search.repeats { (rest.rank, rest.repeats) = (0, false) }
         let isFinished = rest.rank >= end || kernel.events[index].counts.available == 0
         changeWishes(list) { $0.update(&$1) { $0.search = isFinished ? nil : rest } }
@@ -264,6 +277,7 @@ extension WishLists {
         var wish = lists[list].wishes[place]
         guard lists[list].waits(wish) else { return false }
         let index = lists[list].eventIndex
+        // Nil if the event has no limit per user.
         var isWithinLimit = kernel.events[index].row.content.maxSeatsPerUser.map { max in
             kernel.isWithinSeatLimit(
                 Int(wish.pick.quantity), of: wish.user, max, eventIndex: index, at: now)
@@ -314,6 +328,8 @@ extension WishLists {
             ttl: .seconds(Int64(lists[list].row.offerSeconds)), details: command.details)
         // Only fares that a buyer chooses can be refused.
         try? kernel.events[index].content?.addFares(of: command, to: &plan)
+        // If a price has risen above the wish's limit, give the hold its own fares. Type 0 is the
+        // default ticket type.
         if let former, let content = kernel.events[index].content, let limit = wish.pick.priceMax,
             seats.contains(where: { content.price(of: $0, asType: 0) > limit })
         {
@@ -329,6 +345,7 @@ extension WishLists {
             plan.terms = plan.terms ?? OptionTerms(HoldOptions())
             plan.terms?.inherited = Annotations(holder: holder)
         }
+        // An offer ends when the show starts, or at the show's end if it has already started.
         let show = kernel.events[index].row.content
         let end = now < show.startsAt ? show.startsAt : show.lastsUntil
         if kernel.level.boundsWishes { plan.ttl = min(plan.ttl, end - now) }

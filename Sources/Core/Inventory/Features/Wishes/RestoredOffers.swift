@@ -22,6 +22,7 @@ extension WishLists {
                     kernel.status(ofHold: slot, at: kernel.clock) == .held
                 else { continue }
                 kept.insert(wish.hold)
+                // Skip an offer that an earlier restore has already marked.
                 guard wish.formerSeats.isEmpty else { continue }
                 let seats = kernel.holds.row(at: slot).seats
                 changeWishes(list) { list, changes in
@@ -50,10 +51,12 @@ extension WishLists {
             changeWishes(list) { list, changes in
                 list.update(wish: place, &changes) { wish in
                     wish.formerSeats = []
+                    // An `.offered` wish without a live hold counts as over.
                     if !areFree, wish.status == .waiting { wish.status = .offered }
                 }
             }
             budget.pay(.row)
+            // Only a wish that is waiting again gets a new offer. The others still have theirs.
             guard admit(wish: place, list, &budget, at: now, kernel) else { continue }
             offer(seats, to: place, list, &budget, at: now, &kernel)
         }

@@ -129,8 +129,10 @@ struct WishList: Sendable {
         if wish.holder != nil {
             wishesWithHolder.insert(place, for: KeyDigest.of(.holder, wish.user))
         }
+        // The first `entries` wishes take part in the lot.
         if place.position < row.lot?.entries ?? 0 { lobby.append(line: wish.entryLine) }
         if waits(wish) { waitingCount += 1 }
+        // `formerSeats` marks an offer that was open when a backup was restored.
         if !wish.formerSeats.isEmpty { restoredOffers.append(place) }
         if let time = wish.validUntil, !wish.hasLapsed {
             lapses.insert(Lapse(time: time, place: place))
@@ -199,6 +201,7 @@ struct WishList: Sendable {
 
     mutating func extendLine(to count: Int) {
         for rank in line.count..<count {
+            // The first ranks go to the lot's wishes in drawn order. After them, rank equals place.
             let drawn = rank < row.lot?.entries ?? 0 ? lobby.place(at: UInt32(rank)) : nil
             let wish = wishes[WishIndex(packed: drawn ?? UInt32(rank))]
             let summary = WishSummary(wish, isWaiting: waits(wish))

@@ -68,6 +68,7 @@ extension WishLists {
     /// The lists that store a holder's name or address for the user whose data is to be erased.
     func lists(naming erasure: ErasePersonalData, _ kernel: some WishKernel) -> [WishListIndex] {
         lists.indices.filter { list in
+            // The first test asks whether the user has any such wish.
             lists[list].wishesWithHolder[erasure.user].contains { _ in true }
                 && Owner.isVisible(
                     kernel.owner(ofEvent: lists[list].eventIndex), to: erasure.organization)

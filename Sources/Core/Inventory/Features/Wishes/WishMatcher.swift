@@ -62,7 +62,7 @@ struct WishMatcher {
     /// The longest run in each section that has one. Nil until it is measured.
     private var runs: [UInt32: Int]?
     private var isMeasured = false
-    private var hasFailed = false
+    private var lastWishFailed = false
 
     init(sections: [UInt32], _ level: FeatureLevel) {
         self.sections = sections
@@ -77,6 +77,7 @@ struct WishMatcher {
         var rank = first
         while rank < end {
             let wish = line[rank]
+            // A run of 0 stands for accessible seats, whose sections aren't measured.
             if wish.isWaiting, cheapest[Int(wish.run)] <= wish.priceMax,
                 wish.sections & openSections != 0 || wish.run == 0
             {
@@ -92,14 +93,16 @@ struct WishMatcher {
     mutating func seats(
         for pick: SeatPick, in event: inout EventState, _ budget: inout WishBudget
     ) -> [SeatIndex]? {
-        if hasFailed, !isMeasured { measure(&event, &budget) }
+        if lastWishFailed, !isMeasured { measure(&event, &budget) }
         budget.pay(.rank)
         budget.pay(.seatRow, pick.sections.count)
+        // A pick that names sections can't fit if none of them has a run that is long enough.
         let mayFit =
             pick.sections.isEmpty || pick.needsAccessible
             || runs.map { runs in pick.sections.contains { runs[$0] ?? 0 >= pick.run } } ?? true
         let seats = mayFit ? choose(for: pick, in: &event, &budget) : nil
-        (hasFailed, isMeasured) = (seats == nil, isMeasured && seats == nil)
+        // The caller will take the seats, so a success makes the measurement stale.
+        (lastWishFailed, isMeasured) = (seats == nil, isMeasured && seats == nil)
         return seats
     }
 
@@ -112,6 +115,7 @@ struct WishMatcher {
         else { return nil }
         let (layout, rows) = (content.layout, content.rows(for: pick))
         var wanted = pick
+        // A planted bug, which only the simulator can switch on.
         plant(.partySplit) { wanted.isTogether = false }
         let isHopeless = !pick.isTogether && event.hasTooFew(for: pick, in: rows)
         let seats = isHopeless ? nil : event.seats(for: wanted, in: rows, pool: 0, level)
@@ -131,6 +135,7 @@ struct WishMatcher {
     /// Fills `openSections`, `cheapest` and `runs` from the seats that are free now.
     private mutating func measure(_ event: inout EventState, _ budget: inout WishBudget) {
         guard let content = event.content else { return }
+        // Pool 0 has the public's seats, and ticket type 0 is the default.
         let (layout, index) = (content.layout, event.indexOfVacancies(for: 0))
         var runs: [UInt32: Int] = [:]
         (openSections, cheapest) = (0, cheapest.map { _ in .max })
@@ -152,6 +157,7 @@ struct WishMatcher {
                 openSections |= WishSummary.anySeated
             }
         }
+        // A longer run also serves a wish for a shorter one.
         for run in (1..<Vacancies.runMax).reversed() {
             cheapest[run] = min(cheapest[run], cheapest[run + 1])
         }
@@ -178,21 +184,22 @@ extension Layout {
     /// False if the pick couldn't be met even if all seats were free.
     func couldSeat(_ pick: SeatPick) -> Bool {
         let sections = pick.sections.isEmpty ? seatedSections : pick.sections.map { Int($0) }
-        var (left, accessible) = (Int(pick.quantity), Int(pick.accessibleCount ?? 1))
+        var (seatsNeeded, accessible) = (Int(pick.quantity), Int(pick.accessibleCount ?? 1))
         if !pick.needsAccessible { accessible = 0 }
-        for row in sections.lazy.flatMap(rows(ofSection:)) where left > 0 || accessible > 0 {
+        for row in sections.lazy.flatMap(rows(ofSection:)) where seatsNeeded > 0 || accessible > 0 {
             let seats = seats(ofRow: row)
             if accessible > 0, !rows[row].marks.isEmpty {
                 accessible -= seats.count { isAccessible($0, inRow: row) }
             }
+            // Go through the row's blocks between aisles. Seats together must fit into one block.
             var first = seats.lowerBound
-            while first < seats.upperBound, left > 0 {
+            while first < seats.upperBound, seatsNeeded > 0 {
                 let end = aisle(inRow: row, after: first, before: seats.upperBound)
-                if !pick.isTogether || end - first >= left { left -= end - first }
+                if !pick.isTogether || end - first >= seatsNeeded { seatsNeeded -= end - first }
                 first = end
             }
         }
-        return left <= 0 && accessible <= 0
+        return seatsNeeded <= 0 && accessible <= 0
     }
 
     fileprivate var seatCountOfAccessibleRows: Int {

@@ -68,8 +68,8 @@ extension WishLists {
         } catch {
             return .refuse(error)
         }
-        guard let list, row == before else { return .perform(row) }
-        return .answer(.wishes(.list(view(ofWishes: list, kernel))))
+        if let list, row == before { return .answer(.wishes(.list(view(ofWishes: list, kernel)))) }
+        return .perform(row)
     }
 
     private mutating func performWishSettings(
@@ -108,7 +108,10 @@ extension WishLists {
             let index = lists[list].eventIndex
             if let status = kernel.events[index].endOfWishes(at: now) { throw .saleClosed(status) }
             var latestWish = lists[list].place(ofUser: command.user)
+            // A planted bug, which only the simulator can switch on.
             plant(.secondWishTaken) { latestWish = nil }
+            // A user has one live wish at a time. Repeating it returns that wish, and a different
+            // one is refused.
             if let place = latestWish, isAlive(lists[list].wishes[place], in: list, at: now, kernel)
             {
                 let wish = lists[list].wishes[place]
@@ -130,7 +133,7 @@ extension WishLists {
             {
                 throw .wishes(.neverFits)
             }
-            if jumpsLine(command, list, at: now, &kernel) { throw .wishes(.needsTurn) }
+            if bypassesWaitingRoom(command, list, at: now, &kernel) { throw .wishes(.needsTurn) }
             return .perform(list)
         } catch {
             return .refuse(error)
@@ -162,7 +165,7 @@ extension WishLists {
 
     /// Whether the wish would get seats that people in a waiting room are queueing for. A lot takes
     /// precedence over the waiting room on purpose.
-    private func jumpsLine(
+    private func bypassesWaitingRoom(
         _ wish: MakeWish, _ list: WishListIndex, at now: WallTime, _ kernel: inout some WishKernel
     ) -> Bool {
         let (index, lot) = (lists[list].eventIndex, lists[list].row.lot)
@@ -213,6 +216,8 @@ extension WishLists {
         wish.holder = command.holder
         advanceLot(list, at: now, &kernel)
         changeWishes(list) { $0.add(wish, &$1) }
+        // Only the new wish can fit, and it is last in the line. If ranks are still to be given
+        // out, the whole line is searched.
         beginSearch(list, WishSearch(rank: lists[list].isLinedUp ? UInt32(place) : 0))
         searchNow(list, at: now, &kernel)
         return .wishes(
@@ -279,12 +284,15 @@ extension SetWishes {
     /// - Parameter isEmpty: whether nobody has made a wish yet.
     fileprivate func setLot(_ lot: inout Lot?, isEmpty: Bool, hasOpened: Bool) throws(Refusal) {
         // If the sale is postponed after a draw without entries, there can be another draw.
-        let isSpent = isEmpty && !hasOpened && lot?.draw.closedAt != nil
-        if let order, (order == .lot) != (lot != nil) || isSpent {
+        let needsNewDraw = isEmpty && !hasOpened && lot?.draw.closedAt != nil
+        let currentOrder: WishOrder = lot == nil ? .arrival : .lot
+        if let order, order != currentOrder || needsNewDraw {
             guard isEmpty else { throw .wishes(.orderFixed) }
             guard order == .arrival || !hasOpened else { throw .wishes(.lotTooLate) }
             lot = order == .lot ? Lot(secret: secret) : nil
         }
+        // A beacon is a public random value that the draw depends on. Naming another one begins a
+        // new lot.
         if let beacon, lot?.draw.beacon?.isSameRound(as: beacon) != true {
             guard lot != nil else { throw .drawInvalid(.noBeacon) }
             guard isEmpty else { throw .drawInvalid(.beaconFixed) }

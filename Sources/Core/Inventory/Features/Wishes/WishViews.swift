@@ -208,8 +208,9 @@ extension Inventory {
             for list in eventShards[shard].features.wishes.lists.indices {
                 let all = eventShards[shard].features.wishes
                 let lot = all.lists[list].row.lot
+                let isDrawPending = lot?.draw.closedAt != nil && lot?.drawnAt == nil
                 counts.0 += all.waitingWishCount(list, eventShards[shard])
-                if lot?.draw.closedAt != nil, lot?.drawnAt == nil { counts.1 += 1 }
+                if isDrawPending { counts.1 += 1 }
             }
         }
     }

@@ -59,6 +59,7 @@ package struct HoldOptions: Hashable, Sendable {
         if let pick {
             hash.combine(UInt64(pick.quantity) << 2)
             hash.combine((pick.isTogether ? 1 : 0) | (pick.isAccessible ? 2 : 0) as UInt64)
+            // No price is negative, so -1 stands for no limit.
             hash.combine(UInt64(bitPattern: pick.priceMax ?? -1))
             for section in pick.sections { hash.combine(UInt64(section)) }
             // Shifted, so that it can't be mistaken for a section's number.

@@ -46,9 +46,9 @@ package struct HoldDetails: Sendable {
     }
 
     init(_ fields: Fields) {
-        let isWhole = fields.amendments.isEmpty && fields.seats == fields.requestedSeats
+        let isUnamended = fields.amendments.isEmpty && fields.seats == fields.requestedSeats
         let fits =
-            isWhole
+            isUnamended
             && fields.withStrings { user, key in
                 fields.seats.withUnsafeBufferPointer { store(user, key, $0) }
             }

@@ -55,6 +55,8 @@ extension ShardImage {
     }
 
     /// Throws unless these sums match the ones that were stored with the rows.
+    /// - Parameter excludedDigest: the sum for the rows that the digest leaves out, such as ended
+    /// holds.
     func check(digest: UInt64, excludedDigest: UInt64) throws(InventoryRestoreError) {
         guard digest == self.digest else {
             throw .digestMismatch(stored: self.digest, computed: digest)

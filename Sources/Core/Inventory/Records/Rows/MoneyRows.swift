@@ -108,7 +108,7 @@ package struct OrderRow: Hashable, Sendable {
     package var cancelledSeats: [SeatIndex]
     /// Nil for most orders.
     @Rare package var terms: OrderTerms?
-    @Rare private var anyOrigin: OrderOrigin?
+    @Rare private var storedOrigin: OrderOrigin?
     package init(
         number: UInt64, id: OrderID, holdNumber: UInt64, hold: HoldID, eventNumber: UInt32,
         user: String, seats: [SeatIndex], status: OrderStatus, amount: Int64,
@@ -136,9 +136,11 @@ extension OrderRow {
     /// The user who has the order now.
     package var holder: String { terms?.holder ?? user }
 
+    /// How the order got its seats, which a sale's public certificate shows. An empty value is
+    /// stored as nil, so that most orders need no allocation for it.
     var origin: OrderOrigin {
-        get { anyOrigin ?? OrderOrigin() }
-        set { anyOrigin = newValue == OrderOrigin() ? nil : newValue }
+        get { storedOrigin ?? OrderOrigin() }
+        set { storedOrigin = newValue == OrderOrigin() ? nil : newValue }
     }
 
     /// Whether the list is not empty, has no seat twice, and has only seats of this order.
@@ -201,7 +203,7 @@ package struct PaymentRow: Hashable, Sendable {
     /// The payment's rows in the ledger. Nil as long as they can be derived from its other fields
     /// and its refunds.
     package var storedMovements: [Movement]?
-    /// `Movement.entry` of the money that it took.
+    /// The `Movement.entry` of the ledger row for the money that the payment took.
     package var paidEntry: Int64 = 0
     /// Set for a pay-later order: its deadline, unless the show ends before.
     package var reservedUntil: WallTime?
@@ -247,6 +249,7 @@ extension PaymentRow {
     package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
+        // The default cause is stored as no field, so that older rows keep their hashes.
         var reason = cause == .declined ? nil : cause
         try visitor.added("reason", &reason, since: .v9)
         cause = reason ?? .declined
@@ -334,6 +337,7 @@ package struct HoldPricesRow: Hashable, Sendable {
 extension OrderRow {
     /// How many seats the order has now. Nil if it was never booked.
     var soldSeats: UInt32? {
-        confirmedAt == nil ? nil : status == .confirmed ? UInt32(seats.count) : 0
+        if confirmedAt == nil { return nil }
+        return status == .confirmed ? UInt32(seats.count) : 0
     }
 }

@@ -77,6 +77,7 @@ package struct EventRow: Hashable, Sendable {
     /// Nil until the event is changed at level 11 or later.
     package var dateHistory: DateHistory?
     package var endedPause: EndedPause?
+    /// The facts about the sale that its public certificates need.
     var record: SaleRecord?
     package init(
         number: UInt32, content: CreateEvent, seatCount: UInt32, createdAt: WallTime,
@@ -136,11 +137,11 @@ package struct HoldRow: Equatable, Sendable {
     package var expiresAt: WallTime
     package var amount: Int64
     /// 0 for none.
-    private var anyOrderNumber: UInt64
+    private var rawOrderNumber: UInt64
     /// When the hold was released or expired. Nil before that, and for booked holds.
     package var endedAt: WallTime?
     /// `UInt32.max` for none.
-    private var anyTTLSeconds: UInt32
+    private var rawTTLSeconds: UInt32
     private var details: HoldDetails
     package init(
         number: UInt64, id: HoldID, eventNumber: UInt32, user: String, key: String,
@@ -151,14 +152,14 @@ package struct HoldRow: Equatable, Sendable {
         self.number = number
         self.id = id
         self.eventNumber = eventNumber
-        anyTTLSeconds = requestedTTLSeconds ?? .max
+        rawTTLSeconds = requestedTTLSeconds ?? .max
         self.status = status
         self.createdAt = createdAt
         self.expiresAt = expiresAt
         self.endedAt = endedAt
         self.extensions = extensions
         self.amount = amount
-        anyOrderNumber = orderNumber ?? 0
+        rawOrderNumber = orderNumber ?? 0
         details = HoldDetails(
             HoldDetails.Fields(
                 user: user, key: key, requestedSeats: requestedSeats, seats: seats,
@@ -171,21 +172,21 @@ package struct HoldRow: Equatable, Sendable {
         createdAt: WallTime, expiresAt: WallTime, amount: Int64
     ) {
         (self.number, id, self.eventNumber) = (number, command.hold, eventNumber)
-        (status, extensions, anyOrderNumber) = (.held, 0, 0)
+        (status, extensions, rawOrderNumber) = (.held, 0, 0)
         (self.createdAt, self.expiresAt, self.amount) = (createdAt, expiresAt, amount)
-        anyTTLSeconds = command.ttlSeconds ?? .max
+        rawTTLSeconds = command.ttlSeconds ?? .max
         self.details = details
     }
 
     /// The number of the hold's order, within its shard.
     package var orderNumber: UInt64? {
-        get { anyOrderNumber == 0 ? nil : anyOrderNumber }
-        set { anyOrderNumber = newValue ?? 0 }
+        get { rawOrderNumber == 0 ? nil : rawOrderNumber }
+        set { rawOrderNumber = newValue ?? 0 }
     }
     /// Nil if the event's default applies.
     package var requestedTTLSeconds: UInt32? {
-        get { anyTTLSeconds == .max ? nil : anyTTLSeconds }
-        set { anyTTLSeconds = newValue ?? .max }
+        get { rawTTLSeconds == .max ? nil : rawTTLSeconds }
+        set { rawTTLSeconds = newValue ?? .max }
     }
     /// The user who requested it.
     package var user: String {
@@ -284,6 +285,7 @@ package struct RowChanges: Sendable {
     package var events: [EventRow] = []
     package var seats: [SeatChange] = []
     package var holds: [HoldRow] = []
+    /// Each `forgotten…` list has the keys of rows to delete.
     package var forgottenHolds: [UInt64] = []
     package var orders: [OrderRow] = []
     package var payments: [PaymentRow] = []

@@ -16,8 +16,9 @@ package struct HoldTermsRow: Hashable, Sendable {
     /// The number of the order whose seats the hold replaces, or 0 for none.
     package var exchangedOrder: UInt64
     package var exchangedSeats: [SeatIndex]
+    /// Set if the replaced seats belong to another event. Such an exchange is called a *move*.
     package var moveSource: MoveSource?
-    /// See `HoldOptions`.
+    /// The ticket type of each seat that is given back. Empty if none of them has one.
     var exchangedTypes: [String] = []
     /// For a reissue, the number of the order that was paid for.
     var firstIssue: UInt64?
@@ -129,7 +130,8 @@ package struct OrderTerms: Hashable, Sendable {
     var keptFees: [OrderCredit] = []
     var feesReturned: Int64 = 0
     var corrections: [CorrectionRecord] = []
-    /// Finished moves, oldest first, and then pledges.
+    /// Finished moves, oldest first, and then pledges. A pledge locks seats for a move whose new
+    /// hold is still being paid for.
     package var moves: [Move] = []
     /// The payments that some of the pledges were made for.
     var latePayments: [LatePayment] = []

@@ -26,6 +26,7 @@ struct HoldBlock {
         lines.reserveCapacity(Int(Self.holdCount))
         var rest = text
         while let end = rest.firstLineEnd {
+            // The first line begins with `[` and the others with a comma. A lone `]` follows them.
             guard rest[0] == Self.opening(ofLine: lines.count) else { return nil }
             lines.append(Array(rest.extracting(1..<end)))
             rest = rest.extracting((end + 1)...)

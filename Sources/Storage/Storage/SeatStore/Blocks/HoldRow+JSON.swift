@@ -48,6 +48,8 @@ extension HoldRow {
                     json.add(endedAt?.rawValue)
                     json.add(orderNumber.map { Int64($0) })
                     json.add(requestedTTLSeconds.map { Int64($0) })
+                    // The last two values are stored only for a hold that has changed or has
+                    // amendments.
                     guard isAmended else { return }
                     if requestedSeats.elementsEqual(seats) {
                         json.addNull()

@@ -86,6 +86,7 @@ struct JSONTupleWriter {
 
     mutating func addNull() { nullCount += 1 }
 
+    /// Writes what precedes a value: a bracket or a comma, and the postponed nulls.
     private mutating func start(sizeMax: Int) {
         let nulls: StaticString = "null,"
         invariant(
@@ -105,6 +106,7 @@ struct JSONTupleWriter {
     }
 
     private mutating func put(_ number: UInt64) {
+        // Count the digits first, because they are written from the last one backwards.
         var rest = number
         repeat {
             size &+= 1
@@ -145,6 +147,7 @@ struct JSONTupleReader {
         try startValue() ? try reader.seats() : nil
     }
 
+    /// Moves to the next value. False if it is `null`, or if the tuple has ended.
     private mutating func startValue() throws(JSONError) -> Bool {
         guard !isAtEnd else { return false }
         guard try reader.nextElement() else {

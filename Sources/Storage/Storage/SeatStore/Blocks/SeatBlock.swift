@@ -79,7 +79,7 @@ struct SeatBlock {
     private static func put(_ number: UInt64, to digits: UnsafeMutableBufferPointer<UInt8>) {
         var rest = number
         for index in digits.indices.reversed() {
-            digits[index] = zero + UInt8(truncatingIfNeeded: rest & (1 << digitBits - 1))
+            digits[index] = zero + UInt8(truncatingIfNeeded: rest & ((1 << digitBits) - 1))
             rest >>= digitBits
         }
         invariant(rest == 0, "INV-81: \(number) has more than \(digits.count) figures")

@@ -38,9 +38,10 @@ package struct FileFormat: Sendable {
                     events: ShardTables.schema(of: ShardTables.ofEvents, addedIn: format),
                     system: ShardTables.schema(of: ShardTables.ofSystem, addedIn: format)
                 ) { changes in
-                    added.contains { $0.isNeeded(for: changes) }
-                        || format >= number(of: .v11)
-                            && format <= number(of: changes.levelOfAddedFields)
+                    if added.contains(where: { $0.isNeeded(for: changes) }) { return true }
+                    // From level 11 on, an added field needs its level's format too.
+                    return format >= number(of: .v11)
+                        && format <= number(of: changes.levelOfAddedFields)
                 }
             })
     }()
@@ -74,6 +75,7 @@ package struct FileFormat: Sendable {
 
     /// The lowest format, from `found` on, that has the tables for these rows.
     func number(for deltas: [ShardDelta], from found: Int) -> Int {
+        // Find the last step that the file hasn't taken and that some delta needs.
         let last = steps.indices.last { index in
             index >= found - Self.released && deltas.contains { steps[index].isNeeded($0.changes) }
         }

@@ -27,7 +27,9 @@ package final class ShardCopy {
 
     /// The memory that `ShardStore.findDamage` needs for the file: 24 MiB for the rows that it
     /// reads at once, and an estimate for the small tables, which it reads whole.
-    package var checkingBytes: Int { shard.isSystem ? loadingBytes : 24 << 20 + loadingBytes / 32 }
+    package var checkingBytes: Int {
+        shard.isSystem ? loadingBytes : (24 << 20) + loadingBytes / 32
+    }
 
     /// The number of bytes that one step copies.
     package static let bytesAtOnce = 1 << 20

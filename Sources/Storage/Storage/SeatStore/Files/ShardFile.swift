@@ -83,6 +83,7 @@ enum ShardFile {
         try MetaTable.check(identity, shard: shard, format: format, in: connection)
         // The file is then moved without its WAL. Closing it would checkpoint, but wouldn't report
         // a failure.
+        // All frames of the WAL must have been copied into the file.
         guard case .frames(let total, let backfilled) = try connection.checkpoint(),
             total == backfilled
         else { throw .interrupted }

@@ -28,6 +28,7 @@ final class Connection {
         _ = Self.isMemoryStatisticsOff
         let access =
             switch mode {
+            // For `.readOnly`, it is `ReadOnlyVFS` that opens the files without write access.
             case .existing, .readOnly: SQLITE_OPEN_READWRITE
             case .create: SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE
             }

@@ -35,9 +35,10 @@ enum ReadOnlyVFS {
         _ outFlags: UnsafeMutablePointer<Int32>?
     ) -> Int32 {
         guard let base else { return SQLITE_CANTOPEN }
-        let isOurs = flags & (SQLITE_OPEN_MAIN_DB | SQLITE_OPEN_MAIN_JOURNAL | SQLITE_OPEN_WAL) != 0
+        let isDatabaseFile =
+            flags & (SQLITE_OPEN_MAIN_DB | SQLITE_OPEN_MAIN_JOURNAL | SQLITE_OPEN_WAL) != 0
         // All others are temporary files, in another directory.
-        guard isOurs else { return base.pointee.xOpen(base, path, file, flags, outFlags) }
+        guard isDatabaseFile else { return base.pointee.xOpen(base, path, file, flags, outFlags) }
         let reading = flags & ~(SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE) | SQLITE_OPEN_READONLY
         var exists: Int32 = 0
         let code = base.pointee.xAccess(base, path, SQLITE_ACCESS_EXISTS, &exists)

@@ -37,6 +37,7 @@ package struct SQLiteError: Hashable, Sendable, CustomStringConvertible {
     init(
         file: String, extendedCode: Int32, cause: Int32 = 0, message: String, sql: String
     ) {
+        // The primary code is the lowest byte of the extended code.
         code = extendedCode & 0xFF
         // SQLite has no code for a header that names an unknown schema format.
         kind =

@@ -109,7 +109,10 @@ final class Statement {
     /// Binds a string of this size that `write` puts into a buffer. It must be UTF-8.
     func bindText(size: Int, _ write: (UnsafeMutableBufferPointer<UInt8>) -> Void) {
         let end = textBytes + size
-        guard size > 0, end <= strings.count else {
+        // A text that is empty, or doesn't fit into `strings`, is written to a temporary buffer,
+        // which SQLite copies.
+        let usesOwnBuffer = size > 0 && end <= strings.count
+        if !usesOwnBuffer {
             return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: max(size, 1)) { buffer in
                 let buffer = buffer.extracting(..<size)
                 write(buffer)
@@ -120,6 +123,7 @@ final class Statement {
             .bindMemory(to: UInt8.self)
         textBytes = end
         write(buffer)
+        // Nil is `SQLITE_STATIC`, which tells SQLite to use the bytes without copying them.
         bind(buffer, for: nil)
     }
 

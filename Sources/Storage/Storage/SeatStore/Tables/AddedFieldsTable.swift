@@ -16,7 +16,10 @@ enum AddedFieldsTable: TableGroup {
         ) STRICT, WITHOUT ROWID;
         """
 
-    static func isNeeded(for changes: RowChanges) -> Bool { changes.levelOfAddedFields > .v1 }
+    static func isNeeded(for changes: RowChanges) -> Bool {
+        // The level stays at `.v1` unless some row has an added field.
+        changes.levelOfAddedFields > .v1
+    }
 
     /// Writes the added fields of a batch's rows, and deletes those of deleted rows.
     ///
@@ -46,6 +49,7 @@ enum AddedFieldsTable: TableGroup {
         try transaction.statements.connection.execute("PRAGMA secure_delete = OFF")
     }
 
+    /// The tables whose rows are deleted when their event is archived.
     private static let tablesUntilArchived = [
         AllotmentRow.table, CheckInRow.table, WishListRow.table, WishRow.table, HallRow.table,
     ]
@@ -88,6 +92,7 @@ enum AddedFieldsTable: TableGroup {
             let (number, text) = (try UInt64(from: found), TextBytes(from: found))
             while index < rows.count, rows[index].rowKey < .number(number) { index += 1 }
             guard index < rows.count, rows[index].rowKey == .number(number) else {
+                // Go back to just after the first column, so that the error names `row_no`.
                 found.rewind()
                 found.skip()
                 throw found.damaged("no row \(number) in \(Row.table)")
@@ -156,6 +161,7 @@ private struct FieldsWriter: RowsVisitor {
             if !json.text.isEmpty {
                 try insert.run(with: Row.table, row.rowKey, TextBytes(json.text))
             } else if json.hasVisitedAny {
+                // The row's type has added fields, but none is set now. Delete any that are stored.
                 try delete.run(with: Row.table, row.rowKey)
             }
         }

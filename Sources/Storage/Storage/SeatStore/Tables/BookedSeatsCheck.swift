@@ -24,11 +24,14 @@ struct BookedSeatsCheck {
         var booked = try OrderTable.loadBooked(connection)
         let present = Set(image.events.lazy.filter { $0.archivedAt == nil }.map(\.number))
         let known = Set(image.events.lazy.map(\.number))
-        let strays = Set(booked.lazy.map(\.address.eventNumber)).filter {
+        // `retired.event` is the highest number of a purged event.
+        let staleEvents = Set(booked.lazy.map(\.address.eventNumber)).filter {
             !present.contains($0) && (known.contains($0) || $0 <= image.retired.event)
         }
-        if !strays.isEmpty { booked.removeAll { strays.contains($0.address.eventNumber) } }
-        (self.eventsWithStaleRows, self.liveEvents, self.booked) = (strays, present, booked)
+        if !staleEvents.isEmpty {
+            booked.removeAll { staleEvents.contains($0.address.eventNumber) }
+        }
+        (self.eventsWithStaleRows, self.liveEvents, self.booked) = (staleEvents, present, booked)
         self.connection = connection
     }
 
@@ -39,6 +42,7 @@ struct BookedSeatsCheck {
             for (position, image) in images.enumerated() where image.state == .booked {
                 let address = SeatAddress(
                     eventNumber: eventNumber, seat: SeatIndex(UInt32(position)))
+                // Seats and rows come in the same order, so this seat's row must be the next one.
                 let row = next < booked.count ? booked[next].address : nil
                 if let row, row.key < address.key { throw notBooked(row) }
                 guard row == address else {

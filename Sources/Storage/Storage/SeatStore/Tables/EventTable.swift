@@ -31,6 +31,7 @@ enum EventTable: OriginalTableGroup {
         blank: EventRow(number: 0, content: .blank, seatCount: 0, createdAt: .zero, revision: .zero)
     ) { row, column throws(StoreError) in
         try column("event_no", &row.number, .key)
+        // A forgotten event is one that was purged, but that the feed of changes still mentions.
         if case .reading(let statement) = column, row.isForgotten {
             // The column has a placeholder, and the id is in `forgotten_events`.
             statement.skip()
@@ -113,6 +114,8 @@ enum EventTable: OriginalTableGroup {
             "UPDATE events SET revision = ? WHERE event_no = ? AND event_id = ?",
             row.revision.rawValue, row.number, row.content.event)
         guard updated == 0 else { return }
+        // The event isn't stored yet. Insert it as live, so that `archiveSeats` still does its
+        // work.
         var live = row
         live.archivedAt = nil
         try transaction.save(live, in: events)

@@ -50,7 +50,7 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
     typealias Failure = StoredFieldError
     /// Members that no field has asked for yet.
     private(set) var unread: [JSONValue.Member]
-    private var last: StaticString = ""
+    private var lastFieldName: StaticString = ""
 
     init(_ members: [JSONValue.Member]) { unread = members }
 
@@ -63,7 +63,7 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
     }
 
     private mutating func take(_ name: StaticString) -> JSONValue? {
-        last = name
+        lastFieldName = name
         let bytes = UnsafeBufferPointer(start: name.utf8Start, count: name.utf8CodeUnitCount)
         let index = unread.firstIndex {
             $0.key.utf8.count == bytes.count && $0.key.utf8.elementsEqual(bytes)
@@ -95,7 +95,10 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
     mutating func optional<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value?
     ) throws(StoredFieldError) {
-        guard let json = take(name) else { return value = nil }
+        guard let json = take(name) else {
+            value = nil
+            return
+        }
         let present: Value = try self.value(name, json)
         value = present
     }
@@ -114,6 +117,7 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
         _ name: StaticString, _ value: inout Number
     ) throws(StoredFieldError) {
         let json = take(name)
+        // A number beyond `Int64` is stored as a string.
         let number =
             if let integer = json?.integer { Number(exactly: integer) } else {
                 Self.largeNumber(json).flatMap(Number.init(exactly:))
@@ -166,6 +170,6 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
         }
     }
     mutating func require(_ isValid: Bool) throws(StoredFieldError) {
-        guard isValid else { throw StoredFieldError(name: "\(last)") }
+        guard isValid else { throw StoredFieldError(name: "\(lastFieldName)") }
     }
 }

@@ -69,6 +69,8 @@ enum HoldTable: OriginalTableGroup {
             "SELECT first_hold_no FROM hold_blocks ORDER BY first_hold_no DESC LIMIT 1")
         let newestBlock = try newest.firstRow(UInt64.init(from:)) ?? 0
         try change(rows, number: \.number, transaction) { block, row throws(StoreError) in
+            // `put` returns what the slot had before. That must be the same hold, or else the slot
+            // must come after all stored holds.
             switch block.put(row) {
             case .sameHold: break
             case .end where HoldBlock.firstNumber(with: row.number) >= newestBlock: break

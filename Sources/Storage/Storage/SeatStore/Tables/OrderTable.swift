@@ -109,9 +109,12 @@ enum OrderTable: OriginalTableGroup {
     ) throws(StoreError) -> [SeatIndex]? {
         number.bind(to: find)
         let found: [SeatIndex]?? = try find.firstRow { row throws(StoreError) in
-            guard row.skipNull() else { return nil }
+            // The first column is the event's `archived_at_ms`.
+            let isEventLive = row.skipNull()
+            guard isEventLive else { return nil }
             return try OrderStatus(from: row) == .confirmed ? try [SeatIndex](from: row) : []
         }
+        // An order that isn't stored yet owns no seats.
         return found ?? []
     }
 
@@ -121,6 +124,7 @@ enum OrderTable: OriginalTableGroup {
         let address = SeatAddress(eventNumber: row.eventNumber, seat: seat)
         let booked = BookedSeat(address: address, orderNumber: row.number)
         if try transaction.save(booked, in: bookedSeats) { return }
+        // Another order already has the seat. Look it up for the error.
         let owner = try transaction.statements.connection.prepare(
             """
             SELECT b.order_no, e.event_id
@@ -148,6 +152,7 @@ enum OrderTable: OriginalTableGroup {
     static func deleteBookedSeats(
         of events: Set<UInt32>, _ connection: Connection
     ) throws(StoreError) {
+        // `deletes[0]` deletes by the key's first column, which is the event.
         let delete = try connection.prepare(bookedSeats.sql.deletes[0].text)
         for event in events { try delete.run(with: event) }
     }

@@ -155,7 +155,9 @@ enum PublicAllotmentTable: TableGroup {
 
     static func isNeeded(for changes: RowChanges) -> Bool {
         changes.features.allotments.rows.contains { $0.afterClosing != nil }
-            || changes.events.contains { $0.content.description ?? $0.content.imageURL != nil }
+            || changes.events.contains {
+                $0.content.description != nil || $0.content.imageURL != nil
+            }
     }
 
     static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {

@@ -75,6 +75,7 @@ enum SeatTable: OriginalTableGroup {
 
     /// An SQL expression for the number that these digits make.
     private static func number(_ range: Range<Int>) -> String {
+        // Each byte is a base-64 digit, counted from `0`, which is 48 in ASCII.
         range.map { offset in
             let bits = SeatBlock.digitBits * (range.upperBound - 1 - offset)
             return "(unicode(\(part(offset..<offset + 1))) - 48 << \(bits))"
@@ -136,6 +137,7 @@ enum SeatTable: OriginalTableGroup {
                 eventNumber: event.number, images: [SeatImage](repeating: .initial, count: count)
             )
         }
+        // The piece's range has event numbers, which are the upper 32 bits of a seat's key.
         let keys = KeyRange(
             first: range.first == .min ? .min : range.first << 32,
             last: range.last == .max ? .max : range.last << 32 | 0xFFFF_FFFF)

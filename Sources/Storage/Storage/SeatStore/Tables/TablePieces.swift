@@ -59,6 +59,8 @@ extension GrowingTable {
         var (pieces, count) = ([KeyRange()], 0)
         while try rows.step() {
             let (key, weight) = (rows.int64(), rows.int64())
+            // End the piece before this key. A key may occur several times, and the second test
+            // keeps the piece from being empty.
             if count >= rowsMax, key > pieces[pieces.count - 1].first {
                 pieces[pieces.count - 1].last = key - 1
                 pieces.append(KeyRange(first: key))

@@ -45,8 +45,8 @@ enum TermsTables: TableGroup {
         try column("holder", &terms.holder)
         try column("credit_payments", &payments)
         try column("credit_amounts", &amounts)
-        let areSound = payments.count == amounts.count && payments.allSatisfy { $0 > 0 }
-        try column.require(areSound, "credits of order \(row.number)")
+        let areCreditsValid = payments.count == amounts.count && payments.allSatisfy { $0 > 0 }
+        try column.require(areCreditsValid, "credits of order \(row.number)")
         try column("refunded_elsewhere", &terms.refundedElsewhere)
         try column("lent", &terms.lent)
         terms.credits = zip(payments, amounts).map {
@@ -57,6 +57,8 @@ enum TermsTables: TableGroup {
 
     static func isNeeded(for changes: RowChanges) -> Bool {
         changes.terms.count > 0 || changes.orders.contains { $0.terms != nil }
+            // A layout's first part says whether it has aisles, accessible seats or standing
+            // places.
             || changes.venueParts.contains { $0.part == 0 && LayoutCodec.hasMarks($0.bytes) }
     }
 
