@@ -18,6 +18,7 @@ extension RouteGroup {
                 refusals: [.notCertifiable, .limitExceeded]
             ) { request, random throws(Problem) in
                 let event: EventID = try request.id(.event)
+                // The random `bits` become the certificate's id.
                 let command = IssueCertificate(event: event, bits: random(), secret: random())
                 return .write(.feature(.certificate(command)))
             },

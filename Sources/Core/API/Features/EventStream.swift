@@ -44,6 +44,7 @@ package struct EventStream: Sendable {
     mutating func beginning(after known: EventVersion?) -> [UInt8] {
         var piece = Array("retry: 3000\n\n".utf8)
         let first = changes.first?.from ?? version.revision
+        // Revisions can be compared only within one history. A restore begins a new history.
         if let known, known.history == version.history,
             first <= known.revision, known.revision <= version.revision
         {
@@ -81,6 +82,7 @@ package struct EventStream: Sendable {
             piece = Self.piece(of: view.event)
         }
         for message in RouteGroup.all.compactMap({ $0.streamMessages(before, view) }) {
+            // If only a feature has changed, nothing above has stored the new view yet.
             if piece.isEmpty { bodies = SeatMapBodies(of: view) }
             piece += message
         }
@@ -141,8 +143,10 @@ private struct SeatChanges: JSONEncodable {
         var isFirst = true
         for seat in after.versions.indices where before.versions[seat] != after.versions[seat] {
             let letter = SeatClass(after.states[seat]).letter
-            let isOneStep = after.versions[seat] == before.versions[seat] + 1
-            if isOneStep, SeatClass(before.states[seat]).letter == letter { continue }
+            // A seat's version counts its changes. Skip a single change that clients can't see,
+            // such as from held to being paid for.
+            let hasChangedOnce = after.versions[seat] == before.versions[seat] + 1
+            if hasChangedOnce, SeatClass(before.states[seat]).letter == letter { continue }
             bytes += "\(isFirst ? "" : ",")[\(seat),\"".utf8
             bytes.append(letter)
             bytes += "\"]".utf8

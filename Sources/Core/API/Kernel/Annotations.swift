@@ -30,11 +30,13 @@ struct AnnotationFields {
     }
 
     var areGiven: Bool { reference != nil || metadata != nil || holder != nil }
+    /// Whether the holder's email address was invalid, and was dropped with a warning.
     var ignoresAddress: Bool { holder??.ignoresAddress == true }
 
     /// The annotations of a `PATCH`, in which `null` removes a field. Nil if none was sent.
     var change: Annotations? {
         guard areGiven else { return nil }
+        // In `Annotations`, an empty value means that the field is removed.
         return Annotations(
             reference: reference.map { $0 ?? "" }, metadata: metadata.map { $0 ?? [] },
             holder: holder.map { $0?.holder ?? TicketHolder() })
@@ -53,11 +55,11 @@ private struct ReferenceKind: FieldKind {
     var schema: Schema { .text(bytesMin: 0) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> String {
-        guard try !body.json.isAtString(), case .integer(let number) = try body.peek() else {
-            return try IDKind.idOrEmpty.read(&body)
+        if try !body.json.isAtString(), case .integer(let number) = try body.peek() {
+            try body.json.skipValue()
+            return "\(number)"
         }
-        try body.json.skipValue()
-        return "\(number)"
+        return try IDKind.idOrEmpty.read(&body)
     }
 }
 
@@ -67,12 +69,10 @@ private struct HolderKind: FieldKind {
     var schema: Schema { .named(.holder) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> HolderBody {
-        guard try body.json.isAtString() else {
-            var holder = try ObjectKind(empty: HolderBody(), name: .holder).read(&body)
-            holder.checkAddress(&body, isChange: isChange)
-            return holder
-        }
-        return HolderBody(name: try HolderNameKind().read(&body))
+        if try body.json.isAtString() { return HolderBody(name: try HolderNameKind().read(&body)) }
+        var holder = try ObjectKind(empty: HolderBody(), name: .holder).read(&body)
+        holder.checkAddress(&body, isChange: isChange)
+        return holder
     }
 }
 
@@ -128,6 +128,7 @@ private struct MetadataKind: FieldKind {
             try body.json.refuseDuplicate(values[key])
             switch try body.peek() {
             case .null: try body.json.skipValue()
+            // For an object or a list, `string()` throws the error for a wrong type.
             case .string, .object, .array: values[key] = try body.json.string()
             case .integer, .number, .boolean:
                 var text: [UInt8] = []
@@ -181,13 +182,15 @@ private struct HolderBody: RequestBody {
     mutating func checkAddress(_ body: inout BodyReader, isChange: Bool) {
         guard let typed = email else { return }
         email = EmailAddress(typed)?.text
+        // Nothing more to do if the address is valid or blank.
         guard email == nil, var text = typed.normalized.nilIfEmpty else { return }
         let problem = Problem.invalid(
             "holder.email", "must be an email address, such as name@example.com")
         let wasAccepted =
             text.isPrintable(bytesMax: EmailAddress.bytesMax)
             && text.withUTF8(Self.passesOldAddressRule)
-        guard wasAccepted || holder.name != nil && !isChange else { return body.reject(problem) }
+        let mayDropAddress = wasAccepted || (holder.name != nil && !isChange)
+        guard mayDropAddress else { return body.reject(problem) }
         ignoresAddress = true
         body.ignored.addInvalid("email", problem, wasAccepted: wasAccepted)
     }

@@ -26,7 +26,8 @@ extension RouteGroup {
                 let group = request.configuration.group
                 var after = try query.text("after")
                 // Accept `cursor` instead of `after` too, because all other lists use that name.
-                if after ?? "" == "", let cursor = try? query.text("cursor"),
+                let lacksAfter = after == nil || after == ""
+                if lacksAfter, let cursor = try? query.text("cursor"),
                     FeedCursor.position(cursor, in: group) != nil
                 {
                     (after, request.hasFeedCursor) = (cursor, true)
@@ -46,6 +47,8 @@ extension QueryParameters {
     /// Builds the read from `after`, which is a cursor, `latest`, or missing for the oldest change.
     func feedQuery(_ after: String?, in group: GroupID) throws(Problem) -> FeedQuery {
         let limit = try feedLimit()
+        // `rewind=restore` asks for no changes, only for the cursor from which to continue after
+        // the cluster was restored from a backup.
         let rewinds = try text("rewind") == "restore"
         switch after {
         case nil where rewinds, "latest"? where rewinds:
@@ -67,6 +70,7 @@ extension QueryParameters {
 extension NamedSchema {
     static let change = ResponseBody<(FeedChange, String)>("Change") {
         subject, fields in
+        // `subject` is nil while the schema is collected, and any change will do for that.
         let (change, cursor) = subject ?? (.blank, "")
         let layout = change.event?.content.layout
         let seats = change.seats == [] ? nil : SeatNames(change.seats, layout)

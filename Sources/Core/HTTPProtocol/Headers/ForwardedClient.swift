@@ -41,6 +41,8 @@ extension RequestHead {
         }
     }
 
+    /// The `for=` address of each element of `Forwarded`. A malformed header counts as one
+    /// unreadable entry, `[nil]`.
     private static func forwardedHops(_ value: ArraySlice<UInt8>) -> [IPAddress?] {
         var cursor = HeaderListCursor(value)
         var hops: [IPAddress?] = []

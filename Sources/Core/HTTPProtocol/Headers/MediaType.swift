@@ -91,6 +91,7 @@ private struct MediaRange {
 
     /// `qvalue`, RFC 9110 §12.4.2: 0 to 1 with at most three decimals.
     private static func weight(_ text: ArraySlice<UInt8>) -> Int? {
+        // 0x30 and 0x31 are the digits 0 and 1.
         guard let first = text.first, first == 0x30 || first == 0x31, text.count <= 5 else {
             return nil
         }

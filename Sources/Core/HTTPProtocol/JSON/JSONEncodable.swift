@@ -39,6 +39,7 @@ extension Span<UInt8> {
     fileprivate func firstJSONEscape(from start: Int) -> Int {
         var index = start
         while index + 8 <= count {
+            // Test eight bytes at once. `plain` counts those before the first that needs an escape.
             let eight = EightBytes(self, at: index)
             let plain = EightBytes.count(
                 before: eight.equal(to: ASCII.quote) | eight.equal(to: ASCII.backslash)

@@ -64,6 +64,8 @@ extension JSONError {
             case .symbol, .ascii: break
             }
         }
+        // No such quote stands between strings, so look inside the last string. In `{"a": "b”, "c":
+        // 1}`, that string is `"b”, "`.
         let text = String(decoding: bytes[string].dropFirst(), as: UTF8.self).unicodeScalars
         guard let quote = text.lastIndex(where: \.isTypographicQuote) else { return nil }
         let behind = text[quote...].dropFirst()
@@ -101,10 +103,11 @@ private struct JSONTokens {
             position = min(position + 1, text.count)
             return (.string, start..<position)
         }
-        guard text[start] >= 0x80 else {
+        if text[start] < 0x80 {
             skipPlain(from: start)
             return (.ascii, start..<position)
         }
+        // Skip the character's continuation bytes, which are 10xxxxxx in UTF-8.
         while position < text.count, text[position] & 0xC0 == 0x80 { position += 1 }
         let symbol = String(decoding: text[start..<position], as: UTF8.self).unicodeScalars.first
         return (.symbol(symbol ?? "\u{FFFD}"), start..<position)

@@ -19,6 +19,7 @@ struct JSONPath {
             case UInt8(ascii: "}"), UInt8(ascii: "]"): _ = steps.popLast()
             case ASCII.comma: advance()
             case ASCII.slash:
+                // Skip a `//` comment.
                 index = bytes[index...].firstIndex(of: ASCII.lineFeed) ?? bytes.count
             case ASCII.quote:
                 let start = index

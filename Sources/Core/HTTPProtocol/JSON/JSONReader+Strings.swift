@@ -48,6 +48,8 @@ extension JSONReader {
         guard text.count > 2 * marksMax else { return }
         var marks = 0
         for scalar in String(decoding: text, as: UTF8.self).unicodeScalars {
+            // Nothing below the soft hyphen, U+00AD, is a mark or invisible, so skip the slow
+            // lookup.
             marks = scalar.value >= 0xAD && scalar.isMarkOrInvisible ? marks + 1 : 0
             if marks > marksMax { throw malformed(.tooManyMarks, at: start - 1) }
         }
@@ -110,6 +112,7 @@ extension JSONReader {
         var allBytesORed: UInt8 = 0
         while index < span.count {
             if index + 8 <= span.count {
+                // Skip up to eight ordinary ASCII bytes at once.
                 let eight = EightBytes(span, at: index)
                 let plain = EightBytes.count(
                     before: eight.equal(to: ASCII.quote) | eight.equal(to: ASCII.backslash)
@@ -155,6 +158,7 @@ extension JSONReader {
             case UInt8(ascii: "u"):
                 let (scalar, length) = try unicodeEscape(at: index, before: range.upperBound)
                 text.append(contentsOf: UTF8.encode(scalar) ?? UTF8.encodedReplacementCharacter)
+                // The line after the switch adds the other two bytes.
                 index += length - 2
             default: throw malformed(.invalidEscape, at: index)
             }
@@ -169,6 +173,7 @@ extension JSONReader {
         at index: Int, before end: Int
     ) throws(JSONError) -> (Unicode.Scalar, length: Int) {
         let first = try codeUnit(at: index, before: end)
+        // Only half of a surrogate pair is no scalar, and needs a second escape after it.
         if let scalar = Unicode.Scalar(first) { return (scalar, 6) }
         guard UTF16.isLeadSurrogate(first), index + 7 < end,
             bytes[index + 6] == ASCII.backslash, bytes[index + 7] == UInt8(ascii: "u")

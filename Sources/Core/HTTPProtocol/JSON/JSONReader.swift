@@ -141,6 +141,7 @@ package struct JSONReader {
             position += 1
             try skipBlanks()
             byte = try peek()
+            // Only configuration files may have a comma after the last element.
             guard byte != closing || dialect == .configuration else {
                 throw malformed(.unexpectedByte)
             }
@@ -156,6 +157,7 @@ package struct JSONReader {
     }
 
     @inline(__always) mutating func skipBlanks() throws(JSONError) {
+        // The fast path: the next byte is no blank, and can't begin a comment.
         if position < bytes.count, bytes[position] > ASCII.space, bytes[position] != ASCII.slash {
             return
         }

@@ -3,6 +3,8 @@ import Primitives
 /// Decodes a chunked body (RFC 9112 §7.1) as it arrives. Extensions and trailers are checked and
 /// dropped. Both have limits.
 struct ChunkedDecoder {
+    /// A chunk is `size[;extension] CR LF data CR LF`. `sizeEnd` expects the first LF, and
+    /// `dataReturn` and `dataEnd` expect the CR and LF after the data.
     private enum Step {
         case sizeStart
         case size

@@ -13,6 +13,7 @@ struct ControlFields {
     init(_ fields: HTTPFields) throws(HTTPParseError) {
         self.fields = fields
         for line in fields.lines {
+            // Switch on the name's length first, so that most headers need no comparison.
             switch line.nameEnd - line.nameStart {
             case 4 where fields.isNamed(line, "host"):
                 guard host == nil else { throw .severalHosts }

@@ -107,6 +107,7 @@ struct FieldScanner {
         var position = cursor
         while position < end {
             if position + 8 <= end {
+                // Skip up to eight bytes at once, as far as the first control character.
                 let eight = EightBytes(bytes, at: position)
                 let plain = EightBytes.count(before: eight.below(0x20) | eight.equal(to: 0x7F))
                 position += plain
@@ -122,6 +123,7 @@ struct FieldScanner {
         case ASCII.lineFeed: throw .bareLineFeed
         default: throw .controlCharacter
         }
+        // Blanks at the end aren't part of the value.
         while position > valueStart, bytes[position - 1].isBlank { position -= 1 }
         valueEnd = position
         cursor += 1

@@ -95,6 +95,7 @@ struct RequestLineScanner {
 
     /// `HTTP/` DIGIT `.` DIGIT and a carriage return.
     private mutating func scanVersion(_ bytes: Span<UInt8>, _ end: Int) throws(HTTPParseError) {
+        // Each `d` in the pattern stands for a digit.
         let pattern: StaticString = "HTTP/d.d\r"
         while cursor < end {
             let byte = bytes[cursor]

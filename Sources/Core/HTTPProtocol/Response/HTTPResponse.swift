@@ -24,6 +24,7 @@ package struct HTTPDate: Hashable, Sendable {
     /// The time as an IMF-fixdate, without milliseconds. It has the parts of the RFC 3339 text in
     /// another order. The time must be in `WallTime.rfc3339Range`.
     package init(_ time: WallTime) {
+        // For example, `2026-11-22T10:15:30…` becomes `Sun, 22 Nov 2026 10:15:30 GMT`.
         var parts: [UInt8] = []
         time.appendRFC3339(to: &parts)
         let daysSinceEpoch = time.rawValue / 86_400_000

@@ -150,6 +150,7 @@ package struct ResponseParser {
     /// More bytes are needed. Throws if none will come.
     private func wait() throws(HTTPParseError) -> ResponseEvent {
         guard isClosed else { return .needsMoreBytes }
+        // A close between two responses is no error.
         if case .line = phase, buffer.count == 0 { return .needsMoreBytes }
         throw .unexpectedEnd
     }

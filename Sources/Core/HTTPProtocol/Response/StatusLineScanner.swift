@@ -47,10 +47,12 @@ struct StatusLineScanner {
 
     /// The fixed part. Some servers omit the last space if there is no reason.
     private mutating func scanStart(_ bytes: Span<UInt8>, _ end: Int) throws(HTTPParseError) {
+        // Each `d` in the pattern stands for a digit.
         let pattern: StaticString = "HTTP/d.d ddd"
         while cursor < end {
             let byte = bytes[cursor]
             guard cursor < pattern.utf8CodeUnitCount else {
+                // The whole pattern has matched, so read the version and the code from its digits.
                 guard byte == ASCII.space || byte == ASCII.carriageReturn else {
                     throw .invalidStatusLine
                 }

@@ -38,7 +38,7 @@ private func unescaped(
             guard index + 2 < text.endIndex, let high = text[index + 1].hexadecimalValue,
                 let low = text[index + 2].hexadecimalValue
             else { throw .badEscape }
-            guard high | low != 0 else { throw .nul }
+            if high == 0, low == 0 { throw .nul }
             bytes.append(high << 4 | low)
             index += 3
         case (UInt8(ascii: "+"), .space):

@@ -17,8 +17,8 @@ final class Buyer: Sendable {
 }
 
 extension BodyReader {
-    /// Visits `user_id`. It is required, unless the request has a token. It then stays empty if it
-    /// is omitted.
+    /// Reads the body's `user_id`. A request with a buyer's token may omit it, because the token
+    /// names the user. `value` then stays empty.
     @inline(__always) mutating func userID(_ value: inout SharedText) {
         guard hasBuyer else { return required("user_id", &value, SharedIDKind()) }
         var named = value.utf8.isEmpty ? nil : value
@@ -33,7 +33,9 @@ extension Incoming {
     /// - Parameter named: the id in the request. Empty if it has none.
     @inline(__always) func user(named: SharedText) throws(Problem) -> SharedText {
         guard let buyer else {
-            if role == nil, Session.isUserID(named.utf8) {
+            // Every order shows its user's id, so knowing a session's id proves nothing.
+            let hasKey = role != nil
+            if !hasKey, Session.isUserID(named.utf8) {
                 throw Problem(.unauthenticated, "This user_id requires its session's token.")
                     .with(.authenticate)
             }

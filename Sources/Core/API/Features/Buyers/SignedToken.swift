@@ -34,13 +34,14 @@ final class SignedToken {
         if let audience = secret.audience, !claims.hasAudience(audience) {
             throw .invalidToken("has no aud that names this service")
         }
-        let isValidAtOnce = claims.notBefore ?? .null == .null
+        let isValidAtOnce = claims.notBefore == nil || claims.notBefore == .null
         guard let start = isValidAtOnce ? .zero : Self.time(claims.notBefore)
         else { throw .invalidToken("has an nbf that is not a time") }
         self.text = Array(text)
         validFrom = start
         validUntil = end
         buyer = Buyer(user: user, isSigned: true)
+        // Only a token that is restricted to an organization or an event needs a `requester`.
         guard secret.organization != nil || event != nil else { return }
         requester = Requester(
             name: secret.id, organization: secret.organization, event: event, maySell: false,
@@ -64,6 +65,8 @@ final class SignedToken {
 
     /// The integer part of a JSON number, which Java may write as `1.9E9`. Nil if it doesn't fit.
     private static func wholePart(of text: String) -> Int64? {
+        // Join the digits, pad them with zeros, and cut where the exponent moves the point: `1.9E9`
+        // becomes the first 1 + 9 digits of `19000…`.
         let halves = text.lowercased().split(separator: "e")
         let parts = halves[0].split(separator: ".")
         guard let exponent = halves.count > 1 ? Int8(halves[1]) : 0 else { return nil }

@@ -35,6 +35,7 @@ extension NamedSchema {
         }
         let conflicts = scans?.filter { $0.verdict.refusal != nil } ?? []
         fields.optional("admitted", scans.map { $0.count - conflicts.count })
+        // A conflict is a scan of the batch whose ticket was used, cancelled or unknown.
         fields.when(scans != nil) { $0.list("conflicts", conflicts, .scanConflict) }
     }
 
@@ -95,6 +96,7 @@ extension NamedSchema {
         fields.include(listed, .listedTicket)
     }
 
+    /// A ticket that a search by the guest's name has found. It has the code itself.
     static let foundTicket = ResponseBody<ListedTicket>("FoundTicket") { listed, fields in
         fields.always("code", listed?.ticket.code.text, as: .ticketCode)
         fields.nullable("holder", listed?.ticket.name, .guest)
@@ -143,6 +145,8 @@ extension ScanVerdict {
 }
 
 extension Rendering {
+    /// The response to a scan. A single scan that is rejected gets an error with the seat and the
+    /// earlier check-in. A batch always gets 200, and lists its rejected scans in the body.
     func door(_ outcome: DoorOutcome) -> HTTPResponse {
         guard case .verdict(let verdict) = outcome, let refusal = verdict.refusal else {
             return uncached(.admission, outcome)

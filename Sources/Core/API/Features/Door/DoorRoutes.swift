@@ -61,9 +61,10 @@ extension RouteGroup {
                         "q", .text(bytesMin: 0, bytesMax: QueryParameters.searchBytesMax)), .cursor,
                 ], answers: [.json(.ok, .foundTicketPage)], refusals: [.forbidden, .eventArchived]
             ) { request, _ throws(Problem) in
-                // The response has tickets' codes, so a door key that works for all events must not
-                // get it.
-                guard request.incoming.role != .door || request.incoming.issued?.event != nil else {
+                // The response has tickets' codes, so a door key must be limited to one event.
+                let isDoorKeyForAllEvents =
+                    request.incoming.role == .door && request.incoming.issued?.event == nil
+                guard !isDoorKeyForAllEvents else {
                     throw Problem(.forbidden, "A door key needs an event_id to search.")
                 }
                 let query = try request.query()
@@ -176,6 +177,7 @@ private struct AdmissionBody: RequestBody {
         }
         for index in scans.indices {
             var fields = scans[index].fields
+            // A `gate` beside `admissions` applies to every scan that names none.
             fields.gate = fields.gate ?? single.gate
             try fields.check(in: "admissions[\(index)].")
             guard fields.admittedAt != nil else {

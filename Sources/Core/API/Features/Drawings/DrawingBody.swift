@@ -35,7 +35,8 @@ struct DrawingBody: RequestBody {
             try shape.check(as: "shapes[\(index)]")
         }
         let sections = seats ?? []
-        guard sections.reduce(0, { $0 + 1 + $1.rows.count }) <= Self.idsMax else {
+        let sectionAndRowCount = sections.reduce(0) { $0 + 1 + $1.rows.count }
+        guard sectionAndRowCount <= Self.idsMax else {
             throw Self.tooLarge
         }
         guard sections.allSatisfy({ $0.id.mayBeID && $0.rows.allSatisfy(\.id.mayBeID) }) else {
@@ -53,7 +54,10 @@ struct DrawingBody: RequestBody {
             venue: venue, parts: DrawingPart.parts(of: document, for: venue, replacing: seen))
         for section in seats ?? [] {
             let id = NewDrawing.SectionID(section.id)
-            if drawing.add(0, section: id) {
+            // `add` counts a row's points or a section's shapes, and returns whether that row or
+            // section was added before. Adding 0 shapes only registers the section.
+            let isRepeated = drawing.add(0, section: id)
+            if isRepeated {
                 throw .invalid("seats.\(section.id)", "is given twice")
             }
             for row in section.rows where drawing.add(row.points.count, section: id, row: row.id) {
@@ -61,6 +65,7 @@ struct DrawingBody: RequestBody {
             }
         }
         for case let section? in (shapes ?? []).map(\.section) {
+            // Count one shape for the section that this shape outlines.
             drawing.add(1, section: NewDrawing.SectionID(section))
         }
         guard drawing.idCount <= Self.idsMax else { throw Self.tooLarge }
@@ -104,6 +109,7 @@ private struct ShapeFields: RequestBody {
     }
 
     func check(as field: String) throws(Problem) {
+        // A shape that outlines a section is a polygon, so it needs three points.
         let counts = section == nil ? Self.pointCounts : 3...Self.pointCounts.upperBound
         guard counts.contains(points.count) else {
             throw .unprocessable(
@@ -114,6 +120,7 @@ private struct ShapeFields: RequestBody {
                 "\(field).text", "must have at most \(Self.charactersMax) characters")
         }
         guard let color else { return }
+        // Either `#rgb` or `#rrggbb`.
         guard color.first == "#", [4, 7].contains(color.utf8.count),
             color.dropFirst().allSatisfy({ $0.isASCII && $0.isHexDigit })
         else { throw .unprocessable("\(field).color", "must be a colour such as #cdd3df") }
@@ -149,7 +156,8 @@ private struct PointKind: FieldKind {
 
     func read(_ body: inout BodyReader) throws(JSONError) -> JSONValue {
         let point = try body.json.value()
-        let isValid = point[2] == nil && point[0]?.coordinate != nil && point[1]?.coordinate != nil
+        let hasThirdElement = point[2] != nil
+        let isValid = !hasThirdElement && point[0]?.coordinate != nil && point[1]?.coordinate != nil
         // Finding the path reads the body again, so only the first invalid point does it.
         if !isValid, body.firstProblem == nil {
             body.reject(

@@ -36,6 +36,7 @@ extension RouteGroup {
         response: { answer, rendering in
             guard case .outcome(.feature(.drawing(let drawing))) = answer else { return nil }
             let tag = EntityTag(Layout.text(ofHash: drawing.hash))
+            // A read may be cached or get 304. A `PUT` always gets the stored drawing.
             guard rendering.incoming.endpoint == .setDrawing else {
                 return rendering.conditional(
                     tag, revision: nil,

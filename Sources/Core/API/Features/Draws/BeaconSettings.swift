@@ -36,7 +36,8 @@ private struct BeaconFields: RequestBody {
     }
 
     func check() throws(Problem) {
-        if value != nil, chain == nil, round == nil { return }
+        let deliversOnlyValue = value != nil && chain == nil && round == nil
+        if deliversOnlyValue { return }
         if chain == nil { throw .invalid("beacon.chain", "is missing") }
         if round == nil { throw .invalid("beacon.round", "is missing") }
     }

@@ -28,7 +28,9 @@ extension NamedSchema {
         fields.optional("entries", draw?.entries?.count)
         fields.optional("entries_digest", draw?.entries?.digest)
         fields.optional("closed_at", draw?.entries?.closedAt)
-        fields.when(draw?.entries != nil && draw?.secret != nil) {
+        // `rests_on` says whether a beacon's value decided the order, or the secret alone.
+        let isDrawn = draw?.entries != nil && draw?.secret != nil
+        fields.when(isDrawn) {
             let source = draw?.beacon?.value == nil ? "secret" : "beacon"
             $0.always("rests_on", source, as: .oneOf(["beacon", "secret"]))
         }

@@ -42,6 +42,7 @@ extension NamedSchema {
     fileprivate static let logEntry = ResponseBody<(EventLogRow, Layout)>("LogEntry") {
         entry, fields in
         let (row, layout) = (entry?.0, entry?.1)
+        // The name and organization of the API key that made the change.
         let key = row?.owner.map { Owner($0) }
         let changes = both(row?.decodedCommand, layout).map { LoggedFields(of: $0, $1).members }
         // The meaning of a row's `subject` depends on its action.

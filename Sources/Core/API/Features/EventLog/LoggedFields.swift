@@ -20,11 +20,13 @@ struct LoggedFields: CommandVisitor {
         self.layout = layout
         if case .shard(_, .amendEvent) = command { showsNil = true }
         command.visit(&self)
+        // These fields name the event, the caller and the expected revision. They aren't changes.
         members.removeAll { ["event_id", "owner", "seen_revision"].contains($0.key) }
         nameAsInRequests()
         if case .shard(_, .setBlocked(let block)) = command {
             add("blocked", .boolean(block.target == .blocked))
         }
+        // Show only whether the allotment has an access code, never the code itself.
         if case .shard(_, .feature(.allotments(let change))) = command, let code = change.code {
             add("has_code", .boolean(code != nil))
         }
@@ -47,6 +49,7 @@ struct LoggedFields: CommandVisitor {
         members[index] = JSONValue.Member("status", .string(status.apiName))
     }
 
+    /// Adds a field, unless its name is empty, which means that it isn't to be shown.
     private mutating func add(_ name: StaticString, _ value: JSONValue) {
         if name.utf8CodeUnitCount > 0 { members.append(JSONValue.Member("\(name)", value)) }
     }
@@ -82,7 +85,11 @@ struct LoggedFields: CommandVisitor {
     }
 
     mutating func optional<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {
-        guard value != nil else { return showsNil ? add(name, .null) : () }
+        guard value != nil else {
+            if showsNil { add(name, .null) }
+            return
+        }
+        // A nil inside this optional, `.some(nil)`, means that the request removed the value.
         let before = showsNil
         showsNil = true
         value?.visit(name, &self)

@@ -13,6 +13,7 @@ extension RouteGroup {
             ) { request, random throws(Problem) in
                 let text = KnownKeys.newKey(random: random)
                 let key = try request.body(KeyBody()).command(text, for: request)
+                // The cluster stores only the key's digest, so keep its text for the response.
                 request.incoming.keep(secret: text)
                 return .write(.keys(.issue(key)))
             },
@@ -36,8 +37,9 @@ extension RouteGroup {
                 else {
                     throw KeyRefusal.notFound.problem
                 }
+                // Several clusters (groups) may share an address. A key's public id names its
+                // group, but every cluster stores its keys under the first group's id. See `shown`.
                 key.group = .first
-                // Keys are stored under the first group's id in every cluster. See `shown`.
                 return .write(.keys(.revoke(RevokeKey(key: key))))
             },
         ],
@@ -112,16 +114,18 @@ private struct KeyBody: RequestBody {
 
     /// Returns the command that stores the key. It has only the digest of the key's `text`.
     func command(_ text: String, for request: Request) throws(Problem) -> IssueKey {
-        let own = request.incoming.organization
+        let ownOrganization = request.incoming.organization
         let key = IssueKey(
             digest: SHA256.digest(Array(text.utf8)), name: name, role: role.rawValue,
-            organization: organization ?? own, expiresAt: expiresAt,
+            organization: organization ?? ownOrganization, expiresAt: expiresAt,
             issuer: Owner(request.incoming.owner).name, event: event.flatMap { EventID($0) })
         try request.configuration.requireOwn(key.event?.group)
-        guard key.isVisible(to: own) else {
+        guard key.isVisible(to: ownOrganization) else {
             throw Problem(.forbidden, field: "organization", "must be your own organization")
         }
-        guard key.organization == nil || role.permits(.buyer) || role == .door else {
+        // Only the roles `operator` and `monitoring` can neither buy nor admit guests.
+        let isClusterRole = !role.permits(.buyer) && role != .door
+        guard key.organization == nil || !isClusterRole else {
             throw .unprocessable(
                 "role", "is for the whole cluster, so it can't have an organization")
         }

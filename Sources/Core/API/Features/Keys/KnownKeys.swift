@@ -84,10 +84,12 @@ extension Incoming {
         case .administer: return operation
         case .read(let read, let consistency):
             guard let issued else { return operation }
+            // On some routes, a key that is limited to one event may also read about others.
             let requester = route.grants.contains(.otherEvents) ? issued.forAllEvents : issued
             return .read(.by(requester, read), consistency)
         case .write(let write):
             if let issued { return .write(.by(issued, write)) }
+            // From here on, the request has no issued key. A buyer's write needs no requester.
             guard let role, role != .buyer else { return operation }
             if case .hold(let hold) = write, hold.options?.exchange == nil { return operation }
             let requester = Requester(name: owner, maySell: isBySeller, mayOrganize: isByOrganizer)

@@ -25,9 +25,8 @@ extension Route {
         let isForDoor =
             access == .door || credential.role == .door || isReadByDoor
             || credential.role == nil && grants.contains(.openReads)
-        guard isAboutSales, !isForDoor, !credential.isRepair, !credential.isUnconfirmed else {
-            return
-        }
+        // A key that this node doesn't know yet is checked again once the node has caught up.
+        if !isAboutSales || isForDoor || credential.isRepair || credential.isUnconfirmed { return }
         throw Problem(.notReady, "The cluster is being repaired after a restore. Try again later.")
             .with(.retryAfter(seconds: 5))
     }

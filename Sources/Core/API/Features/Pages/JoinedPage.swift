@@ -19,6 +19,7 @@ struct JoinedPage {
 
     private mutating func join(_ line: Substring, _ read: @escaping (String) -> String?) -> String?
     {
+        // Split `<script src="/pages/buyer/app.js">` into the tag's start and the file's path.
         let parts = line.drop { $0 == " " }.split(separator: "\"/pages/")
         guard parts.count == 2 else { return nil }
         let path = String(parts[1].prefix { $0 != "\"" })
@@ -80,6 +81,7 @@ struct JoinedModules {
         }
     }
 
+    /// Adds a module's block after those of its imports. Returns false if it can't be bundled.
     private mutating func add(_ path: String, importers: [String]) -> Bool {
         if blocks.contains(where: { $0.path == path }) { return true }
         guard !importers.contains(path), let source = read(path) else { return false }
@@ -88,6 +90,7 @@ struct JoinedModules {
         var lines = Self.withoutComments(source.sourceLines[...])
         while var line = lines.popFirst() {
             if line.hasPrefix("import ") {
+                // An import may span several lines, and ends with the quoted path.
                 while !line.contains("\""), let next = lines.popFirst() { line += next }
                 guard let found = Import(line, in: folder),
                     add(found.path, importers: importers + [path])
@@ -108,6 +111,7 @@ struct JoinedModules {
         var (rest, kept) = (source, ArraySlice<Substring>())
         while let line = rest.first {
             let start = line.utf8.drop { $0 == UInt8(ascii: " ") }
+            // Drop a block comment only if no code follows its `*/` on the same line.
             if start.starts(with: "/*".utf8),
                 let end = rest.firstIndex(where: { $0.includes("*/") }),
                 rest[end].hasSuffix("*/"), !rest[end].dropLast().includes("*/")

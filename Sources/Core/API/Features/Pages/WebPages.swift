@@ -45,6 +45,7 @@ package struct WebPages: Sendable {
     ) {
         self.configuration = configuration
         self.paymentForm = paymentForm
+        // If monitoring needs no key, everybody may know the nodes' URLs.
         let isOpen = configuration.openMonitoring
         let urls = configuration.members.map(\.httpURL)
         members = Self.list(urls)
@@ -58,6 +59,7 @@ package struct WebPages: Sendable {
             """
         pages[Self.settingsPath] = Page(Array(settings.utf8), Self.settingsPath)
         buyerHashes = Self.join(Self.buyerPath, in: &pages)
+        // The origins that may show the seat map in a frame.
         let shops =
             configuration.isDev
             ? WebOrigin.localHosts.flatMap { ["http://\($0):*", "https://\($0):*"] }
@@ -181,6 +183,7 @@ package struct WebPages: Sendable {
         }
     }
 
+    /// Whether the request has a key for monitoring the whole cluster, not an organization's key.
     private func mayKnowMembers(_ incoming: Incoming) -> Bool {
         guard let text = incoming.head.fields.first("authorization")?.bearerToken else {
             return false

@@ -13,6 +13,7 @@ extension RouteGroup {
                 body: .json(.shopRequest), answers: [.json(.ok, .shop)], refusals: [.limitExceeded]
             ) { request, _ throws(Problem) in
                 var body = try request.body(ShopBody())
+                // An empty string stands for no organization, and for a language set to `null`.
                 body.shop.organization = request.incoming.organization ?? ""
                 body.shop.requiresEmail = body.requiresEmail ?? false
                 body.shop.language = body.language.map { $0 ?? "" }
@@ -39,12 +40,12 @@ extension RouteGroup {
         },
         response: { answer, rendering in
             guard case .outcome(.feature(.shop(let shop))) = answer else { return nil }
-            let age = rendering.configuration.cacheControl("max-age=30")
+            let cacheControl = rendering.configuration.cacheControl("max-age=30")
             guard rendering.incoming.endpoint == .readShop else {
                 return rendering.incoming.json(.ok, .shop, shop)
             }
             return rendering.conditional(
-                EntityTag(Hex.encode(shop.digest)), revision: nil, cacheControl: age
+                EntityTag(Hex.encode(shop.digest)), revision: nil, cacheControl: cacheControl
             ) { .json(.shop, shop) }
         })
 }

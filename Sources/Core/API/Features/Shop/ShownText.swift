@@ -45,8 +45,9 @@ extension FieldKind where Self == ShownText {
         ) { text in
             let bytes = text.utf8
             let start = bytes.starts(with: "/".utf8) ? "/" : "https://"
-            return bytes.starts(with: start.utf8)
-                && bytes.dropFirst(start.utf8.count).first.map { $0 != UInt8(ascii: "/") } == true
+            let byteAfterStart = bytes.dropFirst(start.utf8.count).first
+            return bytes.starts(with: start.utf8) && byteAfterStart != nil
+                && byteAfterStart != UInt8(ascii: "/")
                 && text.isPrintable(bytesMax: .max) && !bytes.contains { " \\".utf8.contains($0) }
         }
     }

@@ -12,6 +12,7 @@ extension NamedSchema {
         fields.include(queue?.view, .queueStatus)
         fields.list("prices", queue?.view.prices, .priceCount)
         fields.when(queue?.hasSettings) {
+            // A stored limit of 0 means no limit, which the API shows as `null`.
             $0.nullable("active_max", queue?.view.activeMax == 0 ? nil : queue?.view.activeMax)
             $0.always("session_seconds", queue?.view.sessionSeconds)
             $0.always("admitted", queue?.view.active)

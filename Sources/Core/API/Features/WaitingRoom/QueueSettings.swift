@@ -40,6 +40,8 @@ struct QueueSettings: RequestBody {
     /// - Parameter secret: a new random secret, which the core uses if the room needs one for a
     ///   draw.
     func command(at event: EventID, _ secret: Digest256) -> SetQueue {
+        // In the command, an `activeMax` of 0 means no limit. Naming a beacon (a public source of
+        // random values) implies a draw, unless the request says otherwise.
         SetQueue(
             event: event, state: state, ratePerSecond: ratePerSecond,
             activeMax: activeMax.map { $0 ?? 0 }, sessionSeconds: sessionSeconds,

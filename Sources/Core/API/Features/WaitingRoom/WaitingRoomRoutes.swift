@@ -79,9 +79,10 @@ extension RouteGroup {
         },
         streamMessages: { before, now in
             let position = now.features.queue.map(QueuePosition.init)
-            guard before == nil || before?.features.queue.map(QueuePosition.init) != position else {
-                return nil
-            }
+            // Without `before`, a client has just connected, and needs the current state.
+            let hasChanged =
+                before == nil || before?.features.queue.map(QueuePosition.init) != position
+            guard hasChanged else { return nil }
             guard let queue = now.features.queue else { return [] }
             let data = [UInt8].json(.queueStatus, queue)
             return Array("event: queue\ndata: ".utf8) + data + [0x0A, 0x0A]
@@ -98,6 +99,7 @@ private struct QueuePosition: Equatable {
     init(_ queue: QueueView) {
         state = queue.apiState
         serving = queue.serving
+        // A draw's secret is published only once the draw has taken place.
         isDrawn = queue.draw?.secret != nil
     }
 }

@@ -34,6 +34,7 @@ struct WishSettings: RequestBody {
     /// - Parameter secret: a new random secret, which the core uses if a ballot needs one for its
     ///   draw.
     func command(at event: EventID, _ secret: Digest256) -> SetWishes {
+        // Naming a beacon (a public source of random values) implies a ballot.
         SetWishes(
             event: event, state: state, order: order ?? (beacon.named == nil ? nil : .lot),
             offerSeconds: offerSeconds, secret: secret, beacon: beacon.named,

@@ -42,6 +42,7 @@ extension NamedSchema {
         fields.always("state", state, as: .oneOf(["waiting", "offered", "served", "over"]))
         fields.optional("hold_id", offer?.hold)
         fields.optional("seat_ids", SeatNames(offer?.seats, wish?.event.layout))
+        // An offer that has become an order no longer expires.
         fields.optional("expires_at", order == nil ? offer?.expiresAt : nil)
         fields.optional("order_id", order)
         fields.optional("reason", ending?.rawValue, as: .oneOf(WishView.Ending.self))
@@ -60,6 +61,7 @@ extension NamedSchema {
         fields.optional("price_max", pick?.priceMax)
         fields.always("together", pick?.isTogether)
         fields.optional("accessible", pick?.accessibleCount)
+        // `accessible` is either the number above or a flag.
         if pick?.accessibleCount == nil { fields.ifTrue("accessible", pick?.isAccessible) }
     }
 
@@ -98,7 +100,8 @@ extension Rendering {
         var shown = wish
         // Only sellers and the wish's creator see the holder. Others could get the wish's id from
         // its order, which may have been handed to another person.
-        shown.holder = incoming.isBySeller || isNew && replay == .first ? wish.holder : nil
+        let isByCreator = isNew && replay == .first
+        shown.holder = incoming.isBySeller || isByCreator ? wish.holder : nil
         return incoming.json(isNew ? .created : .ok, .wish, shown) { headers in
             headers.add("Cache-Control", "no-store")
             if isNew {

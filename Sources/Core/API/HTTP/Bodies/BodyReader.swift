@@ -92,14 +92,15 @@ struct BodyReader {
             if progress.isValuePending {
                 try ignore(key, of: &body, &known)
             } else if ignored.count > ignoredBefore {
+                // The value had ignored fields inside it. Prefix their paths with this key.
                 ignored.nest(from: ignoredBefore, in: key.text)
             }
         }
         // If the object was empty or a required field's bit is missing, visit the fields once more,
         // so that the first missing one reports itself.
-        guard progress.key == nil || progress.requiredSeen != 1 << progress.requiredIndex - 1 else {
-            return
-        }
+        let isEmpty = progress.key == nil
+        let allRequiredBits: UInt64 = (1 << progress.requiredIndex) - 1
+        guard isEmpty || progress.requiredSeen != allRequiredBits else { return }
         (progress.isValuePending, progress.requiredIndex, progress.isIncomplete) = (false, 0, true)
         body.visitFields(&self)
         if let error { throw error }
@@ -124,6 +125,8 @@ struct BodyReader {
         } else {
             let names = known ?? names(of: &body)
             known = names
+            // Skipping throws if the key looks like a misspelling of a known name. That check is
+            // left out for a field that the client may have copied from a response.
             let isInAnswer = Body.answerFields.contains { $0 ~= key }
             try json.skipValue(of: key, besides: isInAnswer ? [] : names.spellChecked)
             ignored.addUnknown(name, of: Body.self, known: names.all)
@@ -131,6 +134,7 @@ struct BodyReader {
         try body.inspectIgnored(field)
     }
 
+    /// Visits the body with no value pending, so that every field only records its name.
     private mutating func names(of body: inout some RequestBody) -> KnownNames {
         (progress.isValuePending, progress.requiredIndex, progress.names) = (false, 0, [])
         body.visitFields(&self)
@@ -199,6 +203,7 @@ struct BodyReader {
     /// Nil if the value can't be read.
     private mutating func read<Kind: FieldKind>(_ kind: Kind, isFirst: Bool) -> Kind.Value? {
         do {
+            // The key occurs twice. `refuseDuplicate` throws for any argument that isn't nil.
             if !isFirst { try json.refuseDuplicate(true) }
             if progress.isLenient { return readIfValid(kind) }
             hasValue = true
@@ -213,17 +218,20 @@ struct BodyReader {
     /// then skipped like the value of an unknown field.
     private mutating func readIfValid<Kind: FieldKind>(_ kind: Kind) -> Kind.Value? {
         let name = progress.key?.text ?? ""
+        // A field that was already found invalid, even in an earlier reading, stays ignored.
         if ignored.invalidValueProblem(name) == nil {
             var trial = self
             (trial.firstProblem, trial.refusesMisspellings) = (nil, false)
             defer { unignorableProblem = trial.unignorableProblem }
             do {
                 let value = try kind.read(&trial)
-                guard let problem = trial.firstProblem else {
+                if let problem = trial.firstProblem {
+                    ignored.addInvalid(name, problem)
+                } else {
+                    // The value is valid, so continue from where the copy has stopped.
                     (json, ignored, hasValue) = (trial.json, trial.ignored, true)
                     return value
                 }
-                ignored.addInvalid(name, problem)
             } catch {
                 ignored.addInvalid(name, Problem(error))
             }
@@ -232,6 +240,7 @@ struct BodyReader {
         return nil
     }
 
+    /// Reads the next value if it is `null`. Also true after an error, so that the caller stops.
     private mutating func takesNull() -> Bool {
         do { return try json.takeNull() } catch { self.error = error }
         return true

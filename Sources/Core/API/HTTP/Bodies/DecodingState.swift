@@ -57,10 +57,12 @@ extension Incoming {
     /// ignored. Such an answer has changed no state. Returns nil if the answer goes to the client.
     package func requestToDecodeAgain(after answer: Answer) -> Incoming? {
         guard var incoming = revised(after: answer) else { return nil }
+        // An answer is final unless it only tells the caller to try again.
         if answer.isFinal { incoming.decoding.round += 1 }
         return incoming
     }
 
+    /// Returns the request with what the answer has revealed, or nil if that changes nothing.
     private func revised(after answer: Answer) -> Incoming? {
         if case .pending(let number)? = decoding.comparison {
             return comparing(number, with: answer)
@@ -96,8 +98,10 @@ extension Incoming {
     /// Returns the request without the `tickets` or `amounts` that the core has rejected, or nil if
     /// that field can't be ignored.
     private func ignoringFares(for problem: Problem) -> Incoming? {
+        // The top-level field: `tickets` for an error in `tickets.A-1`.
         let name = String(problem.errors.first?.field.prefix { $0 != "." } ?? "")
-        guard endpoint == .amendHold || endpoint == .hold && name == "tickets" else { return nil }
+        // A change to a hold may lose either field, but a new hold only `tickets`.
+        guard endpoint == .amendHold || (endpoint == .hold && name == "tickets") else { return nil }
         var incoming = self
         return incoming.ignore(name, for: problem) ? incoming : nil
     }

@@ -28,7 +28,7 @@ struct IDKind: FieldKind {
         let text = isNormalized ? sent.normalized : sent
         // Only the first problem is reported, so skip the check if there already is one: finding a
         // value's path reads the whole body again.
-        guard !mayBeEmpty || !text.isEmpty, body.firstProblem == nil else { return text }
+        if (mayBeEmpty && text.isEmpty) || body.firstProblem != nil { return text }
         do throws(Problem) { try FieldRule.requireID(text, body.json.path) } catch {
             body.reject(error)
         }
@@ -115,6 +115,8 @@ struct TimeKind: FieldKind {
         let text = try body.json.string().normalized.utf8
         if let time = WallTime(rfc3339: text) { return time }
         guard body.firstProblem == nil else { return .zero }
+        // `WallTime(bound:)` also accepts years outside the range, so it tells the two errors
+        // apart.
         let rule =
             WallTime(bound: text) == nil
             ? "must be an RFC 3339 time, such as 2026-11-22T10:15:30Z or 2026-11-22T11:15:30+01:00"

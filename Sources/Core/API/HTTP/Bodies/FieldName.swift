@@ -14,13 +14,14 @@ struct FieldName {
     /// lower-case letter.
     init(_ text: String) {
         self.text = text
-        var (word, wasSmall) = ("", false)
+        var (word, wasLowercase) = ("", false)
         for byte in text.utf8.prefix(Self.bytesMax) {
+            // Setting the bit 0x20 turns an ASCII capital into its lower-case letter.
             let isLetter = UInt8(ascii: "a")...UInt8(ascii: "z") ~= byte | 0x20
-            let isSmall = isLetter && byte >= UInt8(ascii: "a")
-            if !isLetter || wasSmall && !isSmall { end(&word) }
+            let isLowercase = isLetter && byte >= UInt8(ascii: "a")
+            if !isLetter || wasLowercase && !isLowercase { end(&word) }
             if isLetter { word.unicodeScalars.append(Unicode.Scalar(byte | 0x20)) }
-            wasSmall = isSmall
+            wasLowercase = isLowercase
         }
         end(&word)
     }
@@ -42,6 +43,7 @@ struct FieldName {
     func intendedName(among known: [StaticString]) -> StaticString? {
         similarName(to: text, among: known)
             ?? known.first { name in
+                // A short form has the known name's first word, and no word that the name lacks.
                 let own = FieldName("\(name)").words
                 return own.first.map(words.contains) == true && words.allSatisfy(own.contains)
             }

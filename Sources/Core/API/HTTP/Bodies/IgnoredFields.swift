@@ -37,10 +37,12 @@ struct IgnoredFields: Sendable {
     }
 
     private var fields: [Field] = []
+    /// Whether fields were left out because of `countMax`.
     private var hasMore = false
 
     var count: Int { fields.count }
     var isEmpty: Bool { fields.isEmpty }
+    /// Whether `addReference` has been called.
     var hasReference: Bool { if case .recorded? = fields.first?.reason { true } else { false } }
 
     mutating func addUnknown(_ name: String, of object: Any.Type, known: [StaticString]) {
@@ -81,7 +83,7 @@ struct IgnoredFields: Sendable {
     /// Returns the problem for which a field of the current object was ignored, or nil.
     /// - Parameter name: the field's name, or nil for the first invalid field.
     func invalidValueProblem(_ name: String? = nil) -> Problem? {
-        for field in fields where field.parent.isEmpty && field.name == name ?? field.name {
+        for field in fields where field.parent.isEmpty && (name == nil || field.name == name) {
             if case .invalid(let problem) = field.reason { return problem }
         }
         return nil
@@ -127,6 +129,7 @@ struct IgnoredFields: Sendable {
                     "ignored field \"\(name)\"; "
                         + problem.firstError.escaped(bytesMax: Self.reasonBytesMax)
                 }
+            // The separator between two parts takes two bytes.
             bytes += part.utf8.count + 2
             guard bytes <= Self.warningBytesMax else { break }
             parts.append(part)

@@ -20,8 +20,9 @@ struct LooseAmount {
         let (digits, decimals) = (fraction ?? "", currencyDecimals(currency))
         guard digits.dropFirst(decimals).allSatisfy({ $0 == "0" }) else { return false }
         let minor = (digits + String(repeating: "0", count: decimals)).prefix(decimals)
-        return whole == amount && minor.allSatisfy { $0 == "0" }
-            || Int64("\(whole)\(minor)") == amount
+        let matchesInMinorUnit = whole == amount && minor.allSatisfy { $0 == "0" }
+        let matchesInMajorUnit = Int64("\(whole)\(minor)") == amount
+        return matchesInMinorUnit || matchesInMajorUnit
     }
 }
 
@@ -76,6 +77,7 @@ struct ExpectedAmountKind: FieldKind {
         // Java writes 10000000.0 as 1.0E7.
         let parts = text.split { $0 == "e" || $0 == "E" }
         guard let exponent = parts.count == 1 ? 0 : Int16(parts[1]) else { return nil }
+        // How far the exponent moves the point beyond the last digit: 2 for `1.5E3`.
         let shift = Int(exponent) - parts[0].drop { $0 != "." }.dropFirst().count
         let digits = parts[0].filter { $0 != "." } + String(repeating: "0", count: max(0, shift))
         let fractionCount = max(0, -shift)
@@ -107,6 +109,8 @@ extension Request {
         case nil: return nil
         case .exact(let amount)?:
             guard applies else { return nil }
+            // If some nodes are too old to know this field, the request is decoded again without
+            // it.
             incoming.decoding.newField = "expected_amount"
             return amount
         case .loose(let number, let problem)?:
@@ -115,13 +119,14 @@ extension Request {
                 incoming.decoding.ignored.addInvalid("expected_amount", problem, wasAccepted: true)
             }
             let isStrict = incoming.head.fields.prefersStrictHandling
-            // Strict handling rejects the request in any case. So the command expects an impossible
-            // amount, which makes sure that it changes nothing.
-            guard case .done(let amount)? = incoming.decoding.comparison else {
-                return isStrict ? -Int64.max : number
+            if case .done(let amount)? = incoming.decoding.comparison {
+                if isStrict { throw problem }
+                return amount
             }
-            if isStrict { throw problem }
-            return amount
+            // The core has yet to compare. With `Prefer: handling=strict`, the request is rejected
+            // afterwards in any case, so the command expects an impossible amount and changes
+            // nothing.
+            return isStrict ? -Int64.max : number
         }
     }
 }
@@ -132,13 +137,17 @@ extension Incoming {
     func comparing(_ number: Int64, with answer: Answer) -> Incoming? {
         var incoming = self
         incoming.decoding.comparison = .done(nil)
+        // Some nodes are too old to compare amounts, so send the command again without one.
         if case .unavailable(.membersAreOlder) = answer { return incoming }
         guard case .outcome(.refused(.amountChanged(let amount, let currency))) = answer else {
+            // The core hasn't rejected the amount. Only strict handling decodes the request again,
+            // in order to reject the field's form.
             return answer.isFinal && head.fields.prefersStrictHandling ? incoming : nil
         }
         incoming.decoding.comparison = .done(amount)
-        // An exchange for cheaper seats has a negative amount, and nothing to pay.
-        return number == max(0, amount) || LooseAmount(whole: number).matches(amount, currency)
-            ? incoming : nil
+        // An exchange for cheaper seats has a negative amount, and nothing to pay, so 0 matches.
+        let meansSameAmount =
+            number == max(0, amount) || LooseAmount(whole: number).matches(amount, currency)
+        return meansSameAmount ? incoming : nil
     }
 }

@@ -46,6 +46,7 @@ extension ArraySlice<UInt8> {
     /// The key in this value of an `Authorization` header. The scheme may have any case.
     var bearerToken: ArraySlice<UInt8>? {
         let scheme: StaticString = "bearer "
+        // Setting the bit 0x20 turns a capital into its lower-case letter.
         guard count > scheme.utf8CodeUnitCount,
             zip(self, 0...).prefix(scheme.utf8CodeUnitCount).allSatisfy({
                 $0 | 0x20 == scheme.utf8Start[$1]

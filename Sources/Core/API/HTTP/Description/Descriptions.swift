@@ -8,6 +8,9 @@ package struct Descriptions: Sendable {
     var texts: [String: String] = [:]
 
     package init(parsing file: [UInt8]) {
+        // `[Hold Order] text` begins one or more sections, and `status: text` begins a member of
+        // them. An indented line continues the current text, and an empty line starts a new
+        // paragraph.
         var sections: [Substring] = []
         var keys: [String] = []
         var separator = ""

@@ -42,6 +42,8 @@ extension Route {
         case .operator: "operators"
         case .monitoring, .sellerOrOperator: "monitoring"
         case .open:
+            // Among routes without a key, only providers' webhooks are signed, and only buyers'
+            // calls have a rate limit.
             if case .signed = body { "payments" } else { limit == nil ? "monitoring" : "buyers" }
         }
     }
@@ -56,6 +58,7 @@ extension Route {
         let key: JSONValue = .members([("key", .array([]))])
         if configuration.needsKey(for: self) { return [key] }
         // If buyers need no key, it is optional, because a seller's key still allows more.
+        // In OpenAPI, an empty object is the alternative of sending no key.
         return access == .buyer || endpoint == .listProblems ? [.object([]), key] : []
     }
 
@@ -151,9 +154,11 @@ extension Route {
             codes += [.noLeader, .notReady, .overloaded, .storageFull, .outcomeUnknown]
         }
         if isRead && traits.contains(.largeResponse) || method != .get { codes.append(.memoryFull) }
+        // A slow request waits for its turn on a thread, and is rejected if too many wait.
         if isScheduled, !isRead { codes.append(.overloaded) }
         codes += refusals.filter { !codes.contains($0) }
         var problems = codes.map { (status: $0.status, code: $0) }
+        // A JSON body may have a value that is out of range, which gets 422 instead of 400.
         if request != nil { problems.append((.unprocessableContent, .invalidField)) }
         return problems
     }

@@ -49,6 +49,7 @@ package struct CallBuckets: Sendable {
         let next = max(fullAt, now.nanoseconds) + limit.callNanoseconds * UInt64(count)
         guard next <= now.nanoseconds + window else {
             let wait = next - now.nanoseconds - window
+            // Round up to whole milliseconds.
             return Milliseconds(Int64((wait + 999_999) / 1_000_000))
         }
         buckets[index] = Bucket(caller: quotaID, fullAt: next)
@@ -71,6 +72,7 @@ package struct CallBuckets: Sendable {
 
     /// Returns the slot of this quota, or else the slot to replace: the one that is full soonest.
     private func index(of quotaID: UInt64) -> Int {
+        // The hash picks a slot, which is rounded down to the first of its set.
         let first = Int(truncatingIfNeeded: quotaID) & (buckets.count - 1) & ~(Self.slotsPerSet - 1)
         var soonest = first
         for index in first..<first + Self.slotsPerSet {

@@ -69,15 +69,19 @@ extension CallQuotas {
         if case .write(.hold(let new)) = operation {
             hold = HoldID(beside: new.event, bits: new.holdBits)
             count = new.options?.pick.map { Int($0.quantity) } ?? new.seats.count
-            let request = buckets.quotaID(of: "\(new.user)\n\(new.key)".utf8, count)
-            let name = HoldID(beside: new.event, bits: new.event.bits ^ UInt128(request))
-            if let time = holdFacts?[name, .creation],
+            // A retry gets a new random hold id, so recognize it by a hash of its user, idempotency
+            // key and seat count. `holdFacts` is keyed by hold ids, so the hash is wrapped in one.
+            let requestHash = buckets.quotaID(of: "\(new.user)\n\(new.key)".utf8, count)
+            let requestKey = HoldID(beside: new.event, bits: new.event.bits ^ UInt128(requestHash))
+            if let time = holdFacts?[requestKey, .creation],
                 now.nanoseconds < time + Self.freeRetryNanoseconds
             {
                 return nil
             }
-            retryPass = (name, .creation, now.nanoseconds)
-            // Record the user again, because a request that has waited for a leader gets a new id.
+            retryPass = (requestKey, .creation, now.nanoseconds)
+            // Remember whose hold this is, so that `charges` below finds the user's quota. The
+            // check of the call's own limit did that too, but a request that has since waited for a
+            // leader has a new hold id.
             recordUser(new.user, of: hold, incoming)
         } else if case .write(.amendHold(let change)) = operation {
             (hold, count) = (change.hold, change.addSeats.count)
@@ -85,6 +89,8 @@ extension CallQuotas {
             retryPass = (
                 hold, .change, buckets.quotaID(of: seats.joined(separator: "\n").utf8, count)
             )
+            // A change is free if it names no seats, or has the same hash as the hold's last
+            // change, which makes it a retry.
             if seats.isEmpty || holdFacts?[hold, .change] == retryPass.value { return nil }
         } else if case .write(.feature(.wishes(.make(let wish)))) = operation {
             let (hold, count) = (
@@ -92,6 +98,8 @@ extension CallQuotas {
             )
             recordUser(wish.user, of: hold, incoming)
             let charges = charges(.unpaidSeats, for: hold, of: incoming, from: peer)
+            // A wish beyond the quota isn't rejected here, because it may still join the waiting
+            // list.
             let refusal = take(charges, count: Int(count), at: now)
             return SeatCharge(
                 refusal == nil ? charges : [], count: Int(count), retryPass: nil, refusal: refusal)
@@ -116,6 +124,7 @@ extension CallQuotas {
         } else {
             return giveBack(charge.charges, count: charge.count)
         }
+        // Remember how many seats came from which quotas, so that paying can give them back.
         let count = (holdFacts?[hold, .seats] ?? 0) + UInt64(charge.count)
         holdFacts?[hold, .seats] = count
         if let retryPass = charge.retryPass {

@@ -43,13 +43,16 @@ package struct CallQuotas: Sendable {
         }
         // A buyer who lists their own orders with a token counts as a reader, not as back office.
         if incoming.buyer != nil, calls == .backOffice { calls = .reads }
-        // A buyer repeats a commit to learn what their bank has decided, so that counts as a read.
+        // If the hold's last commit got 202 (`.waiting`), the buyer repeats it only to learn what
+        // their bank has decided, so it counts as a read.
         if calls == .payments, isLimited(.commits), let hold = HoldID(incoming.parameter),
             holdFacts?[hold, .waiting] != nil
         {
             calls = .reads
         }
-        let hasOwnLimits = calls == .door || calls == .orders && isLimited(.orders)
+        // Most calls count in their broad class here, such as `queue` for `joins`. The door's calls
+        // never do, and `orders` does only if it has no limit of its own.
+        let hasOwnLimits = calls == .door || (calls == .orders && isLimited(.orders))
         return take(charges(hasOwnLimits ? calls : calls.broad, of: incoming, from: peer), at: now)
     }
 
@@ -87,12 +90,15 @@ package struct CallQuotas: Sendable {
         if case .purchase(let payment) = write, case .token = payment.form, holdFacts != nil {
             return take(payment, of: incoming, from: peer, at: now)
         }
+        // The remaining calls with a user are joins, wishes and resends.
         guard case .feature(let command) = write, let name = command.traits.user else { return nil }
         let user = incoming.name(ofUser: name)
         let own = charges(calls, by: .user, user) + charges(calls, of: incoming, from: peer)
         return take(own + charges(calls.broad, by: .user, user), at: now)
     }
 
+    /// Remembers a hash of the hold's user, because later calls, such as a commit, name only the
+    /// hold.
     mutating func recordUser(_ user: String, of hold: HoldID, _ incoming: Incoming) {
         let code = buckets.quotaID(of: incoming.name(ofUser: user), 0)
         holdFacts?[hold, .user] = code
@@ -102,6 +108,8 @@ package struct CallQuotas: Sendable {
     /// limit is only there to stop people from testing cards.
     package mutating func record(_ status: HTTPStatus, ofCommit incoming: Incoming) {
         guard let hold = HoldID(incoming.parameter) else { return }
+        // 202 means that the payment is still open. Only the fact's presence matters, not its
+        // value.
         if status == .accepted { holdFacts?[hold, .waiting] = 1 }
         if status == .paymentRequired || status == .gone { holdFacts?[hold, .waiting] = nil }
         if status == .ok { giveBack(.payments, count: 1, of: hold) }
@@ -181,6 +189,7 @@ package struct CallQuotas: Sendable {
     ) -> [Charge] {
         let own = sender(of: incoming, at: peer).map { charges(calls, by: $0, $1) } ?? []
         guard let buyer = incoming.buyer, buyer.isSigned else { return own }
+        // No key's name begins with a zero byte, so a user can't share a real key's quota.
         return own + charges(calls, by: .key, [0] + incoming.name(ofUser: buyer.user))
     }
 
@@ -205,8 +214,9 @@ extension Answer {
     package var isForReportWithoutEffect: Bool {
         switch self {
         case .outcome(.refused), .outcome(.paidOut(_, .replayed)): true
-        // A late payment for an exchange into another event is booked in steps that run before the
-        // report's own command. So it looks like a replay, although it had an effect.
+        // A replay has no effect, unless the order is an exchange from another event (`move`). A
+        // late payment for such an order is booked by steps that run before the report's own
+        // command, so even its first report looks like a replay.
         case .outcome(.order(let order, .replayed)): order.terms?.move == nil
         default: false
         }

@@ -43,8 +43,10 @@ struct HoldFacts: Sendable {
         set {
             let (slots, hash) = locate(hold, subject)
             if let index = slots.first(where: { facts[$0].hash == hash }) {
+                // `(0, 0)` is an empty slot.
                 facts[index] = newValue.map { (hash, $0) } ?? (0, 0)
             } else if let newValue {
+                // The oldest fact is in the first slot. Shift it out, and put the new fact last.
                 for index in slots.dropLast() { facts[index] = facts[index + 1] }
                 facts[slots.upperBound - 1] = (hash, newValue)
             }
@@ -68,6 +70,7 @@ struct HoldFacts: Sendable {
         hash.update(UInt64(truncatingIfNeeded: hold.bits))
         hash.update(number)
         let code = Array(text.utf8).withUnsafeBytes { hash.finish($0) }
+        // The hash's high half picks the set of slots, and its low half identifies the fact.
         let first = Int(truncatingIfNeeded: code >> 64) & (facts.count - Self.slotsPerSet)
         return (first..<first + Self.slotsPerSet, UInt64(truncatingIfNeeded: code))
     }

@@ -17,6 +17,7 @@ extension Incoming {
             case .hold: self.problem(.optionRefused(.orderNotExchangeable))
             default: Problem(.holdReleased, "The order has no tickets.")
             }
+        // Anyone who knows an order's id can read its tickets, so only sellers learn the new id.
         guard isBySeller else { return problem }
         problem.detail += " The seats were reissued or exchanged. Use order \(successor.text)."
         problem.members = [JSONValue.Member("moved_to", .string(successor.text))]
@@ -107,6 +108,7 @@ extension Incoming {
         invariantFailure("\(endpoint) was refused for a reason that has no message")
     }
 
+    /// The problem for seat ids that the event, or the hold or order, doesn't have.
     /// - Parameter positions: where the request's list names unknown seats. Empty if not known.
     func unknownSeats(_ positions: [Int], _ list: SeatList = .main) -> Problem {
         if case .path = list {

@@ -84,6 +84,7 @@ extension Problem {
         switch unavailability {
         case .noLeader:
             self.init(.noLeader, "This node can't reach a leader. Nothing was done.")
+        // Nil means that this node has never known its data to be current.
         case .stale(nil, max: _):
             self.init(
                 .noLeader,

@@ -106,6 +106,7 @@ struct Rendering {
     /// 307 to the leader, with the same path and query. 503 if that can't help.
     private func redirect(_ hint: LeaderHint) -> HTTPResponse {
         let target = String(decoding: incoming.head.pathAndQuery, as: UTF8.self)
+        // Payment providers don't follow redirects, and a redirect to this node would loop.
         guard incoming.endpoint != .webhook, hint.leader != configuration.node,
             let leader = configuration.member(hint.leader),
             let location = HTTPHeaderValue(leader.httpURL + target),

@@ -39,9 +39,13 @@ package struct ResponseRenderer: Sendable {
         to incoming: Incoming, at now: MonotonicTime
     ) -> HTTPResponse? {
         guard incoming.endpoint == .readSeatMap, incoming.consistency == .local,
-            let event = incoming.event, incoming.issued?.event ?? event == event,
+            let event = incoming.event,
+            // A key or token that is limited to one event may read only that event's map.
+            incoming.issued?.event ?? event == event,
             let index = seatMaps.fresh(event, at: now),
+            // The response must not need a large layout that has yet to be written.
             largeDocument(of: seatMaps.entries[index].bodies.view, incoming) == nil,
+            // An organization's key may read only that organization's events.
             Owner.isVisible(
                 seatMaps.entries[index].bodies.view.event.content.event.owner,
                 to: incoming.organization)

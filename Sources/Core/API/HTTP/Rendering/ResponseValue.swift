@@ -117,6 +117,7 @@ extension [UInt8] {
     @inline(__always) fileprivate mutating func appendField(
         _ name: StaticString, countMax: Int, _ putValue: (inout TextCursor) -> Void
     ) {
+        // The four extra bytes are the comma, two quotes and the colon.
         let count = name.utf8CodeUnitCount
         appendText(countMax: count &+ countMax &+ 4) { text in
             let head = text.next(count &+ 4)

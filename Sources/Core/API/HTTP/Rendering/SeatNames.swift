@@ -58,6 +58,7 @@ struct SeatLabels: EncodedValue {
     func appendJSON(to bytes: inout [UInt8]) {
         bytes.append(UInt8(ascii: "["))
         switch row.seats {
+        // Marks say which seats are accessible or follow an aisle.
         case _ where !row.marks.isEmpty: appendMarked(to: &bytes)
         case .range(let first, let last): bytes.appendQuoted(first...last)
         case .labels(let labels):
@@ -113,11 +114,13 @@ extension [UInt8] {
                 append(UInt8(ascii: ","))
             }
         }
+        // Remove the comma after the last label.
         removeLast()
     }
 
     /// Appends `"7","8","9"` in one step, because a large map has a million of them.
     fileprivate mutating func appendQuoted(_ numbers: ClosedRange<UInt32>) {
+        // Each number also takes two quotes and a comma.
         let lengthMax = String(numbers.upperBound).utf8.count + 3
         append(addingCapacity: numbers.count * lengthMax) { span in
             span.withUnsafeMutableBufferPointer { buffer, written in
@@ -138,6 +141,7 @@ extension [UInt8] {
                     buffer[written + digitCount + 2] = UInt8(ascii: ",")
                     written += digitCount + 3
                 }
+                // Remove the comma after the last number.
                 written -= 1
             }
         }

@@ -24,6 +24,8 @@ extension Request {
     }
 
     private func isKnown(parameter name: ArraySlice<UInt8>) -> Bool {
+        // Every route accepts `group`, which picks a cluster. `GET /changes` may have used `cursor`
+        // instead of `after`.
         incoming.route.queryNames.contains { $0.withUTF8Buffer { name.elementsEqual($0) } }
             || name.elementsEqual("group".utf8)
             || hasFeedCursor && name.elementsEqual("cursor".utf8)

@@ -94,6 +94,8 @@ extension APIConfiguration {
         if let origin, isConfigured || isMember(origin), let value = HTTPHeaderValue(origin) {
             return .allowed(value)
         }
+        // `.refused` adds `Vary: Origin`, which caches need if a configured origin would be
+        // allowed.
         return isForBuyers && !corsOrigins.isEmpty ? .refused : nil
     }
 
@@ -141,6 +143,8 @@ extension RequestHead {
         guard let origin = fields.text("origin") else { return false }
         // An opaque origin is `null`.
         guard let page = HTTPURL(origin) else { return true }
+        // Without `Sec-Fetch-Site`, compare the page's origin with the host that the request was
+        // sent to, and with the cluster's nodes.
         let hosts = (fields.values("host") + fields.values("x-forwarded-host")).flatMap { value in
             String(decoding: value, as: UTF8.self).split(separator: ",").compactMap { host in
                 HTTPURL("\(page.scheme)://\(host.drop { $0 == " " })")

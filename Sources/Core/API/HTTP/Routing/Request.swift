@@ -102,6 +102,8 @@ extension RequestDecoder {
     package func decode(
         _ incoming: inout Incoming, body: [UInt8], at now: WallTime, random: () -> UInt128
     ) -> Decision {
+        // The request's API key may be too new for this node. Submit a read that only waits until
+        // the node has caught up with the leader. The request is then admitted again.
         if incoming.hasUnconfirmedKey {
             return .submit(.read(.feature(.keys(.catchUp)), .linearizable))
         }
@@ -113,7 +115,8 @@ extension RequestDecoder {
             incoming = request.incoming
             return decision
         } catch let error where error.code == .malformedRequest && route.request != nil {
-            // The body may only have a byte-order mark, another encoding or unusual spaces.
+            // The route expects JSON and couldn't parse it. If the body has a byte-order mark,
+            // another encoding or unusual spaces, repair that and decode it again.
             if let normalized = normalizedJSON(body) {
                 return decode(&incoming, body: normalized, at: now, random: random)
             }

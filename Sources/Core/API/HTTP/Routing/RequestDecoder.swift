@@ -37,6 +37,7 @@ package final class RequestDecoder: Sendable {
         let requestID = tag ?? RequestTag(of: head, random: random)
         do {
             let incoming = try incoming(for: head, requestID, isUnderRepair: isUnderRepair, keys)
+            // A key that this node doesn't know yet never gets a route's higher limit.
             let limit =
                 incoming.hasUnconfirmedKey
                 ? configuration.bodyBytesMax : bodyBytesMax(of: incoming.endpoint)
@@ -117,14 +118,15 @@ package final class RequestDecoder: Sendable {
         let removesThisNode =
             incoming.endpoint == .removeMember
             && incoming.parameter == configuration.node.description
-        guard incoming.endpoint != .webhook, !removesThisNode,
-            let leader = configuration.member(hint.leader),
+        if incoming.endpoint == .webhook || removesThisNode { return true }
+        guard let leader = configuration.member(hint.leader),
             hint.httpURL == nil || hint.httpURL == leader.httpURL
         else { return true }
         return switch configuration.leaderRouting {
         case .redirect: false
         case .forward: true
         case .forwardKeyed:
+            // Clients drop their key or token at a redirect, and a page's script can't follow one.
             (incoming.caller != .anonymous || incoming.buyer != nil || incoming.head.isByPage)
                 && bodyBytes <= configuration.forwardedBytesMax
         }
@@ -133,6 +135,7 @@ package final class RequestDecoder: Sendable {
     private func bodyBytesMax(of endpoint: Endpoint) -> Int {
         switch endpoint {
         case .createVenue, .setDrawing, .readSeatingPlan: configuration.venueBodyBytesMax
+        // Allow 512 bytes for each scan of a batch.
         case .admitGuests: max(configuration.bodyBytesMax, AdmitGuests.scansMax * 512)
         default: configuration.bodyBytesMax
         }
@@ -152,6 +155,7 @@ package final class RequestDecoder: Sendable {
             }
             var credential = try credential(of: head, for: route, keys)
             if isUnderRepair { try route.checkDuringRepair(credential) }
+            // The key that repairs a restored cluster may act in a seller's name.
             if credential.isRepair { try credential.actForSeller(namedIn: head) }
             if route.takesBody, !credential.isUnconfirmed { try checkCoding(of: head) }
             if route.isJSON, !credential.isUnconfirmed { try checkContentType(of: head) }
@@ -173,7 +177,7 @@ package final class RequestDecoder: Sendable {
         of head: RequestHead, for route: Route, _ keys: () -> KnownKeys?
     ) throws(Problem) -> Credential {
         let needsKey = configuration.needsKey(for: route)
-        let isPublic = route.access == .open || route.access == .monitoring && !needsKey
+        let isPublic = route.access == .open || (route.access == .monitoring && !needsKey)
         guard let authorization = head.fields.first("authorization") else {
             guard needsKey else { return Credential() }
             throw Problem(.unauthenticated, "This call requires a key: Authorization: Bearer KEY.")

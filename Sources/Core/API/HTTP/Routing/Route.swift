@@ -108,7 +108,8 @@ extension Route {
 
     /// Whether the response is a list that is built anew for each request, not a cached document.
     var isList: Bool {
-        access != .buyer && access != .open || query.contains { "\($0.name)" == "limit" }
+        // Routes for buyers and the public serve cached documents, unless they have pages.
+        (access != .buyer && access != .open) || query.contains { "\($0.name)" == "limit" }
     }
 
     /// Whether a node that isn't the leader may redirect the client.

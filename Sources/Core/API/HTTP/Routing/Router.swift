@@ -60,6 +60,7 @@ struct Router: Sendable {
             guard let next else { return .noSuchPath }
             if next == nodes[node].variable {
                 let segment = decoded ?? whole[whole.startIndex + start..<whole.startIndex + end]
+                // A second variable is appended to the first, after a slash.
                 parameter = parameter.isEmpty ? segment : parameter + "/".utf8 + segment
             }
             node = next

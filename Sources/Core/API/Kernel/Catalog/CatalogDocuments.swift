@@ -16,6 +16,7 @@ extension NamedSchema {
     }
 
     static let section = ResponseBody<LayoutSection>("Section") { section, fields in
+        // A standing section is stored as one row with a seat for each place.
         let standing = section?.rows.first.flatMap { $0.isStanding ? $0.seats.count : nil }
         fields.always("id", section?.id)
         fields.always("name", section?.name.visible)
@@ -55,6 +56,7 @@ extension NamedSchema {
         fields.always("revision", view?.revision.rawValue)
         fields.always("waiting_room", view?.needsTicket)
         fields.nullable("ends_at", content?.event.endsAt)
+        // Pair each ticket type with whether only sellers may sell it.
         let types = content?.ticketTypes.map { ($0, content?.event.sellersTypes?.contains($0.id)) }
         fields.list("ticket_types", types, .shownType)
         fields.nullable("cancel_at", content?.cancelAt)

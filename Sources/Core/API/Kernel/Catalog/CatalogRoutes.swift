@@ -61,12 +61,14 @@ extension RouteGroup {
                 request.incoming.isSearch = !events.words.isEmpty
                 // Earlier versions ignored `listed`, so any value but `any` is still ignored.
                 events.hasUnlisted = (try? query.text("listed")) == "any"
-                guard events.hasUnlisted else { return try request.read(.events(events), query) }
+                if !events.hasUnlisted { return try request.read(.events(events), query) }
+                // `listed=any` also shows unlisted events, which only staff may see.
                 guard request.incoming.role?.permits(.door) == true else {
                     throw Problem(
                         .forbidden, field: "listed",
                         "requires a key with role organizer, door or admin")
                 }
+                // A key that is limited to one event gets only that event.
                 events.only = request.incoming.issued?.event
                 // Unlisted events must not reach a cache, and no cache keeps a linearizable read.
                 request.incoming.consistency = .linearizable

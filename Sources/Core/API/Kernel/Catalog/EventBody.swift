@@ -52,6 +52,7 @@ struct EventBody: RequestBody {
     }
 
     func check() throws(Problem) {
+        // Reject an ignored field such as `"draft": true`, unless the proper field is there too.
         if isPaused == nil, let field = draft.pausing { throw field.refusal(use: "status") }
         if isListed == nil, let field = draft.hiding { throw field.refusal(use: "listed") }
     }
@@ -65,8 +66,8 @@ struct EventBody: RequestBody {
     }
 
     /// A hash that tells a retry from another request with the same idempotency key. It is the same
-    /// for two requests with the same values, in whatever order. It leaves out `terms`: see
-    /// `storedHash`.
+    /// for two requests with the same values, in whatever order. It leaves out `terms`, which the
+    /// core adds in `storedHash`.
     private func hash(at venue: VenueID) -> UInt128 {
         var writer = ByteWriter(capacity: 256)
         writer.string(name)
@@ -74,6 +75,7 @@ struct EventBody: RequestBody {
         writer.u8(venue.shard.rawValue)
         writer.u128(venue.bits)
         writer.i64(startsAt.rawValue)
+        // Here and below, -1 stands for an omitted field.
         writer.i64(onSaleAt?.rawValue ?? -1)
         writer.string(currency)
         writer.varint(UInt64(prices.count))

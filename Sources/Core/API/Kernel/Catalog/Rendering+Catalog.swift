@@ -11,7 +11,7 @@ extension Rendering {
     func writtenVenue(
         _ venue: VenueView, _ replay: Replay, _ document: () -> [UInt8]
     ) -> HTTPResponse {
-        guard incoming.endpoint == .amendVenue else {
+        if incoming.endpoint != .amendVenue {
             return created("/venues/" + venue.content.venue.text, replay, document())
         }
         return incoming.response(.ok, document()) { headers in
@@ -22,6 +22,8 @@ extension Rendering {
 
     /// - Parameter document: called only if the client doesn't have the current bytes.
     func venue(_ venue: VenueView, _ document: () -> [UInt8]) -> HTTPResponse {
+        // The tag covers the venue as it was created, its changeable details such as the name, and
+        // the response's schema.
         let tag = EntityTag(
             "\(Layout.text(ofHash: venue.content.bodyHash ^ UInt128(venue.detailsDigest)))-"
                 + SchemaFingerprint.text)

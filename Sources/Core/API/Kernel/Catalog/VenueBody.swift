@@ -244,6 +244,7 @@ extension LayoutRow {
             var labels: [String] = []
             var marks: [SeatMarks] = []
             labels.reserveCapacity(elements.count)
+            // A `null` in the list is an aisle, which is stored as a mark on the next seat.
             var mark: SeatMarks = []
             for (index, element) in elements.enumerated() {
                 guard element != .null else {

@@ -36,6 +36,7 @@ extension RouteGroup {
                 "Transfer leadership to another node", body: .json(.transfer),
                 answers: [.json(.accepted, .progress)], refusals: [.idempotencyInProgress]
             ) { request, _ throws(Problem) in
+                // Without a body, the leader chooses its successor.
                 let anySuccessor = TransferBody()
                 let wanted = request.bytes.isEmpty ? anySuccessor : try request.body(anySuccessor)
                 return .submit(.administer(.transferLeadership(to: wanted.successor)))

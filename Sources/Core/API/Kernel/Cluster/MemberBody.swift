@@ -33,6 +33,8 @@ struct MemberBody: RequestBody {
     }
 
     var member: Member {
+        // A new node joins as a learner. Once it has caught up, it becomes a voter, either in
+        // addition to the others or in place of the node that `replaces` names.
         Member(
             id: id, incarnation: incarnation,
             contact: Contact(raftAddress: raftAddress, httpURL: httpURL),

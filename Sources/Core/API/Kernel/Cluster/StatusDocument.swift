@@ -11,6 +11,8 @@ extension NamedSchema {
         let (status, configuration) = (subject?.0, subject?.1)
         let contact = { (id: NodeID) in subject.flatMap { $0.contact(of: id, $1) } }
         let own = subject.flatMap { $1.member($0.id) }
+        // The node that founded the cluster. Its incarnation is a random number that tells it from
+        // another node with the same id.
         let founder = status?.bootstrapNode.map {
             "\($0.node)-\(Hex.encode($0.incarnation.rawValue))"
         }

@@ -13,18 +13,21 @@ extension RouteGroup {
                 headers: [.idempotencyKey.required],
                 body: .optionalJSON(.reissue), answers: [.json(.ok, .order)],
                 refusals: [.paymentPending, .holdReleased, .eventArchived, .idempotencyKeyReused]
-            ) { request, draw throws(Problem) in
+            ) { request, random throws(Problem) in
                 let order: OrderID = try request.id(.order)
                 let key = try request.incoming.requiredIdempotencyKey()
                 let body = request.bytes.isEmpty ? ReissueBody() : try request.body(ReissueBody())
+                // A reissue takes the whole order, so a body that names only some seats is
+                // rejected. To check that, the order is read first, and the request is then decoded
+                // again.
                 if let orderRead = try request.checkOrReadOrder(
                     body.seats, of: order, for: body.user)
                 {
                     return orderRead
                 }
                 let reissue = Reissue(
-                    order: OrderID(beside: order, bits: draw()),
-                    hold: HoldID(beside: order, bits: draw()), user: body.user,
+                    order: OrderID(beside: order, bits: random()),
+                    hold: HoldID(beside: order, bits: random()), user: body.user,
                     annotations: body.annotations.change)
                 return .write(
                     .correctOrder(OrderCorrection(order: order, key: key.text, .reissue(reissue))))

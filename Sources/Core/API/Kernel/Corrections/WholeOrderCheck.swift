@@ -15,7 +15,7 @@ struct WholeOrderCheck {
     fileprivate var mentions = SeatMentions()
 
     mutating func inspect(_ field: IgnoredField) throws(JSONError) {
-        guard field.name == "seat_ids" || field.name == "seat_id" else {
+        if field.name != "seat_ids", field.name != "seat_id" {
             return inspect(field.name, (try? field.value()) ?? .null)
         }
         let value = try field.value()
@@ -43,10 +43,12 @@ extension Request {
     ) throws(Problem) -> Decision? {
         var seats = seats
         for field in parameterFields { seats.inspect(field.key, field.value) }
-        guard seats.named != nil || user != nil && !seats.mentions.isEmpty else { return nil }
+        let needsCheck = seats.named != nil || (user != nil && !seats.mentions.isEmpty)
+        guard needsCheck else { return nil }
         guard case .found(.order(let order, _)) = incoming.decoding.lookup else {
             return readThenDecodeAgain(.order(id))
         }
+        // The core gives its own answer for an order that isn't confirmed.
         guard order.status == .confirmed else { return nil }
         if let user, user != order.user {
             try seats.mentions.check(order.seats, of: order.event, order)

@@ -45,17 +45,17 @@ struct EventChangeBody: RequestBody {
         guard name.has(anyOf: ["refund"]), !name.has(anyOf: ["policy", "type", "mode"]),
             let limit = (try? field.value()).flatMap({ RefundLimit(name, $0) })
         else { return }
+        // A number counts as a limit only in a field that is named exactly `refund`.
         if case .amount = limit, field.name != "refund" { return }
-        // A partial refund and an amount of 0 are below even the lowest price.
+        // The orders' prices aren't known here, so compare with the lowest possible price, 1. Only
+        // a partial refund and an amount of 0 are below it.
         if limit.isBelow(1) { fieldThatLimitsRefunds = field.name }
     }
 
     func check() throws(Problem) {
-        guard let fieldThatLimitsRefunds,
-            change.status == .cancelled || change.cancelAt ?? nil != nil
-        else {
-            return
-        }
+        let schedulesCancellation = (change.cancelAt ?? nil) != nil
+        guard let fieldThatLimitsRefunds, change.status == .cancelled || schedulesCancellation
+        else { return }
         throw .invalid(
             fieldThatLimitsRefunds, "is unknown; cancelling an event refunds all orders in full")
     }
@@ -111,6 +111,8 @@ extension Request {
         let refusal = incoming.decoding.ignored.invalidValueProblem("cancel_at")
         let change = try body(EventChangeBody(of: event, bounds: configuration.holdTTL))
         if let refusal, change.command(seen: nil) == AmendEvent(event: event) { throw refusal }
+        // `"status": "cancelled"` cancels at once, so a time in `cancel_at` is ignored with a
+        // warning.
         if change.change.status == .cancelled, case .some(.some) = change.change.cancelAt {
             let problem = Problem.unprocessable("cancel_at", "can't delay the status cancelled")
             guard incoming.ignore("cancel_at", for: problem) else { throw problem }

@@ -24,6 +24,7 @@ private struct TicketTypeBody: RequestBody {
     }
 
     mutating func inspectIgnored(_ field: IgnoredField) throws(JSONError) {
+        // The values with which a field of this name would mean "only for sellers".
         let meant: [JSONValue] =
             switch field.name {
             case "sellers_only": [.string("true"), .string("yes"), .integer(1)]

@@ -48,15 +48,16 @@ package struct HealthBoard: Sendable {
     /// Keeps the report, unless its source has made a newer one.
     package mutating func post(_ report: HealthReport, isFirstHand: Bool, at now: Instant) {
         var report = report
+        // A standby webhook sender puts its state into its source's name, so compare sources
+        // without that part.
         let identity = StandbyReport.identity(of: report.source)
         if let slot = entries.firstIndex(where: { $0.identity == identity }) {
             guard report.age <= entries[slot].age(at: now.monotonic) else { return }
             let former = entries.remove(at: slot)
             // A daemon doesn't say when its incidents began, so keep the time of their first
             // report.
-            if WatchedProgram(rawValue: report.source.program) != nil,
-                former.isCurrent(at: now.monotonic)
-            {
+            let isFromDaemon = WatchedProgram(rawValue: report.source.program) != nil
+            if isFromDaemon, former.isCurrent(at: now.monotonic) {
                 for (index, incident) in report.incidents.enumerated() {
                     let known = former.report.incidents.first { $0.code == incident.code }
                     report.incidents[index].since = min(incident.since, (known ?? incident).since)
@@ -68,6 +69,7 @@ package struct HealthBoard: Sendable {
             return other.program == report.source.program
                 && other.organization == report.source.organization
         }
+        // Make room by dropping this program's oldest report.
         if copies.count >= Self.copiesMax { entries.remove(at: copies[0]) }
         entries.append(
             Entry(
@@ -102,12 +104,15 @@ package struct HealthBoard: Sendable {
 
     /// An incident for each organization for which this daemon hasn't reported recently.
     private func silences(of program: WatchedProgram, at now: MonotonicTime) -> [Incident] {
+        // The nodes notice a silent payment program by calling it. The other daemons get
+        // `silenceMax` after this node's start to send their first report.
         guard program != .payments, now > start.monotonic + Self.silenceMax else { return [] }
         let sourceName = program == .backup ? Self.matchedBackup.program : program.rawValue
         let byOrganization = Dictionary(
             grouping: entries.filter { $0.report.source.program == sourceName },
             by: \.report.source.organization)
         return (organizations.isEmpty ? [nil] : organizations).compactMap { organization in
+            // A daemon whose key has no organization (nil) serves all organizations.
             let serving =
                 byOrganization[nil, default: []] + byOrganization[organization, default: []]
             guard !serving.contains(where: { $0.isCurrent(at: now) }) else { return nil }

@@ -48,7 +48,8 @@ private struct ReportBody: RequestBody {
     func report(by incoming: Incoming, at now: WallTime) throws(Problem) -> HealthReport {
         let organization = incoming.organization
         let isOperator = incoming.role?.permits(.operator) == true && organization == nil
-        guard program == .backup || program == .offsite ? isOperator : incoming.isBySeller else {
+        let needsOperator = program == .backup || program == .offsite
+        guard needsOperator ? isOperator : incoming.isBySeller else {
             throw Problem(.forbidden, "The API key's role doesn't permit this program's report.")
         }
         if program == .webhooks, let standby {
@@ -140,6 +141,8 @@ extension Incoming {
 
     /// The answer to `GET /health`.
     package func health(_ board: HealthBoard, at now: MonotonicTime) -> HTTPResponse {
+        // Everybody gets the status, but only organizers and monitoring get the list. An
+        // organization's key sees only its own incidents.
         let view = HealthView(
             incidents: board.incidents(at: now).filter {
                 organization == nil || $0.organization == organization

@@ -62,6 +62,7 @@ extension Finding {
         let present = members.filter { isHeard($0, within: restartMax) }
         let silent = members.filter { !isHeard($0, within: silenceMin) }
         let isInMinority = 2 * silent.count >= members.count
+        // `dropFirst` skips `clusterSecret`, which is never reported.
         return silent.map {
             silence(of: $0, seenBy: own, isInMinority: isInMinority, leader: leaderStatus)
         }
@@ -84,6 +85,7 @@ extension Finding {
                     + "the cluster lacks\" in the runbook.")
         }
         let detail: String
+        // If another node has heard the member recently, only the link to this node is broken.
         if let silence = member.silenceAtOthers, silence < silenceMin {
             detail =
                 "Node \(own) doesn't hear node \(node), which is running. Check the network "
@@ -115,7 +117,9 @@ extension Finding {
             member.settings.flatMap { $0.digests.count > index ? (member.id, $0.digests) : nil }
         }
         // While the cluster's secret is being changed, equal secrets have different digests.
+        // The first digest in each list is that of the cluster's secret.
         guard !setting.isSecret || Set(known.map { $1[0] }).count == 1 else { return nil }
+        // Group the nodes' ids by their value of the setting.
         let groups = Dictionary(grouping: known) { $1[index] }.values
             .map { $0.map(\.0).sorted() }.sorted { $0[0] < $1[0] }
         guard groups.count > 1 else { return nil }

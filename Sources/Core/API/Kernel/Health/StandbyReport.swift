@@ -51,6 +51,7 @@ extension StandbyReport {
     /// Decodes a report. Nil for other programs' reports, and for those that were made with another
     /// key. That key may see another feed, and must not be able to make a sender skip changes.
     init?(_ source: HealthReport.Source, age: Milliseconds, for caller: Caller) {
+        // The lines are in the order in which `healthReport` writes them.
         guard case let lines = Self.lines(of: source), lines.count >= 6,
             lines[0] == Self.digest(of: caller), let state = State(rawValue: lines[3])
         else { return nil }

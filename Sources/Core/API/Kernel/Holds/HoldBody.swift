@@ -120,6 +120,8 @@ extension Request {
     mutating func newHold(_ random: () -> UInt128) throws(Problem) -> WriteOperation {
         let event: EventID = try id(.event)
         var hold = try body(HoldBody(seatsMax: seatsPerHoldMax))
+        // If `tickets` doesn't fit the seats, drop it with a warning, unless the client has asked
+        // for strict handling.
         if hold.tickets != nil, let problem = hold.ticketsProblem {
             guard incoming.ignore("tickets", for: problem) else { throw problem }
             hold.tickets = nil
@@ -209,6 +211,7 @@ extension QueryParameters {
     func allotment() throws(Problem) -> AllotmentKey? {
         let code = try text("code")
         guard let name = try text("allotment") else {
+            // With an empty name, the core finds the allotment by its code alone.
             return code.map { AllotmentKey(name: "", code: $0) }
         }
         return AllotmentKey(name: name.normalized, code: code)

@@ -12,6 +12,8 @@ extension NamedSchema {
 
     static let exchangedSeats = ResponseBody<(terms: HoldTermsView, Layout)>("ExchangedSeats") {
         subject, fields in
+        // `exchange` is set if the replaced seats are in the same event, and `move` if they are in
+        // another.
         let (exchange, move) = (subject?.terms.exchange, subject?.terms.move)
         let seats = subject.flatMap { terms, layout in terms.exchange?.seats.map(layout.seatName) }
         // Anyone who knows an order's id can read the order, so a buyer sees the id only if the
@@ -57,7 +59,8 @@ extension BodyWriter {
         always("currency", content?.event.currency, as: .currency)
         always("revision", hold?.event.revision.rawValue)
         when(hold?.status == .booked) { $0.optional("order_id", hold?.order) }
-        when(fares != nil) {
+        let hasTerms = fares != nil
+        when(hasTerms) {
             $0.optional("allotment", hold?.terms?.allotment)
             $0.terms(hold?.terms, content?.layout)
         }

@@ -122,6 +122,7 @@ extension Request {
             let user = try incoming.user(named: userID)
             return try read(.userHolds(user: user, of: event), query, byDefault: .linearizable)
         }
+        // Without a user, this lists everybody's holds, which only organizers may see.
         guard incoming.isByOrganizer else { throw .invalid("user_id", "is missing") }
         let counts = QueryParameters.orderCounts
         let page = ReadOperation.liveHolds(
@@ -142,6 +143,8 @@ extension Request {
         for field in fields {
             mentions.inspect(field.key, field.value, refusal: .invalid(field.key, rule))
         }
+        // Comparing needs the hold's seats, so read the hold first, and then decode this request
+        // again.
         if !mentions.isEmpty {
             guard case .found(.hold(let hold, _)) = incoming.decoding.lookup else {
                 return readThenDecodeAgain(.hold(id))
@@ -157,6 +160,8 @@ extension Request {
         let seatsMax = seatsPerHoldMax
         let change = try body(HoldChangeBody(seatsMax: seatsMax))
         if change.amounts != nil { try incoming.requireSeller("amounts") }
+        // A price such as `"500"` may be ignored only if the seat already has it. To compare the
+        // two, read the hold first, and then decode this request again.
         if !change.looseAmounts.isEmpty, incoming.isBySeller {
             guard case .found(.hold(let found, _)) = incoming.decoding.lookup else {
                 return readThenDecodeAgain(.hold(hold))

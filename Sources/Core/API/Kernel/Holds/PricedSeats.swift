@@ -85,6 +85,7 @@ struct PricedSeats {
         bytes.withUnsafeMutableBufferPointer { all in
             all.put(UnsafeBufferPointer(rebasing: all[name]), at: gap)
         }
+        // The seat's price is no longer known.
         guard let fare else { return bytes.appendLiteral(#"null,"ticket_type":null}"#) }
         if let rebate = rebates.first(where: { $0.seat == seat }) {
             bytes.appendLiteral(#","refunded":"#)

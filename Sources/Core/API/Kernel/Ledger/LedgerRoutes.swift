@@ -37,6 +37,7 @@ extension RouteGroup {
                     }
                 }
                 let limit = try query.limit(QueryParameters.orderCounts) ?? .max
+                // Organizers see all open refunds, and a seller only those of their own sales.
                 let page = OpenRefundQuery(
                     after: last, limit: min(limit, OpenRefundPage.countMax),
                     seller: request.incoming.isByOrganizer ? nil : request.incoming.owner)

@@ -60,6 +60,8 @@ extension Request {
         // If the request has the proper field, guesses from unknown fields don't matter.
         if wanted.seats != nil { wanted.limits.seatCounts = [] }
         if wanted.refund != nil { wanted.limits.refundLimits = [] }
+        // An unknown field, such as `amount`, may ask for less than this cancellation would do.
+        // Only the order can tell, so read it first, and then decode this request again.
         if !wanted.limits.isEmpty {
             guard case .found(.order(let order, _)) = incoming.decoding.lookup else {
                 return readThenDecodeAgain(.order(id))

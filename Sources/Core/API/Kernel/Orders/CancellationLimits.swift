@@ -40,9 +40,11 @@ struct CancellationLimits {
         }
         if let number = value.text.flatMap({ Int64($0) }) {
             inspectSeats(key, .integer(number), parameter: value.text, refusal)
-            inspectRefund(
-                key, value.asFlag.map { $0 ? .boolean(true) : value } ?? .number("\(number).0"),
-                refusal)
+            // `1` counts as true, and `0` stays as it is. Other numbers get a point, so that they
+            // may be in the major unit.
+            let refund: JSONValue =
+                value.asFlag.map { $0 ? .boolean(true) : value } ?? .number("\(number).0")
+            inspectRefund(key, refund, refusal)
         } else if value.text == nil {
             // One element of a list, such as `seat_ids[0]`, says nothing about the list's length.
             mentions.inspect(key, value, refusal: refusal("seat_ids"))
@@ -66,6 +68,8 @@ struct CancellationLimits {
         // Only `seat` and `only` are certainly about seats, because a `ticket_id` may be a help
         // desk's.
         let isCertain = isAboutSeats && name.has(anyOf: ["seat", "only"])
+        // How many seats the field asks for: 2 for `"quantity": "2"` or `"tickets": 2`, and 1 for a
+        // single seat, such as `"seat": 17` or `"seat": {…}`.
         let count: Int64? =
             switch value {
             case .string(let text) where isCount: Int64(text)
@@ -74,6 +78,7 @@ struct CancellationLimits {
             default: nil
             }
         if let count { seatCounts.append((refusal("seat_ids"), count)) }
+        // Whether the value names seats instead of counting them, as `"seat": "A1"` does.
         let isSeatText = isCertain && !isCount && count == nil
         if let parameter {
             // A query may have `null` or `[]` for an empty list, so only parts with a digit count
@@ -112,6 +117,7 @@ struct CancellationLimits {
         let layout = order.event.content.layout
         let named = names?.compactMap { layout.index(ofSeat: $0) ?? layout.seat(lookingLike: $0) }
         let seats = order.seats.filter { named?.contains($0) ?? true }
+        // A count below 1 counts as 1, so it never stops the cancellation of a single seat.
         for (refusal, count) in seatCounts where seats.count > max(1, count) { throw refusal }
         try mentions.check(seats, of: order.event, order, areChosen: names != nil)
         let price = names == nil ? order.amount : order.price(of: seats)
@@ -158,6 +164,7 @@ enum RefundLimit {
         }
         let isPart =
             if name.has(anyOf: ["fee", "penalty", "deduction"]) {
+                // A fee that isn't zero keeps money back, but `fee_id` and `waive_fee` don't.
                 !name.has(anyOf: [
                     "id", "no", "code", "included", "waive", "waived", "refund", "refunded",
                 ])
@@ -168,8 +175,10 @@ enum RefundLimit {
             } else if isPercent {
                 number?.whole ?? 100 < 100
             } else if let flag = value.asFlag {
+                // Such as `"refund": false` or `"no_refund": true`.
                 name.has(only: Self.flagWords.union(Self.negations)) && flag == isNegated
             } else {
+                // Such as `"refund_type": "voucher"`.
                 name.has(only: ["refund", "type", "mode", "policy", "amount"])
                     && Self.partWords.contains(value.text?.lowercased() ?? "")
             }
@@ -181,9 +190,10 @@ enum RefundLimit {
     /// 9000.
     func isBelow(_ price: Int64) -> Bool {
         switch self {
-        case .part: true
+        case .part: return true
         case .amount(let whole, let fraction):
-            whole < price && fraction.flatMap { Int64("\(whole)\(($0 + "0").prefix(2))") } != price
+            let centsIfMajorUnit = fraction.flatMap { Int64("\(whole)\(($0 + "0").prefix(2))") }
+            return whole < price && centsIfMajorUnit != price
         }
     }
 }

@@ -22,6 +22,7 @@ extension NamedSchema {
 
     static let ledgerRow = ResponseBody<LedgerRow>("LedgerRow") { row, fields in
         let refund = row?.refund
+        // A row is either a refund or a payment, so exactly one of the two is set.
         let payment = refund == nil ? row?.payment : nil
         let type = refund == nil ? "payment" : "refund"
         fields.always("type", type, as: .oneOf(["payment", "refund"]))

@@ -41,6 +41,7 @@ extension NamedSchema {
         fields.ifTrue("disputed", order?.isDisputed)
         fields.ifTrue("dispute_lost", order?.hasLostDispute)
         fields.when(order?.terms != nil) { $0.terms(order?.terms, content?.layout) }
+        // The successor is the order that got these seats in a reissue or an exchange.
         let showsSuccessor = fields.isForSeller || successor?.isShownToBuyer == true
         fields.optional("moved_to", showsSuccessor ? successor?.order : nil)
         fields.when(order?.isReplaced) {
@@ -75,6 +76,7 @@ extension NamedSchema {
 
 extension BodyWriter {
     fileprivate mutating func payment(_ payment: PaymentView, showsAnyReference: Bool) {
+        // If a seller took the money (`external`), buyers see the reference too.
         let showsReference = showsAnyReference || payment.provider == PaymentRow.external
         always("payment_id", payment.id)
         always("provider", payment.provider)
@@ -105,6 +107,7 @@ extension OrderView {
 
     /// The payments that involve money. Usually all do, and then the array isn't copied.
     fileprivate var shownPayments: [PaymentView] {
+        // A reissued order also shows `formerPayments`, those of the order that was paid for.
         let all = formerPayments.isEmpty ? payments : formerPayments + payments
         return all.allSatisfy(\.involvesMoney) ? all : all.filter(\.involvesMoney)
     }
@@ -114,6 +117,8 @@ extension OrderView {
 
     /// The payment that paid for the order, or otherwise the last one.
     fileprivate var decidingPayment: PaymentView? {
+        // A surplus payment succeeded but was refunded, for example as a second payment for the
+        // order.
         let paid = { (payment: PaymentView) in payment.status == .succeeded && !payment.isSurplus }
         return formerPayments.first(where: paid) ?? payments.first(where: paid) ?? payments.last
     }

@@ -29,6 +29,9 @@ extension RouteGroup {
                     throw Problem(
                         .forbidden, field: "user_id", "requires a key with role organizer or admin")
                 }
+                // A handover takes the whole order, so a body that names only some seats is
+                // rejected. To check that, the order is read first, and the request is then decoded
+                // again.
                 if let user = change.user,
                     let orderRead = try request.checkOrReadOrder(change.seats, of: order, for: user)
                 {
@@ -126,6 +129,7 @@ extension Incoming {
             event: try id(.event), skipped: try parameters.cursor(OffsetCursor.skipped) ?? 0,
             status: try parameters.orderStatus(),
             limit: try parameters.limit(QueryParameters.orderCounts) ?? 1_000)
+        // A table is CSV. Only the JSON list of payments shows each one's entries in the ledger.
         query.isTable = wantsTable
         query.hasMovements = endpoint == .listEventPayments && !query.isTable
         let search = try parameters.search()
@@ -178,8 +182,11 @@ extension Rendering {
     }
 
     func orders(_ page: OrderPage) -> HTTPResponse {
-        let only = incoming.issued?.event
-        let orders = page.orders.filter { only == nil || $0.event.content.event.event == only }
+        // A token that is limited to one event sees only that event's orders.
+        let onlyEvent = incoming.issued?.event
+        let orders = page.orders.filter {
+            onlyEvent == nil || $0.event.content.event.event == onlyEvent
+        }
         let next = page.next.map(OrderCursor.text)
         return uncached(.orderPage, (orders, next), isForSeller: incoming.buyer == nil)
     }

@@ -33,7 +33,8 @@ struct SeatMentions {
         guard name != "exchange", name != "admitted_seat_ids" else { return }
         let texts = Self.texts(name, value, isAboutSeats: false)
         guard isCertain || !texts.isEmpty || !labels.isEmpty else { return }
-        // Seats that are keys of the body itself count together.
+        // If the field's name is itself a seat, as in `{"A-1": 1, "A-2": 1}`, it shares the empty
+        // key with all such fields, so that they count as one list.
         let key: String = Self.candidates(in: name).isEmpty ? name.filter { !$0.isNumber } : ""
         var mention = mentions.removeValue(forKey: key) ?? Mention(refusal: refusal())
         mention.isCertain = mention.isCertain || isCertain
@@ -56,9 +57,11 @@ struct SeatMentions {
                 .map { $0.normalized.lowercased() }
         }
         for (_, mention) in mentions.sorted(by: { $0.key < $1.key }) {
-            let named = spellings.count { $0.contains(where: mention.texts.contains) }
-            let isPart = mention.isCertain || (1..<seats.count).contains(mention.labels.count)
-            if named < seats.count, named > 0 || isPart && !areChosen {
+            let namedCount = spellings.count { $0.contains(where: mention.texts.contains) }
+            // A field may mean some of the seats without matching any, as `?seat=A1` does.
+            let suggestsSomeSeats =
+                mention.isCertain || (1..<seats.count).contains(mention.labels.count)
+            if namedCount < seats.count, namedCount > 0 || (suggestsSomeSeats && !areChosen) {
                 throw mention.refusal
             }
         }

@@ -79,7 +79,8 @@ extension OrderMoney {
         let annotations = order.terms?.annotations ?? Annotations()
         let holder = [annotations.holder?.name ?? "", annotations.holder?.email ?? ""]
         let metadata = annotations.metadataText
-        // Payments name their order, so an order keeps a row when its last seat is exchanged.
+        // An order whose seats were all exchanged gets one row without a seat, because the list of
+        // payments still refers to it.
         if seats.isEmpty {
             return [
                 [order.id.text, order.status.apiName, order.user, "", "", "", "", "0"] + [
@@ -160,6 +161,7 @@ extension String {
         for character in unicodeScalars {
             if isStart, "=+-@\t\r＝＋－＠".unicodeScalars.contains(character) { text.append("'") }
             text.append(character)
+            // A cell may begin after a separator. Quotes and spaces keep it at its start.
             isStart = (isStart ? ";|\t\r\n\" " : ";|\t\r\n").unicodeScalars.contains(character)
         }
         return String(text)

@@ -38,10 +38,10 @@ extension RouteGroup {
                 let notice = try request.verifiedWebhook(random)
                 // Several clusters (groups) may share a provider's account, and then each gets the
                 // webhooks of all. Those for another group are acknowledged and dropped.
-                guard request.configuration.isOther(notice.subject.group) else {
-                    return .write(.webhook(notice))
+                if request.configuration.isOther(notice.subject.group) {
+                    return .respond(request.incoming.webhookReceipt)
                 }
-                return .respond(request.incoming.webhookReceipt)
+                return .write(.webhook(notice))
             },
         ],
         documents: [

@@ -139,10 +139,12 @@ extension Request {
                 hold: hold, key: key, form, proof: purchase.proof, paymentBits: paymentBits,
                 orderBits: orderBits)
             payment.annotations = purchase.annotations.additions
+            // If an invalid email address was dropped, the order may keep the hold's address.
             payment.keepsAddress = purchase.annotations.ignoresAddress
             payment.expectedAmount = amount
             return .purchase(payment)
         }
+        // The idempotency key may be in the body or the header. If it is in both, they must agree.
         if let key = purchase.key {
             guard header?.matches(key) != false else {
                 throw .invalid("idempotency_key", "differs from the Idempotency-Key header")
@@ -208,6 +210,7 @@ extension String {
     /// Whether the digits begin with a card number. If there are too many for one, the usual
     /// lengths are tried.
     private static func beginWithCard(_ digits: [Int]) -> Bool {
+        // Card numbers have 13 to 19 digits, and those of the major networks begin with 2 to 6.
         guard digits.count >= 13, 2...6 ~= digits[0] else { return false }
         let lengths = digits.count <= 19 ? [digits.count] : [15, 16]
         return lengths.contains { passesLuhnCheck(digits[..<$0]) }

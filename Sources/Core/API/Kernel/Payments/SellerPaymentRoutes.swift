@@ -39,10 +39,11 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in
                 let refund: RefundID = try request.id(.refund)
                 let body = try request.body(PayoutBody())
+                // During an upgrade, some nodes may not know a field yet. The request is then
+                // decoded again without the field that `newField` names.
                 if body.method != nil { request.incoming.decoding.newField = "method" }
-                // This may replace `method` as the field to drop if some nodes are older.
-                // `expected_amount` is newer, so it must go first: those nodes may still know
-                // `method`.
+                // This call may set `newField` to `expected_amount` instead. That field is newer,
+                // so it is dropped first, because the older nodes may still know `method`.
                 let amount = try request.expectedAmount(body.expectedAmount)
                 return .write(
                     .payOutRefund(
@@ -116,6 +117,7 @@ extension Incoming {
             $0.status == .succeeded && $0.involvesMoney
                 && (endpoint == .purchase || $0.id == PaymentID(parameter))
         }
+        // Name the payment that paid for the order, rather than a surplus one that was refunded.
         guard let recorded = paid.first(where: { !$0.isSurplus }) ?? paid.first,
             !paid.contains(where: { $0.reference == sent })
         else { return nil }

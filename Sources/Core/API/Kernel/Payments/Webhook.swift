@@ -24,6 +24,7 @@ extension Request {
         var notice = ProviderNotice(
             provider: provider, subject: ProviderNotice.Subject(of: bytes), body: bytes,
             refundBits: random())
+        // Record whether a refund has failed because the buyer has disputed the payment.
         if case .refund = notice.subject, case .refund(let refund, _, _)? = PaymentEvent(bytes) {
             notice.isDisputed = refund.isDisputed
         }
@@ -47,6 +48,8 @@ extension ProviderNotice.Subject {
         case .payment(let payment)?:
             self = PaymentID(payment.id).map { .payment($0, payment) } ?? .unmatched
         case .refund(let refund, _, _)?:
+            // Our id of a refund may have `totalMark` and the refunded total appended, so cut that
+            // off.
             self =
                 RefundID(String(refund.id.prefix { $0 != RefundTerms.totalMark })).map {
                     .refund(

@@ -57,6 +57,7 @@ struct SeatMapBodies: Sendable {
         writer.u64(view.event.revision.rawValue)
         writer.u32(UInt32(view.states.count))
         var byte: UInt8 = 0
+        // In `seenStates`, seats that are set aside for this reader count as available.
         for (seat, state) in view.seenStates.enumerated() {
             byte |= SeatClass(state).rawValue << UInt8(seat % 4 * 2)
             if seat % 4 == 3 {

@@ -75,6 +75,8 @@ struct SeatMapCache: Sendable {
         guard let index = index(of: event, for: view.allotment) else {
             return .ready(insert(event, view, freshAsOf, at: now))
         }
+        // If the rendered map is at least as new as the core's, use it. If it is the same, the core
+        // has also confirmed that it is still current.
         let known = entries[index].bodies.view.version
         if known >= view.version {
             if known == view.version {
@@ -86,6 +88,8 @@ struct SeatMapCache: Sendable {
             }
             return .ready(index)
         }
+        // The rendered map is outdated. Until the interval has passed, local reads still get it,
+        // and other requests wait.
         var newest = (view: view, freshAsOf: freshAsOf)
         if let next = entries[index].next, next.view.version > view.version {
             newest = next

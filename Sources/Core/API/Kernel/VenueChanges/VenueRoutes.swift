@@ -27,6 +27,7 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in
                 let venue: VenueID = try request.id(.venue)
                 let body = try request.body(VenueChangeBody())
+                // In the command, an empty string removes the time zone or the address.
                 var change = AmendVenue(
                     venue: venue, name: body.name?.visible, timeZone: body.timeZone.map { $0 ?? "" }
                 )
@@ -66,6 +67,7 @@ struct TimeZoneKind: FieldKind {
         let sent = String(
             try body.json.string().normalized.lowercased().map { $0 == " " ? "_" : $0 })
         if let name = timeZoneNames.first(where: { $0.lowercased() == sent }) { return name }
+        // Suggest a zone with the same city, such as `America/New_York` for "New York".
         let city = "/" + (sent.split(separator: "/").last ?? "")
         let example = timeZoneNames.first { $0.lowercased().hasSuffix(city) } ?? "Europe/Berlin"
         body.reject(.unprocessable(body.json.path, "must be an IANA time zone, such as \(example)"))
