@@ -154,9 +154,7 @@ extension WishLists {
             let hasWishesToEnd =
                 lists[list].waitingCount > 0 && event.endOfWishes(at: kernel.clock) == nil
             return [next, lists[list].nextLapse, hasWishesToEnd ? event.wishDeadline : nil]
-                .compactMap(
-                    \.self
-                ).min()
+                .compactMap(\.self).min()
         }.min()
     }
 

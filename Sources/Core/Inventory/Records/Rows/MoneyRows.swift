@@ -108,7 +108,7 @@ package struct OrderRow: Hashable, Sendable {
     package var cancelledSeats: [SeatIndex]
     /// Nil for most orders.
     @Rare package var terms: OrderTerms?
-    @Rare private var storedOrigin: OrderOrigin?
+    @Rare private var anyOrigin: OrderOrigin?
     package init(
         number: UInt64, id: OrderID, holdNumber: UInt64, hold: HoldID, eventNumber: UInt32,
         user: String, seats: [SeatIndex], status: OrderStatus, amount: Int64,
@@ -139,8 +139,8 @@ extension OrderRow {
     /// How the order got its seats, which a sale's public certificate shows. An empty value is
     /// stored as nil, so that most orders need no allocation for it.
     var origin: OrderOrigin {
-        get { storedOrigin ?? OrderOrigin() }
-        set { storedOrigin = newValue == OrderOrigin() ? nil : newValue }
+        get { anyOrigin ?? OrderOrigin() }
+        set { anyOrigin = newValue == OrderOrigin() ? nil : newValue }
     }
 
     /// Whether the list is not empty, has no seat twice, and has only seats of this order.

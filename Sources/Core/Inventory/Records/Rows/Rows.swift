@@ -137,11 +137,11 @@ package struct HoldRow: Equatable, Sendable {
     package var expiresAt: WallTime
     package var amount: Int64
     /// 0 for none.
-    private var rawOrderNumber: UInt64
+    private var anyOrderNumber: UInt64
     /// When the hold was released or expired. Nil before that, and for booked holds.
     package var endedAt: WallTime?
     /// `UInt32.max` for none.
-    private var rawTTLSeconds: UInt32
+    private var anyTTLSeconds: UInt32
     private var details: HoldDetails
     package init(
         number: UInt64, id: HoldID, eventNumber: UInt32, user: String, key: String,
@@ -152,14 +152,14 @@ package struct HoldRow: Equatable, Sendable {
         self.number = number
         self.id = id
         self.eventNumber = eventNumber
-        rawTTLSeconds = requestedTTLSeconds ?? .max
+        anyTTLSeconds = requestedTTLSeconds ?? .max
         self.status = status
         self.createdAt = createdAt
         self.expiresAt = expiresAt
         self.endedAt = endedAt
         self.extensions = extensions
         self.amount = amount
-        rawOrderNumber = orderNumber ?? 0
+        anyOrderNumber = orderNumber ?? 0
         details = HoldDetails(
             HoldDetails.Fields(
                 user: user, key: key, requestedSeats: requestedSeats, seats: seats,
@@ -172,21 +172,21 @@ package struct HoldRow: Equatable, Sendable {
         createdAt: WallTime, expiresAt: WallTime, amount: Int64
     ) {
         (self.number, id, self.eventNumber) = (number, command.hold, eventNumber)
-        (status, extensions, rawOrderNumber) = (.held, 0, 0)
+        (status, extensions, anyOrderNumber) = (.held, 0, 0)
         (self.createdAt, self.expiresAt, self.amount) = (createdAt, expiresAt, amount)
-        rawTTLSeconds = command.ttlSeconds ?? .max
+        anyTTLSeconds = command.ttlSeconds ?? .max
         self.details = details
     }
 
     /// The number of the hold's order, within its shard.
     package var orderNumber: UInt64? {
-        get { rawOrderNumber == 0 ? nil : rawOrderNumber }
-        set { rawOrderNumber = newValue ?? 0 }
+        get { anyOrderNumber == 0 ? nil : anyOrderNumber }
+        set { anyOrderNumber = newValue ?? 0 }
     }
     /// Nil if the event's default applies.
     package var requestedTTLSeconds: UInt32? {
-        get { rawTTLSeconds == .max ? nil : rawTTLSeconds }
-        set { rawTTLSeconds = newValue ?? .max }
+        get { anyTTLSeconds == .max ? nil : anyTTLSeconds }
+        set { anyTTLSeconds = newValue ?? .max }
     }
     /// The user who requested it.
     package var user: String {
