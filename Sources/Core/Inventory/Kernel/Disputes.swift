@@ -49,9 +49,12 @@ extension EventShard {
             case .won: false
             }
         if movesForward { return .perform(DisputePlan(payment: index, disputeIndex: disputeIndex)) }
+        // A planted bug, which only the simulator can switch on.
         if Mutant.earlyNoticeDropped.isPlanted { return .answer(.done) }
-        let isKnown = command.dispute.status == .open || command.dispute == disputes[disputeIndex]
-        return isKnown ? .answer(.done) : .refuse(.idempotencyKeyReused)
+        // A late notice of the opening and a repeated decision are harmless. Anything else
+        // contradicts the recorded decision.
+        let isOldNews = command.dispute.status == .open || command.dispute == disputes[disputeIndex]
+        return isOldNews ? .answer(.done) : .refuse(.idempotencyKeyReused)
     }
 
     mutating func performDispute(
@@ -59,6 +62,7 @@ extension EventShard {
     ) -> Outcome {
         let dispute = command.dispute
         let former = payments[plan.payment].row.disputes.dropFirst(plan.disputeIndex).first
+        // A dispute that was lost can only change to won, so its money comes back to the shop.
         let regained = former?.status == .lost ? max(0, former?.amount ?? 0) : 0
         let covered = regained > 0 ? coveredRefunds(ofPayment: plan.payment) : []
         let isLost = dispute.status == .lost
@@ -108,9 +112,10 @@ extension EventShard {
         at now: WallTime
     ) {
         if Mutant.wonDisputeKept.isPlanted { return }
+        // The amount to renew is what was covered, less what the remaining lost disputes cover.
         var left = min(regained, covered.reduce(-payments[payment].row.lostAmount) { $0 + $1.1 })
         var parts: [(refund: RefundIndex, amount: Int64)] = []
-        // Disputes cover the oldest refunds first.
+        // Disputes cover the oldest refunds first, so the newest lose their cover first.
         for (index, part) in covered.reversed() where min(part, left) > 0 {
             let amount = min(part, left)
             left -= amount
@@ -126,6 +131,8 @@ extension EventShard {
                 paymentNumber: payment.number, amount: amount, status: .due, reason: old.reason,
                 createdAt: now, settledAt: nil, reference: "")
             (row.beneficiary, row.original) = (order.number, old.original ?? old.number)
+            // If the old refund paid one that another event has passed on, the new refund does,
+            // too.
             if let passed = orders[order].row.terms?.passedRefunds
                 .firstIndex(where: { $0.refunds.contains(old.number) })
             {

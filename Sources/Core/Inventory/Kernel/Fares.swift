@@ -79,6 +79,8 @@ struct InheritedTypes {
     ///   - known: the fares that they have so far.
     func type(for seat: SeatIndex, among held: [SeatIndex], _ known: [Fare]) -> String? {
         if let own = zip(seats, types).first(where: { $0.0 == seat }) { return own.1 }
+        // Begins with the types of the seats that don't stay. Each new seat that already has a fare
+        // uses one up, preferably its own type. This seat gets the first that is left.
         var left = types.indices.filter { $0 >= seats.count || !held.contains(seats[$0]) }
         for fare in known where held.contains(fare.seat) && !seats.contains(fare.seat) {
             guard
@@ -97,6 +99,7 @@ extension EventShard {
         guard let content = events[index].content else { return [] }
         let own = ownFares(ofHold: number)
         var pricedAtHold = number
+        // A planted bug, which only the simulator can switch on.
         plant(.newPriceForOldHold) { pricedAtHold = .max }
         return seats.map { content.fare(of: $0, atHold: pricedAtHold, own: own) }
     }
@@ -118,6 +121,8 @@ extension EventShard {
         let terms = holdTerms[forRules: hold.number]
         let stored = terms?.fares ?? []
         let isGrowing = !seats.allSatisfy(hold.seats.contains)
+        // Fares are only stored if the request names some, if the hold already has some, or if
+        // added seats need a ticket type.
         guard !choices.isEmpty || !stored.isEmpty || isGrowing && !content.ticketTypes.isEmpty
         else { return nil }
         // Seats that the hold was created with, or that a seller has priced, keep their fares if
@@ -168,8 +173,10 @@ extension EventContent {
         guard !ticketTypes.isEmpty || !choices.isEmpty || !kept.isEmpty else { return }
         let inherited = InheritedTypes(
             seats: plan.terms?.exchangedSeats ?? [], types: plan.terms?.exchangedTypes ?? [])
+        // `atHold: .max` is later than every hold, so it gives the present prices.
         var fares = fares(of: plan.seats, held: plan.seats, kept, inherited, atHold: .max)
-        // `amounts` has a price for every seat. If there are choices, they have the seller's own.
+        // Applies a seller's prices from `amounts`, which has one for every seat. If the request
+        // has choices, those say which prices the seller has set, so `amounts` is ignored.
         if let amounts = command.amounts, choices.isEmpty {
             for (index, amount) in zip(fares.indices, amounts) {
                 (fares[index].amount, fares[index].isSetBySeller) = (amount, true)

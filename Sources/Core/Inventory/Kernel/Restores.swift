@@ -56,6 +56,7 @@ extension Inventory {
     /// Use this only on shards that are saved and reloaded before they answer any request.
     package mutating func pauseSales() -> [(id: EventID, name: String)] {
         var paused: [(id: EventID, name: String)] = []
+        // Level 7 is the first at which an event can be paused.
         let level = max(appliedLevel, .v7)
         for index in eventShards.indices {
             let scope = EntryScope(
@@ -70,6 +71,7 @@ extension Inventory {
                     .amendEvent(change), at: eventShards[index].clock, scope)
                 paused.append((change.event, event.row.content.name))
             }
+            // The holds that the features keep, which are their offers to waiting buyers.
             let kept = eventShards[index].prepareRestore()
             for slot in eventShards[index].holds.slots {
                 let hold = eventShards[index].holds[slot].row

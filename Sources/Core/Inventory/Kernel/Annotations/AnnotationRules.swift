@@ -43,6 +43,7 @@ extension EventShard {
     func isAnnotated(_ hold: HoldRow, as command: HoldSeats) -> Bool {
         guard !holdTerms.isEmpty, let row = holdTerms[hold.number] else { return true }
         let asked = command.annotations
+        // Members at level 9 stored the annotations without the holder's language.
         return row.wasCreated(with: asked) || row.wasCreated(with: asked?.readable(at: .v9))
     }
 }

@@ -33,9 +33,11 @@ package struct EmailAddress: Sendable {
     package static func key(of text: String) -> String {
         let text = withoutScheme(text)
         if text.utf8.allSatisfy({ $0 < 0x80 }) {
+            // Only makes a copy if there is a capital letter.
             return text.utf8.contains { 0x41...0x5A ~= $0 } ? text.lowercased() : text
         }
         let (name, domain) = parts(of: text)
+        // Greek has two small forms of the same capital sigma.
         let letters = lowercaseScalars(of: name).map { $0 == "ς" ? "σ" : $0 }
         return "\(String(String.UnicodeScalarView(letters)))@\(domain)"
     }
@@ -52,6 +54,7 @@ package struct EmailAddress: Sendable {
     /// between dots. It also refuses a leading `-`, `|` or `/`, which `sendmail` may take for an
     /// option, a program or a file, and `=?`, which begins an encoded word in a header.
     private static func isValid(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
+        // `last` is the previous byte. It is nil at the start of the name and of each label.
         var (isInDomain, hasDot, last) = (false, false, Unicode.Scalar?.none)
         for byte in text {
             let character = Unicode.Scalar(byte)
@@ -60,6 +63,7 @@ package struct EmailAddress: Sendable {
                 if last == nil { return false }
                 (hasDot, isInDomain, last) = (isInDomain, true, nil)
                 continue
+            // The second pattern is a control character from U+0080 to U+009F, in UTF-8.
             case "?" where last == "=", "\u{80}"..."\u{9F}" where last == "\u{C2}": return false
             case _ where last == nil && "-|/".utf8.contains(byte): return false
             case "a"..."z", "A"..."Z", "0"..."9", "-", "_", "\u{80}"...: break

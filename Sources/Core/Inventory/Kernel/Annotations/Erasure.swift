@@ -46,12 +46,15 @@ extension EventShard {
                 row.annotations.metadata = nil
                 // These hashes go, too, because they could confirm a guess of the erased data.
                 (row.firstAnnotations, row.inheritedMarks) = (nil, nil)
+                // `subjects` lists the users whose data the row may have. The last of them has the
+                // order now, so the name and address are theirs.
                 if row.subjects?.users.last == command.user {
                     if marksHolders, row.annotations.holder?.namesSomebody == true {
                         row.isHolderErased = true
                     }
                     row.annotations.holder = nil
                 }
+                // The metadata is gone, so only the present holder can still have data here.
                 let last = row.subjects?.users.suffix(1) ?? []
                 row.subjects?.users = Array(last)
                 if !row.annotations.arePersonal { row.subjects = nil }
@@ -113,6 +116,7 @@ extension Inventory {
     /// The next step of an erasure. Nil if nothing is left.
     package func nextStep(of erasure: ErasePersonalData) -> Command? {
         var searched = eventShards.indices
+        // A planted bug, which only the simulator can switch on.
         plant(.erasureEndsEarly) { searched = searched.prefix(1) }
         let next = searched.first { eventShards[$0].decideErasure(erasure).answer == nil }
         return next.map { .shard(eventShards[$0].id, .erasePersonalData(erasure)) }

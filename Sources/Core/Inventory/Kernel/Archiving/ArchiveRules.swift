@@ -24,6 +24,9 @@ extension EventShard {
         let hasWork =
             switch stage(ofEvent: index) {
             case .live:
+                // Archiving waits for everything that is still in progress. `awaitedCount` counts
+                // open payments, due refunds, and orders with seats that are locked for an
+                // exchange.
                 events[index].counts.held == 0 && events[index].awaitedCount == 0
                     && events[index].row.scheduledCancellation == nil
                     && openExchanges(ofEvent: index).isEmpty
@@ -129,6 +132,7 @@ extension EventShard {
         events[event].money -= money(ofOrder: index)
         events[event].firstPurgedOrder = order.row.number
         for payment in order.payments { purge(payments[payment]) }
+        // A row that is still unwritten is recorded, too, because every row reaches the file once.
         if order.isDirty { journal.changes.orders.append(order.row) }
         journal.changes.forgottenOrders.append(order.row.number)
         retire { $0.order = max($0.order, order.row.number) }

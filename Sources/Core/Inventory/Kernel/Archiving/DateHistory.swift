@@ -33,6 +33,9 @@ package struct DateHistory: Hashable, Sendable {
             row.isPaused && (isPausedEarly || now < max(old.startsAt, new.startsAt))
         guard new.startsAt != old.startsAt || new.endsAt != old.endsAt else { return next }
         next.changedAt = now
+        // The date has changed. An event that is marked as moved into the past loses the mark if
+        // this change corrects the date. Any other event gets the mark if the change looks like a
+        // typo.
         let shift = Int128(new.startsAt.rawValue) - Int128(old.startsAt.rawValue)
         if let movedIntoPastAt {
             // The right date may have passed, too, by the time that somebody enters it.
@@ -76,6 +79,7 @@ extension EventShard {
         let present = events[index].row
         if let stored = present.dateHistory { return stored }
         guard present.terms?.revision ?? .zero > .zero else { return DateHistory() }
+        // Replays the recorded changes on a copy of the row whose dates and terms are cleared.
         var (history, row, hasBeginning) = (DateHistory(), present, false)
         (row.content.startsAt, row.content.endsAt) = (.zero, nil)
         (row.terms, row.scheduledCancellation) = (nil, nil)

@@ -21,6 +21,7 @@ package struct EndedPause: Hashable, Sendable {
 
     func keepsShow(archivedAfter age: Milliseconds, at now: WallTime) -> Bool {
         var isKept = hasKeptShow(archivedAfter: age) && now < at + Self.grace
+        // A planted bug, which only the simulator can switch on.
         plant(.endedPauseIgnored) { isKept = false }
         return isKept
     }

@@ -74,7 +74,9 @@ extension Inventory {
         else { return nil }
         let command = Command.shard(
             event.shard, isArchived ? .purgeEvent(step) : .archiveEvent(step))
+        // A dry run only has an answer if the command would change nothing.
         guard dryRun(command, at: now, by: .v2) == nil else { return nil }
+        // A purge waits while another event needs the result of a refund that it has passed on.
         return isArchived && isAskedForRefund(event: index, in: shardNumber) ? nil : command
     }
 }
@@ -88,11 +90,14 @@ extension EventShard {
         guard stage(ofEvent: index) != .archiving else { return false }
         let (row, history) = (events[index].row, dateHistory(ofEvent: index))
         let agedFrom = row.agedFrom(history)
+        // A sold show that was paused before its start is postponed, and waits for a new date.
         let awaitsDate = history.isPausedEarly && events[index].orderCount > 0
+        // If the event isn't archived yet, the step would archive it. Otherwise it would purge it.
         guard let archivedAt = row.archivedAt else {
             guard now - agedFrom >= ages.archiveAge else { return true }
             guard awaitsDate, now - agedFrom < ages.purgeAge else { return false }
-            // Cancelling or exchanging the last order also ends the wait for a date.
+            // A postponed show is kept while it has booked seats. Once its last order is cancelled
+            // or exchanged, it gets the same grace period as after a pause.
             let lastChange = lastRecordedChange(ofEvent: index) ?? .zero
             return events[index].counts.booked > 0
                 || EndedPause(at: lastChange, agedFrom: agedFrom)

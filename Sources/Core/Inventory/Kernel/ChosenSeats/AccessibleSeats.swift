@@ -23,6 +23,7 @@ extension EventState {
             if best?.accessible == wanted { break }
         }
         if let first = best?.first { return (first..<first + count).map { SeatIndex(UInt32($0)) } }
+        // No row has enough adjacent seats, so the seats have to be apart.
         guard !pick.isTogether else { return nil }
         let seats = Array(freeAccessibleSeats(in: rows, for: pool, layout).prefix(wanted))
         guard seats.count == wanted else { return nil }
@@ -50,6 +51,8 @@ extension EventState {
         _ layout: Layout
     ) -> (accessible: Int, first: Int)? {
         var best: (accessible: Int, first: Int)?
+        // Slides a window of at most `count` seats along the row. It begins at `first`, has
+        // `accessible` accessible seats, and starts anew after a taken seat or an aisle.
         var first = layout.seats(ofRow: row).lowerBound
         var accessible = 0
         for seat in layout.seats(ofRow: row) {

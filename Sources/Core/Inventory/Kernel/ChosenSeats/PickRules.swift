@@ -81,6 +81,7 @@ extension EventState {
     ) -> [SeatIndex]? {
         guard let layout = content?.layout else { return nil }
         if pick.needsAccessible { return accessibleSeats(pick, in: rows, for: pool, layout) }
+        // First tries without the seats beside free accessible ones, which companions may need.
         if !layout.accessibleRows.isEmpty, level.sparesCompanionSeats {
             let index = indexOfVacancies(for: pool, sparingCompanions: true)
             if let seats = vacancies[index].seats(for: pick, in: rows) { return seats }
@@ -138,6 +139,7 @@ extension EventContent {
             pick.sections.isEmpty
             ? layout.seatedSections
             : Set(pick.sections.map { Int($0) }).sorted().filter(layout.sections.indices.contains)
+        // The price limit applies to the default ticket type, which is the first.
         let defaultType = ownPrices(ofType: 0)
         var ranges: [Range<Int>] = []
         for section in sections {

@@ -96,6 +96,8 @@ struct Vacancies: Sendable {
     /// Records that the seat was taken or is free again.
     mutating func set(_ seat: SeatIndex, isFree: Bool) {
         let (word, bit) = (Int(seat.rawValue >> 6), 1 << UInt64(seat.rawValue & 63) as UInt64)
+        // Does nothing for an accessible seat, which this index never offers, or if the seat's bit
+        // is already right.
         guard accessible.isEmpty || accessible[word] & bit == 0, (free[word] & bit != 0) != isFree
         else { return }
         cachedNearest = nil
@@ -161,6 +163,7 @@ struct Vacancies: Sendable {
             var node = leafCount + row
             while node > 0, capacities[node] != capacity {
                 capacities[node] = capacity
+                // The parent's capacity is the union of this node's and its sibling's.
                 capacity = capacities[node | 1].union(capacities[node & ~1])
                 node /= 2
             }
@@ -174,6 +177,7 @@ struct Vacancies: Sendable {
         guard !range.isEmpty else { return nil }
         var node = leafCount + range.lowerBound
         while !capacities[node].contains(capacity) {
+            // An odd node is a right child. Climbs to a left child, and goes to its sibling.
             while node & 1 == 1 { node /= 2 }
             if node == 0 { return nil }
             node += 1
@@ -196,6 +200,9 @@ struct Vacancies: Sendable {
         forEachRun(inRow: row) { run in
             let spare = run.count - count
             guard spare >= 0, leavesSingles || spare != 1 else { return }
+            // `offset` is the number of free seats to the left of the group. It begins as close to
+            // the row's middle as the run allows. If that leaves a single seat on one side, the
+            // group moves to that end of the run.
             var offset = min(max((middle - count) / 2 - run.lowerBound, 0), spare)
             if !leavesSingles, offset == 1 { offset = 0 }
             if !leavesSingles, offset == spare - 1 { offset = spare }
@@ -284,6 +291,7 @@ struct Vacancies: Sendable {
         var next = 0
         var best: (rows: Int, span: Int, first: (row: Int, seat: Int))?
         for row in ranges.joined() where rows[row].freeCount > 0 {
+            // A group within one row was found, and the first such row wins.
             if best?.rows == 0 { break }
             forEachFreeSeat(in: layout.seats(ofRow: row)) { seat in
                 if window.count < count {
@@ -343,6 +351,9 @@ private struct SeatCapacity: OptionSet {
     private static let countMax = Vacancies.runMax
 
     init(rawValue: UInt64) { self.rawValue = rawValue }
+
+    // The low 32 bits say which numbers fit at all. The high 32 bits say which of them fit without
+    // leaving a single seat.
 
     /// The capacity that `count` adjacent seats need. Unless `leavesSingles` is set, they must fit
     /// without leaving a single free seat beside them.

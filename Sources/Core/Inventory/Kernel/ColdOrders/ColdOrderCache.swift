@@ -71,9 +71,9 @@ extension Inventory {
         else { return false }
         let (pledgedTo, before) = (holdsWithPledges, eventShards[shardNumber].journal.count)
         eventShards[shardNumber].makeOrdersCold(atMost: limit, keeping: pledgedTo)
-        let hasShelved = eventShards[shardNumber].journal.count > before
-        if hasShelved { hasColdOrders = true }
-        return hasShelved
+        let madeOrdersCold = eventShards[shardNumber].journal.count > before
+        if madeOrdersCold { hasColdOrders = true }
+        return madeOrdersCold
     }
 
     /// The holds that seats of other events are pledged to. Their orders must stay hot, because the
@@ -130,6 +130,7 @@ extension EventShard {
     /// Makes the hold's order an ordinary one again, if it is cold.
     mutating func makeOrderHot(hold number: UInt64) {
         guard !coldOrders.copies.isEmpty, let copy = coldOrders.copies[number] else { return }
+        // A planted bug, which only the simulator can switch on.
         if Mutant.changedOrderEvicted.isPlanted { return }
         for index in withLinked(copy.order) {
             coldOrders.copies[orders[index].row.holdNumber] = nil
@@ -145,6 +146,7 @@ extension EventShard {
             guard orders.contains(candidate),
                 coldOrders.copies[orders[candidate].row.holdNumber] == nil
             else { continue }
+            // Orders that exchanges connect become cold together, or not at all.
             let all = withLinked(candidate)
             left -= all.count - 1
             guard all.allSatisfy({ isAtRest($0) && !pledgedTo.contains(orders[$0].row.hold) })
@@ -223,6 +225,7 @@ extension EventShard {
             totals.money -= money(ofOrder: index)
         }
         coldOrders.events[number] = totals
+        // Only the latest totals need to be written.
         if journal.changes.coldOrders.events.last?.number == number {
             journal.changes.coldOrders.events.removeLast()
         }

@@ -40,6 +40,7 @@ extension Inventory {
     /// For `order(_:)`, which also looks at the orders of other events that moves connect it with.
     package func queries(forReading id: OrderID) -> [ColdOrderQuery] {
         let successor = order(id)?.successor.map { queries(for: $0.order) } ?? []
+        // Follows the moves back to the earliest order that is known. That one may still be cold.
         var last = id
         while let source = read(last.shard, { $0.moveSource(behind: last) }) { last = source }
         let passed = read(id.shard) { shard in
@@ -107,6 +108,7 @@ extension Inventory {
                 let refund = RefundIndex(number: change.row.subjectNumber)
                 ofCreditors += queries(forCreditorOf: refund, in: at.shard)
             }
+            // The result is the change's weight in a response, and nothing is written here.
             return 0
         }
         return ofCreditors
@@ -181,6 +183,7 @@ extension Inventory {
                     shard.query(purging: $0, reach: commands.affectedOrdersMax(in: id))
                 }
             }
+        // An expiry step only needs orders if it also deletes forgotten events.
         case .expireDue(let step) where !step.purges(at: .current): []
         case .expireDue:
             queries(in: id) { shard in
@@ -240,13 +243,17 @@ extension EventShard {
         let first = ColdOrderCursor(rank: rank)
         var search = ColdOrderSearch(key, from: first, count: min(count, ColdOrderQuery.ordersMax))
         search.organization = organization
+        // Skips the searches that are already loaded. Each says where the next one begins, or nil
+        // if there are no more orders.
         while let answer = coldOrders.completedSearches[search] {
             guard let next = answer else { return nil }
             (search.first, search.count) = (next, ColdOrderQuery.ordersMax)
         }
-        return search.first != first && isEnough(search.first.rank) ? nil : .search(search)
+        let hasLoadedSome = search.first != first
+        return hasLoadedSome && isEnough(search.first.rank) ? nil : .search(search)
     }
 
+    /// The next search for orders with the user's personal data, until `reach` of them are loaded.
     fileprivate func query(_ erasure: ErasePersonalData, reach: Int) -> ColdOrderQuery.Subject? {
         query(ColdOrderKey(.subject, erasure.user), in: erasure.organization, count: reach) {
             rank in
@@ -264,6 +271,8 @@ extension EventShard {
         return query(ofEvent: event, max(0, count - reach)..<count, status: nil, limit: reach)
     }
 
+    /// The query for the orders at these positions in the event's list that aren't in memory. If
+    /// the list itself is incomplete, asks for that first.
     fileprivate func query(
         ofEvent event: EventIndex, _ positions: Range<Int>, status: OrderStatus?, limit: Int,
         bytesMax: Int = .max

@@ -91,6 +91,8 @@ extension EventShard {
         change(&events[index].orders)
         events[index].archivedOrderCount = events[index].orders.count
         events[index].unlistedOrderCount = count - events[index].orders.count
+        // A cancelled event's search for orders to refund remembers a position in this list. The
+        // positions have shifted, so the search begins again.
         if let cancellation = cancellations.firstIndex(where: { $0.event == index }) {
             cancellations[cancellation].orders.goBack(to: 0)
         }
@@ -136,6 +138,7 @@ extension EventShard {
 
     /// A search only counts as complete while all of its orders are in memory.
     private mutating func forgetCompletedSearches() {
+        // A planted bug, which only the simulator can switch on.
         if Mutant.evictedOrderUnknown.isPlanted { return }
         coldOrders.completedSearches = [:]
     }

@@ -58,6 +58,7 @@ extension EventShard {
                 }
             }
         }
+        // The seller gives these fees up.
         for fund in funds { retain(-fund.amount, of: fund.payment, forOrder: index) }
         if rebate > 0 {
             funds += takeFunds(rebate, ofOrder: index)
@@ -79,6 +80,8 @@ extension EventShard {
         var (rest, worth) = (Int128(rebate), Int128(prices.reduce(0, +)))
         updateTerms(ofHold: row.holdNumber) { terms in
             for (seat, price) in zip(row.seats, prices) where price > 0 {
+                // Dividing what remains leaves no rounding error, because the last seat gets the
+                // rest.
                 let share = rest * Int128(price) / worth
                 (rest, worth) = (rest - share, worth - Int128(price))
                 let sum = terms.rebates.price(of: [seat]) + Int64(share)

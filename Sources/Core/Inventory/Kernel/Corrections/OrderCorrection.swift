@@ -67,6 +67,7 @@ extension EventShard {
                 Refusal.limitExceeded(.refunds(max: UInt32(CorrectionRecord.countMax)))
             case .refund(let amount): refusal(toRefund: amount, ofOrder: index)
             }
+        // If an exchange or a reissue has replaced the order, the refusal names the new order.
         return refusal.map { .refuse(self.refusal(ifReplaced: index) ?? $0) } ?? .perform(index)
     }
 
@@ -79,7 +80,9 @@ extension EventShard {
         // A reissue takes all seats, so it is the order's last exchange.
         let new = orders[index].successor
         guard orders.contains(new) else { return .refuse(.notFound(.order)) }
-        return holdTerms[orders[new].row.holdNumber]?.wasCreated(with: reissue.annotations) != false
+        let hasSameAnnotations =
+            holdTerms[orders[new].row.holdNumber]?.wasCreated(with: reissue.annotations) != false
+        return hasSameAnnotations
             ? .answer(.order(view(ofOrder: new), .replayed)) : .refuse(.idempotencyKeyReused)
     }
 

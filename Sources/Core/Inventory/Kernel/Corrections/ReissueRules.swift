@@ -41,7 +41,8 @@ extension EventShard {
         payment.seller = onlySeller(ofOrder: former)
         _ = addPayment(payment, keyHash: purchaseKey(orders[order].row, payment))
         updateHold(slot) { $0.orderNumber = order.number }
-        // Money that was given back for the seats is shown where the seats are.
+        // Moves earlier goodwill refunds for these seats from the old order's refunded total to the
+        // new order's, because the new order has the seats now.
         let rebate = rebate(on: row.seats, ofHold: row.holdNumber)
         updateOrder(former) { $0.changeTerms { $0.refundedElsewhere -= rebate } }
         updateOrder(order) { $0.changeTerms { $0.refundedElsewhere += rebate } }
@@ -74,6 +75,7 @@ extension EventShard {
         _ = performHold(command, plan, at: now)
         let former = holdTerms[forRules: row.holdNumber]
         updateTerms(ofHold: holds.lastNumber) { terms in
+            // After several reissues, this still names the order that was paid for.
             terms.firstIssue = former?.firstIssue ?? row.number
             terms.rebates = former?.rebates.filter { row.seats.contains($0.seat) } ?? []
         }

@@ -24,7 +24,8 @@ extension EventShard {
         let isBeyondRecall = before.isBeyondRecall(at: now)
         // If the scheduled time has passed, the organizer must not be told that the cancellation is
         // taken back.
-        if isBeyondRecall, command.cancelAt == .some(nil), command.status != .cancelled {
+        let takesCancellationBack = command.cancelAt == .some(nil) && command.status != .cancelled
+        if isBeyondRecall, takesCancellationBack {
             return .refuse(.eventInvalid(.final(.cancelled)))
         }
         let changesSale = row.hasOtherSale(than: before, level)
@@ -78,7 +79,8 @@ extension EventShard {
         markEventDirty(index)
         finishChange(ofEvent: index, from: before, at: now)
         if before.content.maxSeatsPerUser != nil {
-            // Keep the users' claims, because rebuilding them is slow for an event with many
+            // The event had a seat limit, so it has an index of each user's holds. The index stays
+            // even if the limit goes, because rebuilding it is slow for an event with many buyers.
             // buyers.
             events[index].indexesHoldsByUser = true
         } else if row.content.maxSeatsPerUser != nil, !events[index].indexesHoldsByUser {
@@ -89,6 +91,7 @@ extension EventShard {
         if events[index].isCancelled { startWindingUp(ofEvent: index) }
         let hasMoved = level.reportsFormerStarts && row.content.startsAt != before.content.startsAt
         let hasNewEnd = level.reportsEndsAndVenues && row.content.endsAt != before.content.endsAt
+        // The feed's row has two numbers for the details. Zero means that there is nothing to say.
         let mark = hasNewEnd ? EventMark.endChanged.rawValue : 0
         let formerStart = hasMoved ? before.content.startsAt.rawValue : 0
         appendToFeed(ofEvent: index, numbers: (mark, formerStart), at: now)
@@ -150,6 +153,8 @@ extension AmendEvent {
         row.content.startsAt = startsAt ?? row.content.startsAt
         row.content.endsAt = endsAt ?? row.content.endsAt
         row.content.ticketTypes = ticketTypes ?? row.content.ticketTypes
+        // The ticket types for sellers only: the earlier ones and the newly marked ones, without
+        // those that were removed or made public.
         let marked = (row.content.sellersTypes ?? []) + (sellersTypes ?? [])
         let kept = row.content.ticketTypes.map(\.id)
             .filter { marked.contains($0) && publicTypes?.contains($0) != true }

@@ -30,6 +30,7 @@ extension CreateEvent {
     /// ignored the terms may have created the event from the same request.
     var storedHash: UInt128 {
         guard hasTerms else { return bodyHash }
+        // Mixes in the sale's end (-1 for none), a bit for each flag, and a 4 that is always set.
         let end = UInt64(bitPattern: terms.offSaleAt?.rawValue ?? -1)
         return bodyHash ^ UInt128(showHash) << 64
             ^ (UInt128(end) << 8 | 4 | (terms.isPaused ? 2 : 0) | (terms.isListed ? 1 : 0))

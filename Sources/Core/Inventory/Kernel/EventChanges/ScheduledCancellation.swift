@@ -32,6 +32,7 @@ extension AmendEvent {
     func applyCancellation(to row: inout EventRow) {
         let (former, current) = (row.scheduledCancellation, row.terms?.status ?? .onSale)
         guard current != .cancelled else { return row.scheduledCancellation = nil }
+        // The command sets a time, removes the time, or doesn't mention it.
         switch cancelAt {
         case .some(let time?):
             // A client that sends the whole event back also sends the pause that this cancellation
@@ -44,6 +45,7 @@ extension AmendEvent {
             row.scheduledCancellation = nil
             if former?.resumesSale == true, status == nil { row.terms?.status = .onSale }
         case .none:
+            // The organizer has set a status of their own, which a later removal must not undo.
             if status != nil { row.scheduledCancellation?.resumesSale = false }
         }
     }

@@ -29,6 +29,7 @@ extension EventShard {
             indexScheduledCancellation(ofEvent: index)
             if events[index].isCancelled { startWindingUp(ofEvent: index) }
         }
+        // Called for its side effect, which drops the searches if nothing is left to wind up.
         _ = hasCancellations()
     }
 
@@ -37,6 +38,7 @@ extension EventShard {
     mutating func revisitIfEventCancelled(ofHold slot: HoldSlot) {
         let event = holds[slot].row.eventIndex
         guard events[event].isCancelled else { return }
+        // New searches begin at the end (`.max`), so they only go back as far as this hold.
         let position = indexOrInsert(ofCancellation: event, from: .max)
         if let seat = holds[slot].row.seats.min() {
             cancellations[position].seats.goBack(to: Int(seat.rawValue))
@@ -85,13 +87,16 @@ extension EventShard {
 
     /// The oldest confirmed order among all cancelled events.
     private mutating func nextOrderToCancel() -> OrderIndex? {
+        // A planted bug, which only the simulator can switch on.
         if Mutant.cancelledEventKept.isPlanted { return nil }
         var next: OrderIndex?
         for position in cancellations.indices {
             let all = events[cancellations[position].event].orders
             var search = cancellations[position].orders
             let found = search.next(upTo: all.count) {
-                // A cancelled event's confirmed orders are never cold.
+                // An order that isn't in memory can be skipped, because a cancelled event's
+                // confirmed orders never leave it. An order with pledged seats waits until its
+                // exchange with another event has ended.
                 orders.contains(all[$0]) && orders[all[$0]].row.status == .confirmed
                     && !orders[all[$0]].row.hasPledge
             }

@@ -26,6 +26,8 @@ extension EventShard {
             guard exchange.changesHands || row.holder.hasSameUTF8(as: command.user) else {
                 throw .optionRefused(.seatsOfAnother)
             }
+            // The digest changes if the order is handed over or gets a rebate, and that makes the
+            // exchange impossible.
             terms.formerHolder = ownershipDigest(of: row)
         }
         terms.exchangedOrder = row.number
@@ -52,7 +54,8 @@ extension EventShard {
         }
         // Metadata from before a handover isn't copied, because the former user's erasure wouldn't
         // find the copy.
-        if holdTerms[order.holdNumber]?.subjects?.users.count ?? 0 > 1 { all.metadata = nil }
+        let usersOfMetadata = holdTerms[order.holdNumber]?.subjects?.users.count ?? 0
+        if usersOfMetadata > 1 { all.metadata = nil }
         return all
     }
 
@@ -62,8 +65,10 @@ extension EventShard {
     /// - Parameter isPledged: whether such seats were pledged again after the hold had ended.
     func canExchange(for hold: HoldRow, isPledged: Bool = false) -> Bool {
         guard let terms = holdTerms[forRules: hold.number] else { return true }
-        guard terms.exchangedOrder > 0 else {
-            // The buyer must not give up seats for a show that won't take place.
+        let replacesSeatsOfSameEvent = terms.exchangedOrder > 0
+        if !replacesSeatsOfSameEvent {
+            // The hold is either no exchange, or a move from another event. A move needs its
+            // pledge, and the buyer must not give up seats for a show that won't take place.
             return terms.moveSource == nil
                 || (hold.status.isLive || isPledged) && !events[hold.eventIndex].isCancelled
         }
@@ -73,6 +78,7 @@ extension EventShard {
             && terms.exchangedSeats.allSatisfy(orders[order].row.seats.contains)
             && !orders[order].row.hasPledged(anyOf: terms.exchangedSeats)
             && hold.formerHolder.map { $0 == ownershipDigest(of: orders[order].row) } ?? true
+        // A planted bug, which only the simulator can switch on.
         plant(.exchangedTwice) { hasSeats = true }
         return hasSeats
     }
@@ -148,11 +154,13 @@ extension EventShard {
         let returned = ReturnedSeats(
             seats: terms.exchangedSeats, worth: oldWorth, others: holds[slot].row.seats)
         let credits = takeFunds(ofOrder: former, for: returned, keeping: price, at: now)
-        // Money from payments of third orders is already recorded as lent there.
+        // Records as `lent` the money that the old order's own payments now hold for the new order.
+        // The other credits come from still older orders, which have already recorded theirs.
         let lent = credits.filter { isOwn($0, ofOrder: former) }.total
         if lent > 0 { updateOrder(former) { $0.changeTerms { $0.lent += lent } } }
         updateHold(slot) { $0.amount = price }
         updateOrder(order) { $0.changeTerms { $0.credits = credits } }
+        // Seats that are in both orders pass directly to the new hold, without becoming free.
         for seat in holds[slot].row.seats where terms.exchangedSeats.contains(seat) {
             setSeat(seat, ofEvent: event, to: .booked, claim: slot)
             didKeep(seat, from: former, to: order)
@@ -186,9 +194,9 @@ extension EventShard {
                 row.cancelledAt = now
             }
         }
-        let isOver = orders[index].row.status == .cancelled
+        let hasNoSeatsLeft = orders[index].row.status == .cancelled
         appendToFeed(
-            isOver ? .orderCancelled : .orderChanged, ofOrder: index,
+            hasNoSeatsLeft ? .orderCancelled : .orderChanged, ofOrder: index,
             subject: level.retainsOrderHistory ? mark.subject : 0, at: now)
     }
 }

@@ -24,25 +24,30 @@ extension EventShard {
     func decideHandover(_ command: GiveOrder) -> Decision<OrderIndex> {
         guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }
         let row = orders[index].row
-        guard let user = command.user, !row.holder.hasSameUTF8(as: user) else {
-            guard
-                alters(command.annotations, hold: row.holdNumber)
-                    || erasesCreditors(command, of: row)
-            else {
-                return .answer(.order(view(ofOrder: index), .replayed))
-            }
-            if level.managesPayLaterOrders, payLaterPayment(ofOrder: index) != nil {
-                return .perform(index)
-            }
-            // The annotations are sent to the provider, and must be the same in every attempt.
-            return row.status == .pending ? .refuse(.paymentPending) : .perform(index)
-        }
+        let keepsHolder = command.user.map { row.holder.hasSameUTF8(as: $0) } ?? true
+        if keepsHolder { return decideAnnotationChange(command, ofOrder: index) }
         switch row.status {
+        // Pledged seats are locked for an exchange with another event that is being paid for.
         case .confirmed where row.hasPledge: return .refuse(.optionRefused(.seatsPledged))
         case .confirmed: return .perform(index)
         case .pending: return .refuse(.paymentPending)
         case .failed, .cancelled: return .refuse(refusal(ifReplaced: index) ?? .holdReleased)
         }
+    }
+
+    /// Decides about a command that leaves the order with its holder.
+    private func decideAnnotationChange(
+        _ command: GiveOrder, ofOrder index: OrderIndex
+    ) -> Decision<OrderIndex> {
+        let row = orders[index].row
+        let changesOrder =
+            alters(command.annotations, hold: row.holdNumber) || erasesCreditors(command, of: row)
+        guard changesOrder else { return .answer(.order(view(ofOrder: index), .replayed)) }
+        if level.managesPayLaterOrders, payLaterPayment(ofOrder: index) != nil {
+            return .perform(index)
+        }
+        // The annotations are sent to the provider, and must be the same in every attempt.
+        return row.status == .pending ? .refuse(.paymentPending) : .perform(index)
     }
 
     mutating func performHandover(
@@ -54,6 +59,7 @@ extension EventShard {
         if erasesCreditors(command, of: row) {
             // Nil erases all former holders.
             var only: UInt128?
+            // A planted bug, which only the simulator can switch on.
             plant(.creditorNotErased) { only = KeyDigest.of(.holder, row.holder) }
             updateTerms(ofHold: row.holdNumber) { $0.eraseFormerHolders(only) }
         }
@@ -67,6 +73,8 @@ extension EventShard {
         } else if level.marksErasedHolders, change?.holder?.namesSomebody == false,
             annotations(ofHold: row.holdNumber).holder?.namesSomebody == true
         {
+            // The command removes the name and address. The mark tells this order from one that
+            // never named anybody.
             updateTerms(ofHold: row.holdNumber) { $0.isHolderErased = true }
         }
         let email = annotations(ofHold: row.holdNumber).holder?.email
@@ -74,6 +82,7 @@ extension EventShard {
             hold: row.holdNumber, of: orders[index].row.holder, eventNumber: row.eventNumber,
             with: change)
         if row.status == .pending {
+            // Only a pay-later order can be changed while it is pending.
             appendToFeed(.orderReserved, ofOrder: index, at: now)
         } else if let new = change?.holder?.email, email?.hasSameUTF8(as: new) != true {
             didChangeAddress(ofOrder: index)
@@ -98,11 +107,12 @@ extension EventShard {
 
     private mutating func handOver(_ index: OrderIndex, to holder: String, at now: WallTime) {
         ordersByUser.remove(index, for: KeyHash.of(.user, orders[index].row.holder))
-        let moment = OrderHistoryEntry(.handedOver(orders[index].row.holder), at: now)
-        let history = level.retainsOrderHistory ? [moment] : []
+        let entry = OrderHistoryEntry(.handedOver(orders[index].row.holder), at: now)
+        let history = level.retainsOrderHistory ? [entry] : []
         updateOrder(index) { row in
             let isBuyer = row.user.hasSameUTF8(as: holder)
             row.changeTerms { terms in
+                // Nil means that the buyer has the order.
                 terms.holder = isBuyer ? nil : holder
                 terms.history += history
             }

@@ -32,16 +32,20 @@ extension Annotations {
             ownChanges >> $0 & 0xFFFF == 0 && sourceChanges >> $0 & 0xFFFF != 0
         }
         guard follows.contains(true) else { return nil }
+        // A planted bug, which only the simulator can switch on.
         if Mutant.correctionLost.isPlanted { return nil }
+        let (copiesReference, copiesMetadata) = (follows[0], follows[1])
+        let (copiesName, copiesEmail) = (follows[2], follows[3])
         var (change, person) = (Annotations(), holder ?? .blank)
-        if follows[0] { change.reference = source.reference ?? .blank }
-        if follows[1] { change.metadata = source.metadata ?? .blank }
-        if follows[2] { person.name = source.holder?.name }
-        // A hold that names somebody else must not get the old order's address.
+        if copiesReference { change.reference = source.reference ?? .blank }
+        if copiesMetadata { change.metadata = source.metadata ?? .blank }
+        if copiesName { person.name = source.holder?.name }
+        // A hold that names somebody else must not get the old order's address. It names the same
+        // person if its name (bits 16 to 31) is still the copied one, or equals the corrected one.
         let isSamePerson =
             ownChanges >> 16 & 0xFFFF == 0 || (ownChanges ^ sourceChanges) >> 16 & 0xFFFF == 0
-        if follows[3], isSamePerson { person.email = source.holder?.email }
-        if follows[2] || follows[3] { change.holder = person }
+        if copiesEmail, isSamePerson { person.email = source.holder?.email }
+        if copiesName || copiesEmail { change.holder = person }
         return change
     }
 }
@@ -53,14 +57,14 @@ extension EventShard {
     /// - Parameter inherited: the old order's annotations, if that order is of another event.
     mutating func followCorrections(_ inherited: Annotations?, into slot: HoldSlot) {
         guard !holdTerms.isEmpty, let terms = holdTerms[forRules: holds[slot].row.number],
-            let marks = terms.inheritedMarks
+            let copiedFingerprints = terms.inheritedMarks
         else { return }
         let (hold, former) = (holds[slot].row, OrderIndex(number: terms.exchangedOrder))
         let source =
             orders.contains(former)
             ? annotations(inheritedFrom: orders[former].row, by: hold.user) : inherited
-        guard let source, source.fingerprints != marks else { return }
-        annotate(hold, with: terms.annotations.corrections(in: source, since: marks))
+        guard let source, source.fingerprints != copiedFingerprints else { return }
+        annotate(hold, with: terms.annotations.corrections(in: source, since: copiedFingerprints))
         updateTerms(ofHold: hold.number) { $0.inheritedMarks = source.fingerprints }
     }
 
@@ -99,8 +103,11 @@ extension Inventory {
         guard let move, let (shardNumber, index) = locate(move.order) else { return nil }
         let former = eventShards[shardNumber].orders[index].row
         var all = eventShards[shardNumber].annotations(inheritedFrom: former, by: move.user)
+        // Applies the changes and erasures that are in the log before this command, so that the
+        // result is what the old order will have by then.
         for case .shard(former.id.shard, let change) in changes().map(\.unattributed) {
-            // An order with pledged seats can't be handed over.
+            // A command that names another user is skipped. It will be refused, because the order's
+            // seats are pledged, or locked, for this exchange.
             if case .giveOrder(let change) = change, change.order == former.id,
                 change.user?.hasSameUTF8(as: former.holder) != false
             {
@@ -113,6 +120,7 @@ extension Inventory {
                 all = Annotations(reference: all.reference)
             }
         }
+        // Another user only inherits the shop's reference.
         return former.holder.hasSameUTF8(as: move.user)
             ? all : Annotations(reference: all.reference)
     }

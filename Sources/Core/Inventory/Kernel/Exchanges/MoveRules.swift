@@ -25,6 +25,7 @@ extension EventShard {
         let row = orders[index].row
         let moveIndex = row.moves.firstIndex { $0.hold.id == step.hold }
         switch (step.action, moveIndex) {
+        // A bounce goes to the new order, which has no move of its own, so the plan's 0 is unused.
         case (.refund(let number, _), _) where step.hasBounced == true:
             let refund = RefundIndex(number: number)
             let wasConfirmed =
@@ -46,6 +47,7 @@ extension EventShard {
             let isCovered = 0 < amount && amount <= move.funds.total
             return isCovered ? .perform((index, moveIndex)) : .refuse(.notFound(.payment))
         case (.refund, nil): return .refuse(.notFound(.payment))
+        // These steps were already applied.
         case (.pledge, _?), (.release, nil), (.finish, nil): return .answer(.done)
         }
     }
@@ -122,11 +124,12 @@ extension EventShard {
         updateMoves(ofOrder: index) { $0[moveIndex] = move }
         // The new order already counts this refund, so this order must not count it, too.
         updateOrder(index) { $0.changeTerms { $0.refundedElsewhere -= amount } }
-        let before = refunds.endIndex
+        let firstNewRefund = refunds.endIndex
         for fund in funds { giveBack(fund, ofOrder: index, for: returned, at: now) }
         guard level.tracesMoney else { return }
         let passed = PassedRefund(
-            hold: move.hold, number: number, refunds: (before..<refunds.endIndex).map(\.number))
+            hold: move.hold, number: number,
+            refunds: (firstNewRefund..<refunds.endIndex).map(\.number))
         updateOrder(index) { $0.changeTerms { $0.passedRefunds.append(passed) } }
     }
 

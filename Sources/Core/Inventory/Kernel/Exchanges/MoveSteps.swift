@@ -24,7 +24,8 @@ extension Inventory {
         let row = eventShards[shardNumber].orders[index].row
         let former = eventShards[shardNumber].view(ofOrder: index).event.content
         let isSameUser = row.holder.hasSameUTF8(as: hold.user)
-        if !hasHold(of: hold.user, key: hold.key, at: event) {
+        let isRepeatedRequest = hasHold(of: hold.user, key: hold.key, at: event)
+        if !isRepeatedRequest {
             // Money never moves between organizations.
             let organizations = [former, target.content].map { Owner($0.event.owner).organization }
             guard eventShards[shardNumber].canMove(row.seats, ofOrder: index),
@@ -34,6 +35,7 @@ extension Inventory {
                     ?? .optionRefused(.orderNotExchangeable)
             }
             var isSameCurrency = former.event.currency == target.content.event.currency
+            // A planted bug, which only the simulator can switch on.
             plant(.currenciesMixed) { isSameCurrency = true }
             guard isSameCurrency else { throw .optionRefused(.otherCurrency) }
             guard row.has(exchange.seats) else { throw .optionRefused(.seatsNotInOrder) }
@@ -108,6 +110,7 @@ extension Inventory {
         else { return nil }
         for move in eventShards[shardNumber].orders[index].row.moves where move.isPledge {
             let hold = move.hold.id
+            // If the seats were pledged for a late payment, that payment must be reported first.
             let late = eventShards[shardNumber].orders[index].row.terms?.latePayments
             if let late = late?.first(where: { $0.hold.id == hold }),
                 let report = read(hold.shard, { $0.report(of: late) })
@@ -115,6 +118,8 @@ extension Inventory {
                 return .shard(hold.shard, .observePayment(report))
             }
             let action = self.shardNumber(hold.shard).map { eventShards[$0].end(ofMoveTo: hold) }
+            // `action` is doubly optional. If the hold's shard doesn't exist, the pledge is
+            // released. If the hold can still be paid for, there is nothing to do yet.
             if let action = action ?? .release {
                 return MoveStep(order: id, hold: hold, action).command
             }
@@ -125,27 +130,32 @@ extension Inventory {
     /// The next step for a refund whose money a payment of another event holds.
     private func step(forRefund index: RefundIndex, in shardNumber: Int) -> Command? {
         let refund = eventShards[shardNumber].refunds[index].row
-        let payer = eventShards[shardNumber].orderIndex(ofPayment: refund.paymentIndex)
-        let order = eventShards[shardNumber].orders[payer].row
+        let payingOrder = eventShards[shardNumber].orderIndex(ofPayment: refund.paymentIndex)
+        let order = eventShards[shardNumber].orders[payingOrder].row
         guard let source = eventShards[shardNumber].moveSource(ofHold: order.holdNumber)?.order.id,
             let other = self.shardNumber(source.shard)
         else { return nil }
+        // The move itself must be finished before its money can be refunded.
         if let settlement = settlement(ofPledgeOf: source) { return settlement }
         var step = MoveStep(
             order: source, hold: order.hold, .refund(number: refund.number, amount: refund.amount))
         step.isGoodwill = refund.reason == RefundReason.goodwill.rawValue
-        // The leader loads the old order before it proposes the step, and then looks again.
-        guard queries(for: source).isEmpty,
-            let outcome = eventShards[other].decideMoveStep(step).answer
-        else {
+        // If the old order is cold, the leader loads it before proposing the step, and asks again.
+        let isOldOrderInMemory = queries(for: source).isEmpty
+        if !isOldOrderInMemory { return step.command }
+        // A step that has an answer would change nothing: it was already applied, or is refused.
+        guard let outcome = eventShards[other].decideMoveStep(step).answer else {
             return step.command
         }
+        // The old event's refunds pay this one. Its result is reported once none of them is due.
         let others = refunds(making: index, in: refund.id.shard)
         if others?.contains(where: { eventShards[other].refunds[$1].row.status == .due }) == true {
             return nil
         }
-        // If the other event was forgotten before it was asked, a person has to return the money.
-        // A refund that has bounced was passed on, and that event's rows only go once it is paid.
+        // The refund is reported as failed if the old event was purged before the refund reached
+        // it. A person then has to return the money. A refund that waits for a payout did reach
+        // that event, and bounced there. The event is only purged after the payout, so it has
+        // succeeded.
         var wasPassedOn = others != nil || refund.wait == .payout
         plant(.forgottenRefundFails) { wasPassedOn = false }
         var report = ObserveRefund(refund: refund.id, reference: "")
@@ -177,8 +187,10 @@ extension Inventory {
         shards.dropLast().contains { id in
             read(id) { shard in
                 shard.refundsToPassOn.numbers.contains { index in
-                    let payer = shard.orderIndex(ofPayment: shard.refunds[index].row.paymentIndex)
-                    let source = shard.moveSource(ofHold: shard.orders[payer].row.holdNumber)?.order
+                    let payingOrder = shard.orderIndex(
+                        ofPayment: shard.refunds[index].row.paymentIndex)
+                    let source = shard.moveSource(ofHold: shard.orders[payingOrder].row.holdNumber)?
+                        .order
                     guard let source, source.id.shard == eventShards[shardNumber].id else {
                         return false
                     }
@@ -303,9 +315,12 @@ extension EventShard {
     fileprivate func end(ofMoveTo id: HoldID) -> MoveStep.Action? {
         let hold = holds.slot(ofID: id).map { holds.row(at: $0) }
         let order = hold?.orderIndex ?? self.order(ofArchivedHold: id)
+        // Unless the hold was booked, the pledge lasts while the hold is live, and is then
+        // released.
         guard let order, orders[order].row.confirmedAt != nil else {
             return hold?.status.isLive == true ? nil : .release
         }
+        // The new order's stand-in payment says how much of the old seats' money it uses.
         let credit = orders[order].payments.lazy.map { payments[$0].row }.first(where: \.isMoved)
         return .finish(successor: orders[order].row.id, credit: credit?.amount ?? 0)
     }

@@ -19,6 +19,7 @@ extension Inventory {
         order.openRefunds = openRefunds(of: order)
         let own = holder(of: order.id)
         if let next = order.successor {
+            // If an erasure has removed the holder's identity, the two count as different people.
             order.successor?.changesHands = own == nil || own != holder(of: next.order)
         }
         hideFormerOrder(in: &order.terms, from: own)
@@ -53,6 +54,9 @@ extension Inventory {
     /// The disputes of other orders' payments that hold money for this one.
     private func disputes(ofCreditsOf id: OrderID, isCancelled: Bool) -> [Dispute.Status] {
         var found: [Dispute.Status] = []
+        // Follows the money back from event to event. `hold` is nil for the order itself, whose
+        // `credits` name the payments. For an earlier order, it is the hold that its seats moved
+        // to, and that move's `funds` name the payments.
         var (order, hold) = (id, HoldID?.none)
         while let (shardNumber, index) = locate(order) {
             let terms = eventShards[shardNumber].orders[index].row.terms

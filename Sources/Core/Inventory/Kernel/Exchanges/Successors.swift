@@ -24,6 +24,7 @@ extension EventShard {
         guard let time = row.confirmedAt, let former = formerOrder(ofHold: row.holdNumber),
             orders.contains(former)
         else { return }
+        // `successor` names only the latest one. The others are kept in `earlierSuccessors`.
         let known = orders[former].successor
         if orders.contains(known), known != index {
             let isOlder = (orders[known].row.confirmedAt ?? .zero, known) > (time, index)
@@ -35,10 +36,10 @@ extension EventShard {
 
     /// The order, and all orders of its event that its seats have gone to, by rising number.
     func withSuccessors(_ first: OrderIndex) -> [OrderIndex] {
-        var (left, all) = ([first], Set<OrderIndex>())
-        while let next = left.popLast() {
+        var (unvisited, all) = ([first], Set<OrderIndex>())
+        while let next = unvisited.popLast() {
             guard orders.contains(next), all.insert(next).inserted else { continue }
-            left += [orders[next].successor] + (earlierSuccessors[next] ?? [])
+            unvisited += [orders[next].successor] + (earlierSuccessors[next] ?? [])
         }
         return all.sorted()
     }
@@ -55,10 +56,14 @@ extension EventShard {
         let local = orders[index].successor
         let time = orders.contains(local) ? orders[local].row.confirmedAt : nil
         let moves = orders[index].row.moves
-        guard let moveIndex = moves.lastIndex(where: { !$0.isPledge }),
+        // The last finished move to another event counts, unless an exchange within this event was
+        // confirmed after it.
+        if let moveIndex = moves.lastIndex(where: { !$0.isPledge }),
             time.map({ $0 <= moves[moveIndex].movedAt ?? .zero }) ?? true
-        else { return successor(.exchanged(orders[index].successor), ofOrder: index) }
-        return successor(.moved(moveIndex), ofOrder: index)
+        {
+            return successor(.moved(moveIndex), ofOrder: index)
+        }
+        return successor(.exchanged(orders[index].successor), ofOrder: index)
     }
 
     /// The order that one particular exchange or move has made.

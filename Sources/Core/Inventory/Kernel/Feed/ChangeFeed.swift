@@ -28,6 +28,7 @@ struct ChangeFeed: Sendable {
         guard let window = command.feedSeconds, let first = changes.offsets.first else {
             return nil
         }
+        // `.zero` means at once.
         if count > Self.countMax { return .zero }
         return changes.head(at: first).at + .seconds(Int64(window))
     }
@@ -78,7 +79,8 @@ extension EventShard {
     }
 
     /// Records a change of an event.
-    /// - Parameter numbers: the row's `amount` and `refunded`.
+    /// - Parameter numbers: two details that depend on `kind`. They are stored in the row's
+    /// `amount` and `refunded`, which a change of an event doesn't need otherwise.
     mutating func appendToFeed(
         ofEvent event: EventIndex, _ kind: FeedKind = .eventChanged, seats: [SeatIndex] = [],
         numbers: (Int64, Int64) = (0, 0), at now: WallTime
@@ -118,6 +120,9 @@ extension EventShard {
 
     /// The amount refunded, or due back, for cancelled seats or as goodwill.
     func refunded(ofOrder index: OrderIndex) -> Int64 {
+        // After an exchange, one order's payment may refund another order's seats, and
+        // `refundedElsewhere` corrects for that. Surplus money never paid for seats, so it is
+        // skipped.
         orders[index].payments.reduce(orders[index].row.terms?.refundedElsewhere ?? 0) {
             sum, payment in
             payments[payment].refunds.reduce(sum) { sum, index in

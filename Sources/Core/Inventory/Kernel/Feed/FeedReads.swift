@@ -46,8 +46,10 @@ extension Inventory {
                 position.map { $0.next(in: eventShards[shardNumber].id) } ?? (.zero, 0)
             return eventShards[shardNumber].feed.firstOffset(of: index, step)
         }
+        // The position of each shard's next change. The walk always takes the lowest.
         var heads = eventShards.indices.map { eventShards[$0].feed.position(next[$0], in: $0) }
         let start = position ?? heads.lazy.compactMap(\.self).min()
+        // The changes that follow from amended venues.
         var derived = (start.map { venueChanges(after: $0) } ?? [])[...]
         func nextPosition() -> FeedPosition? {
             let stored = heads.lazy.compactMap(\.self).min()
@@ -78,6 +80,7 @@ extension Inventory {
             weight += take(shardNumber, change, position)
         }
         let following = nextPosition()
+        // If the page has all of its last entry's changes, the position is that entry's end.
         if let entry = last?.index, following?.index != entry { last = .end(of: entry) }
         // At the end, the position moves past the latest change of a venue, even if that affects no
         // event. Otherwise each poll would search for that venue's events again.

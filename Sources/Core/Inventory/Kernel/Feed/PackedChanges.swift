@@ -34,8 +34,10 @@ struct PackedChanges: Sendable {
 
     mutating func removeFirst() {
         offsets.removeFirst()
-        guard offsets.lowerBound % Self.pieceSize == 0, full.popFirst() == nil else { return }
-        newest = Piece()
+        // Frees the oldest piece once all of its changes are removed. That is the first of `full`,
+        // or `newest` if there is no other.
+        guard offsets.lowerBound % Self.pieceSize == 0 else { return }
+        if full.popFirst() == nil { newest = Piece() }
     }
 
     subscript(offset: Int) -> KeptChange {

@@ -47,6 +47,7 @@ extension EventShard {
                 events[index].row.createdAt < amendment.at,
                 amendment.at < events[index].row.content.lastsUntil
             else { continue }
+            // A change of an event has no money, so `amount` says what kind of change it is.
             let row = FeedRow(
                 index: amendment.index, step: VenueAmendment.firstStep | index.number,
                 at: amendment.at, kind: .eventChanged, orderNumber: 0,

@@ -259,6 +259,7 @@ package final class Layout: Sendable {
 
     /// The seat with exactly this name, in UTF-8.
     package func index(ofSeat name: UnsafeBufferPointer<UInt8>) -> SeatIndex? {
+        // Tries each dash that could end a row's prefix.
         for dash in prefixLengths where dash < name.count && name[dash] == UInt8(ascii: "-") {
             let prefix = UnsafeBufferPointer(rebasing: name[..<dash])
             let label = UnsafeBufferPointer(rebasing: name[(dash + 1)...])

@@ -188,6 +188,7 @@ extension ByteReader {
         return marks
     }
 
+    /// Runs `read`, and converts its error to a `LayoutCodecError`.
     fileprivate mutating func layout<Value>(
         _ read: (inout ByteReader) throws(ByteReaderError) -> Value
     ) throws(LayoutCodecError) -> Value {

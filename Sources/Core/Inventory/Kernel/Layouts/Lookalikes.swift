@@ -108,6 +108,8 @@ extension Layout {
         let bytes = Array(id.utf8)
         guard !isPriced(asSection: bytes), rows(withPrefix: bytes).isEmpty else { return nil }
         let appearance = id.appearance
+        // Two matches are enough to show that the id is ambiguous. `*`, which means all sections,
+        // counts like a section's id.
         let sections =
             (sectionsByAppearance[SeatPrefix(bytes: appearance)] ?? []).prefix(2).map {
                 self.sections[$0].id

@@ -82,6 +82,7 @@ extension Inventory {
                     && (appliedLevel.keepsCreditors
                         || queries(forCreditorOf: $0, in: id.shard).isEmpty)
             }
+            // A planted bug, which only the simulator can switch on.
             plant(.forgottenDebtUncounted) { ofForgottenEvents = [] }
             return shard.refunds(forOrder: index, settledToo: settledToo) + ofForgottenEvents
         } ?? []
@@ -110,6 +111,7 @@ extension EventShard {
     }
 
     fileprivate func creditor(ofRefund index: RefundIndex, for order: OrderIndex) -> Creditor {
+        // A refund that is owed again after a won dispute has the creditor of its `original`.
         let refund = refunds[RefundIndex(number: refunds[index].row.original ?? index.number)].row
         let row = orders[order].row
         let former = holdTerms[forRules: row.holdNumber]?.formerHolders
@@ -136,12 +138,15 @@ extension EventShard {
         let row = orders[index].row
         let terms = holdTerms[row.holdNumber]
         let holder = terms?.annotations.holder
-        if command.user?.hasSameUTF8(as: row.holder) != false {
+        let keepsUser = command.user?.hasSameUTF8(as: row.holder) != false
+        if keepsUser {
+            // The order still changes hands if the command names another person. Naming somebody
+            // for the first time doesn't count, unless an earlier name was erased.
             guard let new = command.annotations?.holder, new.namesSomebody else { return }
-            let isSame =
+            let isSameHolder =
                 holder?.namesSomebody == true
                 ? holder?.isSamePerson(as: new) == true : terms?.isHolderErased != true
-            if isSame { return }
+            if isSameHolder { return }
         }
         guard let last = refunds(forOrder: index, settledToo: true).max()?.number,
             last > terms?.formerHolders.last?.lastRefund ?? 0
@@ -171,10 +176,13 @@ extension EventShard {
         guard let bought = order.confirmedAt, bought <= refund.createdAt else { return 0 }
         if terms.passedRefunds.contains(where: { $0.refunds.contains(refund.number) }) { return 3 }
         if refund.reason == RefundReason.goodwill.rawValue {
+            // A goodwill refund's record has its amount as `body`.
             return terms.corrections.contains { $0.body == refund.amount }
                 ? 2 : min(1, terms.corrections.count)
         }
+        // A cancellation's refund has an id that is derived from the cancelled seats.
         if refund.id == payments[refund.paymentIndex].row.id.refund(of: order.seats) { return 2 }
+        // The weakest sign is that the order changed at the moment when the refund became due.
         var changes = terms.moves.map(\.movedAt) + [order.cancelledAt]
         changes += terms.history.map { $0.at }
         if orders.contains(next) { changes.append(orders[next].row.confirmedAt) }

@@ -81,6 +81,8 @@ extension Inventory {
             let end = shard.endOfLoadedMovements(from: time, in: organization)
             var search = ColdOrderSearch(.movements, from: end, count: stepCount(for: page))
             search.organization = organization
+            // A cursor's rank is a time here. If it is after `time`, the step has something to
+            // read.
             return end.rank > time.rawValue ? nil : .search(search)
         }
     }
@@ -106,6 +108,8 @@ extension EventShard {
     {
         let last = ColdOrderCursor(rank: .max)
         guard !coldOrders.events.isEmpty else { return last }
+        // Each completed search has loaded a range of times. Joins the ranges that follow `time`
+        // without a gap. A search whose value is nil has reached the end.
         return coldOrders.completedSearches.lazy
             .filter { $0.key.key == .movements && $0.key.organization == organization }
             .sorted { $0.key.first < $1.key.first }
@@ -132,8 +136,10 @@ extension EventShard {
     fileprivate func entries(from first: LedgerPosition, to end: WallTime, in organization: String?)
         -> [LedgerEntry]
     {
-        let due = marks(from: first.at, in: organization).prefix { $0.at < end }.map(\.payment)
-        return Set(due).flatMap { index -> [LedgerEntry] in
+        // A mark is a time at which a payment has a movement.
+        let paymentsInRange =
+            marks(from: first.at, in: organization).prefix { $0.at < end }.map(\.payment)
+        return Set(paymentsInRange).flatMap { index -> [LedgerEntry] in
             guard payments.contains(index) else { return [] }
             let order = orderIndex(ofPayment: index)
             guard isKnown(event: orders[order].row.eventIndex),

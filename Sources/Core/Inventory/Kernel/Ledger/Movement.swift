@@ -65,6 +65,8 @@ extension PaymentRow {
     func movements(with refunds: [RefundRow]) -> [Movement] {
         if let storedMovements { return storedMovements }
         let paidAt = settledAt ?? createdAt
+        // Money that didn't pay for the order (surplus) is refunded in full. It may differ from the
+        // payment's amount, so the refund says how much was taken.
         let taken = refunds.last(where: \.isSurplus)?.amount ?? (status == .succeeded ? amount : 0)
         let losses = disputes.filter { $0.status == .lost && $0.amount > 0 }.map { dispute in
             let confirmation = refunds.first { $0.reference == dispute.reference }
@@ -73,10 +75,13 @@ extension PaymentRow {
                 reference: dispute.reference)
         }
         let capture = Movement(at: paidAt, amount: taken, entry: UInt64(clamping: paidEntry))
+        // A stand-in for money that a payment of another event holds (`isMoved`) took nothing.
         return (taken > 0 && !isMoved ? [capture] : [])
             + (refunds.compactMap(movement) + losses).sorted { $0.at < $1.at }
     }
 
+    /// Nil if the refund is still due, was paid by another event's payment, or was settled by a
+    /// dispute.
     private func movement(of refund: RefundRow) -> Movement? {
         guard let time = refund.settledAt, !isMoved || refund.failedAt != nil,
             !hasDispute(refund.reference)

@@ -110,10 +110,11 @@ extension Inventory {
     ) -> OpenRefundPage.Position? {
         var (last, count, scanned) = (query.after, 0, 0)
         for id in shards.dropLast() where id >= query.after?.shard ?? id {
-            let seen = id == query.after?.shard ? query.after?.number ?? 0 : 0
+            let lastSeenNumber = id == query.after?.shard ? query.after?.number ?? 0 : 0
+            // A page ends when it has `limit` refunds, or has looked at too many.
             let isFull = read(id) { shard -> Bool? in
                 let due = shard.dueRefunds.numbers
-                for index in due[due.partitionIndex { $0.number > seen }...] {
+                for index in due[due.partitionIndex { $0.number > lastSeenNumber }...] {
                     if count == query.limit || scanned == Self.responseItemsMax { return true }
                     (last, scanned) = ((id, index.number), scanned + 1)
                     let payment = shard.payments[shard.refunds[index].row.paymentIndex].row
@@ -141,6 +142,7 @@ extension Inventory {
         var left = refunds(countedBy: order.id).map { (order.id.shard, $0) }
         var found: [OpenRefund] = []
         while let (shard, index) = left.popLast() {
+            // A refund that was passed on to another event is replaced by that event's refunds.
             if let others = refunds(making: index, in: shard) {
                 left += others
             } else if let refund = openRefund(index, in: shard) {
@@ -199,8 +201,13 @@ extension EventShard {
     func chargedBack(of index: RefundIndex) -> Int64 {
         let paymentIndex = refunds[index].row.paymentIndex
         let payment = payments[paymentIndex]
+        // Starts with the money of the lost disputes, and subtracts what other refunds have used of
+        // it. Older and confirmed refunds use their amounts, less what was really paid for them.
+        // Money that went out is negative in a movement, so the second loop adds it back.
         var left = payment.row.lostAmount
-        // The refund that this one renews may have been paid after all.
+        // A refund with an `original` owes that refund's money again after a won dispute. It must
+        // be checked even without a lost dispute, because the original may have been paid after
+        // all.
         guard left > 0 || refunds[index].row.original != nil else { return 0 }
         for other in payment.refunds where other < index || refunds[other].row.status != .due {
             left -= refunds[other].row.netAmount

@@ -63,6 +63,7 @@ extension Inventory {
     private func history(ofRefund index: RefundIndex, in id: ShardID, at time: WallTime)
         -> [OrderHistory.Refund]
     {
+        // If a payment of another event has the money, that payment's refunds are shown instead.
         if let others = refunds(making: index, in: id) {
             return others.flatMap { history(ofRefund: $1, in: $0, at: time) }
         }

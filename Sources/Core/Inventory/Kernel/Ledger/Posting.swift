@@ -17,13 +17,15 @@ extension EventShard {
         guard amount > 0 else { return }
         let new = Movement(at: now, amount: amount)
         updateTimelines(now, of: index) { $0.insert($1) }
-        let isPlain =
+        let canBeDerived =
             payments[index].row.disputes.isEmpty
             && payments[index].row.status == .succeeded && payments[index].row.amount == amount
-        if !isPlain {
+        if !canBeDerived {
             storeMovementsIfNeeded(
                 movements(ofPayment: index).filter { $0.kind != .payment }, and: new, of: index)
         } else if level.keepsLedger, now <= clock {
+            // An earlier log entry may have a movement with the same time. This entry's index sorts
+            // the new movement after it.
             let entry = Int64(clamping: feed.openEntry?.rawValue ?? 0)
             updatePayment(index) { $0.paidEntry = entry }
         }
@@ -45,9 +47,11 @@ extension EventShard {
         _ earlier: [Movement], and new: Movement?, of index: PaymentIndex
     ) {
         guard level.keepsLedger else { return }
+        // A planted bug, which only the simulator can switch on.
         if Mutant.ledgerRewritten.isPlanted { return }
         var all = earlier
         if var new {
+            // The log entry's index breaks the tie with earlier entries of the same time.
             if new.at <= clock { new.entry = feed.openEntry?.rawValue ?? 0 }
             all.append(new)
         }
@@ -66,6 +70,7 @@ extension EventShard {
     ) {
         let mark = Timeline.Mark(at: time, payment: index)
         change(&timeline, mark)
+        // An owner's text begins with its organization, if it has one.
         guard let owner = owner(ofOrder: orderIndex(ofPayment: index)),
             let end = owner.utf8.firstIndex(of: Owner.separator)
         else { return }

@@ -47,7 +47,8 @@ extension Inventory {
     package func seller(of id: PaymentID) -> String? {
         read(id.shard) { shard in
             let row = shard.paymentIndex(id).map { shard.payments[$0].row }
-            return row?.reservedUntil == nil ? row?.seller : nil
+            let isPayLater = row?.reservedUntil != nil
+            return isPayLater ? nil : row?.seller
         }
     }
 
@@ -74,6 +75,7 @@ extension PaymentRow {
     /// from that seller's own system.
     func mayBePaidBack(by owner: String) -> Bool {
         var isAllowed = method == "cash" || seller?.hasSameUTF8(as: owner) == true
+        // A planted bug, which only the simulator can switch on.
         plant(.anyRefundPaidOut) { isAllowed = true }
         return isAllowed
     }
@@ -100,6 +102,8 @@ extension Inventory {
         -> Outcome
     {
         let shardNumber = shardIndex(shard)
+        // Remembers the digest and the next payment's index, to see afterwards whether the command
+        // has changed anything, and whether it has added a payment.
         let (digest, payment) = (
             eventShards[shardNumber].digest, eventShards[shardNumber].payments.endIndex
         )

@@ -36,10 +36,11 @@ package final class EventContent: Sendable {
         offSaleAt = terms?.offSaleAt
         isListed = terms?.isListed ?? true
         changedAt = terms?.revision ?? .zero
-        let isSame = before?.event.prices == event.prices
+        let hasSamePrices = before?.event.prices == event.prices
         prices =
-            isSame
+            hasSamePrices
             ? before?.prices ?? SeatPrices([], in: layout) : SeatPrices(event.prices, in: layout)
+        // A ticket type's own prices, which may leave some seats to the event's prices.
         func own(_ type: TicketType) -> TypePrices {
             let prices = type.prices
             return (type.id, prices.isEmpty ? nil : SeatPrices(prices, in: layout, isPartial: true))

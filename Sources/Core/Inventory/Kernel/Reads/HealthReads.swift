@@ -18,6 +18,8 @@ extension Inventory {
         var work = (payments: 0, refunds: 0)
         for shard in eventShards.indices {
             work.payments += eventShards[shard].openPayments.numbers.count {
+                // These two names aren't providers. They mean that a seller or the shop takes the
+                // money.
                 let provider = eventShards[shard].payments[$0].row.provider
                 return provider != PaymentRow.external && provider != PaymentRow.own
             }

@@ -137,6 +137,7 @@ extension EventShard {
         let end = min(all.count, next + max(limit, Self.ordersScannedMax))
         // A seat with its price takes as long to encode as ten seats that are only named.
         var partsLeft = hasSeats ? Inventory.responseItemsMax / 10 : Inventory.responseItemsMax
+        // Nil without a search. A search has its own limit of work for one page.
         var pass = search?.pass(overEvent: event, in: self)
         var bytesLeft = Self.coldBytesScannedMax
         while next < end, found.count < limit, partsLeft > 0, bytesLeft > 0,
@@ -166,7 +167,10 @@ extension EventShard {
             self.price(of: seats, ofHold: row.holdNumber, event: row.eventIndex)
         }
         // If the prices don't add up to the order's amount, a seller's prices are no longer stored.
-        let isKnown = price(row.seats) == row.amount
+        let arePricesKnown = price(row.seats) == row.amount
+        // A cancelled seat's price was refunded, less a fee. Fees that were later returned as
+        // goodwill count for the first seats. A rebate is goodwill on a seat's price, and counts as
+        // refunded, too.
         var feesReturned = row.terms?.feesReturned ?? 0
         return (row.seats + row.cancelledSeats).map { seat in
             let isCancelled = row.status == .cancelled || !row.seats.contains(seat)
@@ -175,8 +179,8 @@ extension EventShard {
             let kept = isCancelled ? max(0, fee - feesReturned) : worth
             feesReturned = max(0, feesReturned - fee)
             return OrderedSeat(
-                index: seat, price: isKnown ? worth + rebate : nil, isCancelled: isCancelled,
-                refunded: isKnown || !isCancelled ? worth + rebate - kept : nil)
+                index: seat, price: arePricesKnown ? worth + rebate : nil, isCancelled: isCancelled,
+                refunded: arePricesKnown || !isCancelled ? worth + rebate - kept : nil)
         }
     }
 }

@@ -90,6 +90,7 @@ package struct OrderSearch: Sendable {
             // An address isn't split into words, because it would then also find all addresses that
             // begin alike.
             let wanted = text.lowercased()
+            // A whole address must match exactly. A part such as `@example` may match anywhere.
             let isWhole = atSign > text.startIndex && text[atSign...].dropLast(2).contains(".")
             return texts.contains {
                 isAddress($0) || !isWhole && $0.lowercased().contains(wanted)
@@ -126,6 +127,7 @@ extension OrderSearch.Pass {
         if let seat, row.seats.contains(seat) { return true }
         let holder = shard.annotations(ofHold: row.holdNumber).holder
         if let email = holder?.email {
+            // Text outside ASCII takes much longer to convert.
             effortLeft -= email.utf8.count * (email.utf8.allSatisfy { $0 < 0x80 } ? 1 : 20)
             if search.isAddress(email) { return true }
         }

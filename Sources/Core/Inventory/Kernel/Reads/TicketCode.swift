@@ -54,8 +54,9 @@ package struct TicketCode: Hashable, Sendable {
         String(unsafeUninitializedCapacity: Self.length) { buffer in
             let digits = buffer.extracting(..<Self.length)
             Base32.writeBase32(bits, to: digits)
-            for locator in digits.indices where digits[locator] > UInt8(ascii: "9") {
-                digits[locator] -= UInt8(ascii: "a") - UInt8(ascii: "A")
+            // Converts the letters to upper case.
+            for index in digits.indices where digits[index] > UInt8(ascii: "9") {
+                digits[index] -= UInt8(ascii: "a") - UInt8(ascii: "A")
             }
             return Self.length
         }
@@ -93,6 +94,7 @@ extension KernelView {
         guard let first = events[index].orders.first?.number,
             let last = events[index].orders.last?.number
         else { return nil }
+        // A code has only the low bits of the order's number, so each number with those is tried.
         let period = TicketCode.numberPeriod
         for number in stride(
             from: first / period * period + code.orderNumber, through: last, by: Int(period))
@@ -130,6 +132,7 @@ package struct OrderNumber: Hashable, Sendable {
             Base32.writeBase32(bits >> 20, to: text.extracting(0..<4))
             text[4] = UInt8(ascii: "-")
             Base32.writeBase32(bits & 0xF_FFFF, to: text.extracting(5..<9))
+            // Converts the letters to upper case.
             for index in 0..<9 where text[index] >= UInt8(ascii: "a") { text[index] -= 32 }
             return 9
         }

@@ -29,6 +29,8 @@ extension EventShard {
         var row = EventRow(
             number: events.endIndex.number, content: command,
             seatCount: UInt32(layout.seatCount), createdAt: now, revision: .zero)
+        // An event normally gets `terms` at its first change. Prices for single rows need the same
+        // feature level as terms, so such an event has them from the start.
         if command.prices.haveRows(of: layout) { row.terms = EventTerms(revision: .zero) }
         row.takeInitialTerms()
         prepareCreation(of: &row, at: now)
@@ -69,6 +71,7 @@ extension EventShard {
             guard seat.rawValue < events[index].row.seatCount else {
                 return .refuse(.unknownSeat(seat))
             }
+            // `conflict` says how the seat is taken, and is nil for a free seat.
             let conflict = conflict(at: seat, ofEvent: index, at: now)
             if conflict != command.target.sameState
                 || events[index].pools.number(of: seat) != pool
@@ -76,6 +79,7 @@ extension EventShard {
                 changesNothing = false
             }
             guard let conflict, conflict != .blocked else { continue }
+            // A planted bug, which only the simulator can switch on.
             if Mutant.claimedSeatsBlocked.isPlanted { continue }
             conflicts.append(SeatConflict(seat: seat, state: conflict))
         }
@@ -100,22 +104,22 @@ extension EventShard {
     mutating func changeSeats(_ command: SetBlocked, _ plan: BlockPlan, at now: WallTime) {
         let index = plan.eventIndex
         var moved: [(seat: SeatIndex, from: UInt8)] = []
-        var count = 0
+        var changedCount = 0
         for seat in command.seats
         where conflict(at: seat, ofEvent: index, at: now) != command.target.sameState
             || events[index].pools.number(of: seat) != plan.pool
         {
             freeLapsed(seat, ofEvent: index, at: now)
-            if events[index].state(of: seat) != plan.state { count += 1 }
-            let former = events[index].pools.number(of: seat)
-            if former != plan.pool {
+            if events[index].state(of: seat) != plan.state { changedCount += 1 }
+            let formerPool = events[index].pools.number(of: seat)
+            if formerPool != plan.pool {
                 move(seat, ofEvent: index, toPool: plan.pool)
-                moved.append((seat, former))
+                moved.append((seat, formerPool))
             }
             setSeat(seat, ofEvent: index, to: plan.state, claim: nil)
         }
         didMoveSeats(moved, toPool: plan.pool, by: command, ofEvent: index)
-        didChangeBlocking(of: count, as: command.target, ofEvent: index)
+        didChangeBlocking(of: changedCount, as: command.target, ofEvent: index)
         advanceRevisions()
     }
 }

@@ -19,23 +19,24 @@ extension EventShard {
             ShardTimer(
                 time: holds[slot].row.expiresAt, kind: .holdExpiry,
                 number: holds[slot].row.number, slot: slot))
-        dropSpentTimers()
+        dropOutdatedTimers()
     }
 
     mutating func schedule(payment index: PaymentIndex) {
         let row = payments[index].row
+        // `.reported` means that the deadline has already passed, and the feed was told.
         guard row.status == .pending, row.deadlineRule != .reported else { return }
         timers.insert(
             ShardTimer(
                 time: row.deadline, kind: .paymentDeadline, number: row.number,
                 slot: HoldSlot(position: 0)))
-        dropSpentTimers()
+        dropOutdatedTimers()
     }
 
     /// Drops up to two outdated timers for each new one. A leader also drops them when it looks for
     /// the next timer. On other nodes nothing else would, if all holds are paid for or released in
     /// time.
-    private mutating func dropSpentTimers() {
+    private mutating func dropOutdatedTimers() {
         for _ in 0..<2 {
             guard let due = timers.min, !isCurrent(due) else { return }
             _ = timers.removeMin()
@@ -49,6 +50,7 @@ extension EventShard {
             guard holds.holds(due.number, in: due.slot) else { return false }
             let status = holds[due.slot].row.status
             var canExpire = status == .held
+            // A planted bug, which only the simulator can switch on.
             plant(.lockedSeatsExpire) { canExpire = status == .held || status == .paymentPending }
             return canExpire && holds[due.slot].row.expiresAt == due.time
         case .paymentDeadline:
@@ -85,6 +87,7 @@ extension EventShard {
     mutating func nextDue(for step: ExpireDue) -> WallTime? {
         if level.forgetsTokens, !spentTokens.numbers.isEmpty { return .zero }
         if step.purges(at: level), unreferencedEvent != nil { return .zero }
+        // An ended hold is remembered for `replayWindow`, so that a retry gets the same answer.
         let forgetting = holds.oldestEnd.map { $0 + step.replayWindow }
         let cancelling = hasCancellations() ? .zero : nextCancellation?.at
         return [nextTimer(), cancelling, nextWorkDue(), forgetting, feed.nextDue(for: step)]
@@ -124,11 +127,14 @@ extension EventShard {
         var rule = payments[index].row.deadlineRule
         plant(.freedWhileBuyerActs) { if rule == .cancelOnceMoved { rule = .free } }
         switch rule {
+        // The seats stay locked while the leader asks the provider to cancel the payment.
         case .cancel, .cancelOnceMoved:
             updatePayment(index) { $0.status = .cancelling }
+        // The payment ends at once, which frees its seats.
         case .free:
             settle(index, as: .cancelled, "", at: now)
             failOrder(ofPayment: index, at: now)
+        // The payment stays open, and the feed reports once that it is overdue.
         case .report:
             updatePayment(index) { $0.deadlineRule = .reported }
             appendToFeed(
@@ -157,8 +163,10 @@ extension EventShard {
             guard let row = holds.removeOldest() else { return }
             journal.changes.forgottenHolds.append(row.number)
             forgetTermsAndPrices(ofHold: row.number)
+            // The shard's main digest leaves ended holds out, so they have a sum of their own.
             excludedDigest &-= RowHash.hold(row)
-            // After a restart, the next number is derived from the newest row.
+            // A restarted node derives the next hold's number from the newest row. If that row is
+            // the one that goes, its number is stored, so that it isn't used again.
             if row.number == holds.lastNumber { retire { $0.hold = row.number } }
         }
     }

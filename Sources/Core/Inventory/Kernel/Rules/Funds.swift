@@ -46,12 +46,12 @@ extension EventShard {
     mutating func takeFunds(_ amount: Int64, ofOrder index: OrderIndex) -> [Fund] {
         let row = orders[index].row
         var credits = row.terms?.credits ?? []
-        let own = row.amount - credits.total
+        let ownAmount = row.amount - credits.total
         var funds: [Fund] = []
         var rest = amount
-        if let paid = payingPayment(ofOrder: index), min(own, rest) > 0 {
-            funds.append(Fund(payment: paid, amount: min(own, rest)))
-            rest -= min(own, rest)
+        if let paid = payingPayment(ofOrder: index), min(ownAmount, rest) > 0 {
+            funds.append(Fund(payment: paid, amount: min(ownAmount, rest)))
+            rest -= min(ownAmount, rest)
         }
         funds += credits.take(rest)
         if credits != row.terms?.credits ?? [] {
@@ -71,6 +71,7 @@ extension EventShard {
             let excess = min(surplus, fund.amount)
             surplus -= excess
             var refund = Fund(payment: fund.payment, amount: excess)
+            // A planted bug, which only the simulator can switch on.
             plant(.differenceKept) { refund.amount = 0 }
             giveBack(refund, ofOrder: index, for: seats, at: now)
             guard fund.amount > excess else { continue }
@@ -116,11 +117,12 @@ extension EventShard {
     /// Records that the seller retains `amount` of the payment as a fee for the order's cancelled
     /// seats. A negative amount gives a fee up.
     mutating func retain(_ amount: Int64, of payment: PaymentIndex, forOrder index: OrderIndex) {
-        let payer = orderIndex(ofPayment: payment)
-        updateOrder(payer) { row in
+        let payingOrder = orderIndex(ofPayment: payment)
+        updateOrder(payingOrder) { row in
             row.changeTerms { terms in
                 terms.retained += amount
-                if payer != index { terms.lent -= amount }
+                // The money is now a fee, so it is no longer held for the other order.
+                if payingOrder != index { terms.lent -= amount }
             }
         }
     }
@@ -148,10 +150,10 @@ extension EventShard {
         at now: WallTime
     ) {
         guard fund.amount > 0 else { return }
-        let payer = orderIndex(ofPayment: fund.payment)
-        if payer != index {
+        let payingOrder = orderIndex(ofPayment: fund.payment)
+        if payingOrder != index {
             updateOrder(index) { $0.changeTerms { $0.refundedElsewhere += fund.amount } }
-            updateOrder(payer) { row in
+            updateOrder(payingOrder) { row in
                 row.changeTerms { terms in
                     terms.refundedElsewhere -= fund.amount
                     terms.lent -= fund.amount
@@ -159,6 +161,7 @@ extension EventShard {
             }
         }
         let refund = refundID(of: fund, for: seats, as: id)
+        // The leader only knows the ids that its commands name, so it must be told about others.
         if refund != id { derivedRefunds.append(refund) }
         let reason: RefundReason = seats.goodwill == nil ? .orderCancelled : .goodwill
         oweRefund(refund, of: fund.payment, fund.amount, reason, to: index, at: now)

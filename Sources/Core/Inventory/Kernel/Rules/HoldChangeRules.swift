@@ -7,6 +7,7 @@ extension EventShard {
     /// Why a buyer can't change the hold. Nil while it is held.
     private func refusal(toChange hold: HoldSlot, at now: WallTime) -> Refusal? {
         var state = status(ofHold: hold, at: now)
+        // A planted bug, which only the simulator can switch on.
         plant(.paidSeatsReleased) { if state == .booked { state = .held } }
         return switch state {
         case .held: nil
@@ -77,19 +78,21 @@ extension EventShard {
         }
         let row = holds.row(at: slot)
         if let record, let earlier = row.amendments.first(where: { $0.keyHash == record.keyHash }) {
-            // Older members ignored fares, and a retry may follow an upgrade.
-            var plain = command
-            plain.fares = []
-            return earlier == record || earlier.bodyHash == KeyDigest.ofBody(plain)
+            // A retry has the same body. Older members ignored fares, so it may match without them.
+            var withoutFares = command
+            withoutFares.fares = []
+            return earlier == record || earlier.bodyHash == KeyDigest.ofBody(withoutFares)
                 ? .answer(.hold(view(ofHold: slot, at: now), .replayed))
                 : .refuse(.idempotencyKeyReused)
         }
+        // A seller may change a pay-later order's hold, although its payment is open.
         let laterPayment =
             command.isBySeller && level.managesPayLaterOrders
             ? payLaterPayment(ofOrder: row.orderIndex) : nil
         if laterPayment == nil, let refusal = refusal(toChange: slot, at: now) {
             return .refuse(refusal)
         }
+        // Only requests with an idempotency key leave a record, so only they count.
         if record != nil, row.amendmentCount >= AmendHold.recordsMax(level) {
             return .refuse(.limitExceeded(.amendments))
         }
@@ -117,6 +120,7 @@ extension EventShard {
             plan.featureRecord = featureRecord(
                 forGrowing: row, adding: added, having: plan.seats.count,
                 isBySeller: command.isBySeller)
+            // A feature may shorten a hold that grows, such as an offer that lasts for days.
             if let end = end(ofGrowing: row, at: now) {
                 plan.expiresAt = min(plan.expiresAt, end)
             }
@@ -124,12 +128,13 @@ extension EventShard {
         if alters(command.annotations, hold: row.number) { plan.annotations = command.annotations }
         if level.remembersSeats {
             plan.furtherSeats = (row.seats + added).filter { !row.requestedSeats.contains($0) }
-            let left = row.seats.filter { !plan.seats.contains($0) }
-            plan.releasedAddedSeats = left.filter { !row.firstSeats.contains($0) }
+            let released = row.seats.filter { !plan.seats.contains($0) }
+            plan.releasedAddedSeats = released.filter { !row.firstSeats.contains($0) }
         }
         let altersOrder = plan.seats != row.seats || plan.fares != nil || plan.annotations != nil
         if altersOrder { plan.laterPayment = laterPayment }
-        return !altersOrder && plan.extensions == row.extensions && record == nil
+        let changesNothing = !altersOrder && plan.extensions == row.extensions && record == nil
+        return changesNothing
             ? .answer(.hold(view(ofHold: slot, at: now), .first)) : .perform(plan)
     }
 
@@ -144,6 +149,8 @@ extension EventShard {
             throw .saleClosed(content.status)
         }
         let pool = pool(ofHold: row.number)
+        // If the hold is an exchange, it may take the seats that it gives back, although the old
+        // order still has them.
         let kept = level.keepsSeatsInExchanges ? holdTerms.keptSeats(of: row) : []
         try checkNobodyIsAhead(
             toAdd: seats, keeping: kept, to: row, having: plan.seats,

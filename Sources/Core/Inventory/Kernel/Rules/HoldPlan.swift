@@ -41,6 +41,7 @@ extension EventShard {
         var isClosed =
             content.isClosed(at: now)
             && !content.isOpenAtTill(isBySeller: command.isBySeller, level)
+        // A planted bug, which only the simulator can switch on.
         plant(.closedEventSold) { isClosed = false }
         if isClosed { throw .saleClosed(content.status) }
         try checkNobodyIsAhead(of: command, plan, at: now)
@@ -50,9 +51,9 @@ extension EventShard {
     func checkOpening(
         of seats: [SeatIndex], for pool: UInt8, ofEvent index: EventIndex, at now: WallTime
     ) throws(Refusal) {
-        let sellersPrices =
+        let poolOpensAt =
             pool > 0 ? try opening(ofPool: pool, for: seats, ofEvent: index, at: now) : nil
-        if let opensAt = sellersPrices ?? events[index].row.content.onSaleAt, now < opensAt {
+        if let opensAt = poolOpensAt ?? events[index].row.content.onSaleAt, now < opensAt {
             throw .notOnSale(opensAt: opensAt)
         }
     }
@@ -85,6 +86,8 @@ extension EventShard {
         at now: WallTime
     ) -> HoldSlot {
         let index = plan.eventIndex
+        // The price is the sum of the hold's fares, or else of a seller's own prices, or else of
+        // the event's. Seats that are given back in an exchange are subtracted below.
         let amount =
             plan.terms?.amount ?? command.amounts?.reduce(0, +)
             ?? events[index].content?.price(of: plan.details.seatList) ?? 0
@@ -92,6 +95,7 @@ extension EventShard {
             number: holds.lastNumber + 1, eventNumber: events[index].row.number, for: command,
             plan.details, createdAt: now, expiresAt: now + plan.ttl,
             amount: amount - (plan.terms?.amountGivenBack ?? 0))
+        // `amendments` also stores digests that belong to the hold's creation.
         if let records = plan.terms?.amendmentRecords, !records.isEmpty { row.amendments = records }
         if let featureRecord { row.amendments.append(featureRecord) }
         if let amounts = command.amounts { setPrices(amounts, of: row) }
@@ -125,6 +129,8 @@ extension EventShard {
         let listPrices = seats.map {
             events[hold.eventIndex].content?.price(of: [$0], atHold: hold.number) ?? 0
         }
+        // Compares the hold's prices with the request's. The list prices stand in for either side
+        // that has no prices from a seller.
         return sellersPrices.map { Array($0.prefix(seats.count)) } ?? listPrices == command.amounts
             ?? listPrices
     }

@@ -23,6 +23,7 @@ extension EventShard {
 
         let key = KeyHash.of(command.details, eventNumber: index.number)
         var earlier = holds.slot(ofKey: key)
+        // A planted bug, which only the simulator can switch on.
         plant(.retryAppliedTwice) { earlier = nil }
         if let earlier { return .answer(replay(command, ofHold: earlier, at: now)) }
         // Ids are random, so only a damaged or forged command has an id that already exists.
@@ -31,6 +32,7 @@ extension EventShard {
         var plan = HoldPlan(command, key: key, ofEvent: index, content.event.ttl)
         do throws(Refusal) {
             try checkRequest(command, &plan, content, at: now)
+            // `chooseSeats` returns false if the buyer has named the seats, which may be taken.
             if try !chooseSeats(for: command, &plan) {
                 try checkSeats(of: plan, in: content.layout, at: now)
             }

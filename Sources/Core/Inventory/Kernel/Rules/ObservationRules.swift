@@ -50,6 +50,7 @@ extension EventShard {
     ) -> ObservationPlan? {
         let payment = payments[index].row
         var isNewSuccess = payment.status != .succeeded
+        // A planted bug, which only the simulator can switch on.
         plant(.successAppliedTwice) { isNewSuccess = true }
         guard isNewSuccess, payments[index].refunds.isEmpty,
             payment.refusedReport(repeatedBy: command.reference) == nil
@@ -57,6 +58,7 @@ extension EventShard {
         var isExpectedMoney =
             command.amount == payment.amount && command.currency == currency(ofPayment: index)
         plant(.foreignMoneyTaken) { isExpectedMoney = command.amount == payment.amount }
+        // Another amount or currency doesn't pay for the seats, so whatever was taken goes back.
         guard isExpectedMoney else {
             if command.amount > 0 { return .giveBack(index, .amountMismatch) }
             return payment.status.isOpen ? .close(index, .declined) : nil
@@ -76,11 +78,13 @@ extension EventShard {
         guard hold.amountToPay == payment.amount, !hold.seatList.isEmpty else {
             return .giveBack(index, .amountMismatch)
         }
+        // If the hold is an exchange, the seats that it gives back must still be the buyer's.
         guard canExchange(for: hold, isPledged: command.isPledged) else {
             return .giveBack(index, .seatsTaken)
         }
         let event = hold.eventIndex
         let pool = pool(ofHold: hold.number)
+        // The seats that an exchange both gives back and takes again. The old order still has them.
         let kept = holdTerms.keptSeats(of: hold)
         var areSeatsAvailable = hold.seatList.allSatisfy { seat in
             events[event].claim(of: seat) == slot || kept.contains(seat)
@@ -115,6 +119,7 @@ extension EventShard {
             index = payment
             settle(index, as: status, command, at: now)
             failOrder(ofPayment: index, at: now)
+        // The wrong amount counts as a decline, so the buyer can pay again while the hold lasts.
         case .giveBack(let payment, .amountMismatch) where payments[payment].row.status.isOpen:
             index = payment
             settle(index, as: .declined, command, at: now)
@@ -164,6 +169,8 @@ extension EventShard {
     ) {
         let slot = holdSlot(ofOrder: order)
         let event = holds[slot].row.eventIndex
+        // These three only affect exchanges. The new order gets the old order's corrected name and
+        // reference, and then its money, from the same event or from another one.
         followCorrections(inherited, into: slot)
         carryOutExchange(for: order, at: now)
         receiveMove(for: order, at: now)
@@ -187,7 +194,8 @@ extension EventShard {
             endImpossibleExchanges(ofOrder: former, at: now)
         }
         for payment in orders[order].payments where payments[payment].row.status == .pending {
-            // A seller can't be asked to cancel a payment.
+            // A provider is asked to cancel the other payment. A seller who collects the money
+            // themselves can't be asked, so their payment ends at once.
             if payments[payment].row.provider == PaymentRow.external {
                 settle(payment, as: .cancelled, "", at: now)
                 continue

@@ -39,8 +39,14 @@ extension EventShard {
         if let refusal = refusal(toCancel: row.seats, of: row, for: command.amount) {
             return .refuse(refusal)
         }
-        return row.status == .failed || level.derivesRefundIDs || refundIndex(command.refund) == nil
+        return canUse(command.refund, toCancel: row)
             ? .perform(index) : .refuse(.idempotencyKeyReused)
+    }
+
+    /// Whether the command's refund id is unused, or won't be needed. A failed order has no money
+    /// to refund, and newer feature levels derive the id themselves.
+    private func canUse(_ refund: RefundID, toCancel row: OrderRow) -> Bool {
+        row.status == .failed || level.derivesRefundIDs || refundIndex(refund) == nil
     }
 
     /// The answer if the seats are already cancelled. If the request names another amount than was
@@ -50,8 +56,9 @@ extension EventShard {
         cancelling named: [SeatIndex]?, ofOrder index: OrderIndex, for amount: Int64?
     ) -> Outcome {
         let row = orders[index].row
-        var batches = (row.terms?.history ?? []).compactMap { moment in
-            if case .seatsCancelled(let seats) = moment.change { seats } else { nil }
+        // The seats of each earlier cancellation, oldest first.
+        var batches = (row.terms?.history ?? []).compactMap { entry in
+            if case .seatsCancelled(let seats) = entry.change { seats } else { nil }
         }
         if row.status == .cancelled, row.confirmedAt != nil { batches.append(row.seats) }
         // If this is a repeated request, its first attempt made the latest cancellation that
@@ -64,6 +71,8 @@ extension EventShard {
             ? .order(view(ofOrder: index), .replayed) : .refused(.refundDiffers(refunded))
     }
 
+    /// Refuses to cancel seats that are *pledged*, or locked for an exchange with another event,
+    /// and to refund more than was paid for the seats.
     private func refusal(toCancel seats: [SeatIndex], of row: OrderRow, for amount: Int64?)
         -> Refusal?
     {
@@ -103,7 +112,8 @@ extension EventShard {
             for: seats, as: command.refund, at: now)
     }
 
-    /// The payment that paid for the order. Nil if none has.
+    /// The payment that paid for the order. Nil if none has. A stand-in for money that a payment of
+    /// another event holds (`isMoved`) doesn't count.
     func payingPayment(ofOrder index: OrderIndex) -> PaymentIndex? {
         orders[index].payments.last {
             payments[$0].row.status == .succeeded
@@ -155,9 +165,7 @@ extension EventShard {
         if let refusal = refusal(toCancel: seats, of: row, for: command.amount) {
             return .refuse(refusal)
         }
-        // A failed order has no money to refund, so it needs no refund id.
-        return row.status == .failed || level.derivesRefundIDs
-            || refundIndex(command.refund) == nil
+        return canUse(command.refund, toCancel: row)
             ? .perform(PartPlan(order: index, seats: seats)) : .refuse(.idempotencyKeyReused)
     }
 
@@ -182,14 +190,15 @@ extension EventShard {
             }
         }
         var owed = share
+        // A planted bug, which only the simulator can switch on.
         plant(.partNotOwed) { owed = 0 }
         let funds = takeFunds(owed, ofOrder: index)
-        let moment = OrderHistoryEntry(.seatsCancelled(plan.seats), at: now)
-        let keepsPast = level.retainsOrderHistory
+        let entry = OrderHistoryEntry(.seatsCancelled(plan.seats), at: now)
+        let keepsHistory = level.retainsOrderHistory
         updateOrder(index) { row in
             row.seats.removeAll { plan.seats.contains($0) }
             row.cancelledSeats += plan.seats
-            if keepsPast { row.changeTerms { $0.history.append(moment) } }
+            if keepsHistory { row.changeTerms { $0.history.append(entry) } }
             row.amount -= share
         }
         endImpossibleExchanges(ofOrder: index, at: now)

@@ -16,7 +16,9 @@ extension EventShard {
     }
 
     func decidePayment(_ command: BeginPayment, at now: WallTime) -> Decision<PaymentPlan> {
+        // `own` stands for a cluster without a provider, whose shop takes all money itself.
         var lacksProvider = command.provider == PaymentRow.own && level.refusesWithoutProvider
+        // A planted bug, which only the simulator can switch on.
         plant(.ownPaymentDriven) { lacksProvider = false }
         return decidePurchase(
             of: command.hold, key: command.key, command.payment, command.order,
@@ -45,12 +47,14 @@ extension EventShard {
         case .booked: return .answer(.order(view(ofOrder: bookedOrder(ofHold: slot)), .replayed))
         case .released: return .refuse(.holdReleased)
         case .expired: return .refuse(.holdExpired)
-        // The event's cancellation is about to release the hold, so it counts as released.
+        // The event is cancelled, or the seats that the hold should replace in an exchange are
+        // gone. Either way the hold is about to be released, so it already counts as released.
         case .held where events[row.eventIndex].isCancelled: return .refuse(.holdReleased)
         case .held where !canExchange(for: row): return .refuse(.holdReleased)
         case .held where lacksProvider && row.amountToPay > 0: return .refuse(.noProvider)
         case .held:
-            // An exchange for cheaper seats has a negative amount, and nothing to pay.
+            // The client may expect either amount. They differ in an exchange for cheaper seats,
+            // where `amount` is negative and `amountToPay` is zero.
             var isAsExpected = amount.map { $0 == row.amount || $0 == row.amountToPay } ?? true
             plant(.expectedAmountIgnored) { isAsExpected = true }
             guard isAsExpected else {
@@ -127,6 +131,7 @@ extension EventShard {
         _ command: BeginPayment, _ plan: PaymentPlan, at now: WallTime
     ) -> Outcome {
         if command.annotations != nil { annotate(holds[plan.slot].row, with: command.annotations) }
+        // In an exchange, copies what staff have corrected in the old order since the hold began.
         followCorrections(command.inherited, into: plan.slot)
         let order = openOrder(command.order, ofHold: plan.slot, at: now)
         let isFree = orders[order].row.amount == 0 && level.booksFreeOrders

@@ -33,13 +33,13 @@ extension EventShard {
         // A refund of the whole payment needs nothing else to tell it apart.
         guard fund.amount < payment.amount else { return freeRefundID(of: payment.id.refund) }
         // The seats alone identify a plain cancellation. Other refunds add what makes them differ.
-        var terms = ""
+        var suffix = ""
         if !returned.others.isEmpty || fund.amount != returned.worth {
             let others = returned.others.sorted().map { "\($0.rawValue)" }
-            terms = "=\(fund.amount)>\(others.joined(separator: ","))"
+            suffix = "=\(fund.amount)>\(others.joined(separator: ","))"
         }
-        if let key = returned.goodwill { terms += "#\(key)" }
-        return freeRefundID(of: payment.id.refund(of: returned.seats, terms))
+        if let key = returned.goodwill { suffix += "#\(key)" }
+        return freeRefundID(of: payment.id.refund(of: returned.seats, suffix))
     }
 
     /// The first unused id, starting with this one.

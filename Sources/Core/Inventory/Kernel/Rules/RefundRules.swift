@@ -19,6 +19,8 @@ extension EventShard {
         var row = RefundRow(
             number: refunds.endIndex.number, id: id, paymentNumber: payment.number, amount: amount,
             status: .due, reason: reason.rawValue, createdAt: now, settledAt: nil, reference: "")
+        // An order without terms was never part of an exchange, so its payments only refund its own
+        // seats, and the row needn't say whose they are.
         if level.keepsLedger, orders[orderIndex(ofPayment: payment)].row.terms != nil {
             row.beneficiary = beneficiary?.number
         }
@@ -31,6 +33,8 @@ extension EventShard {
         let order = orderIndex(ofPayment: payment)
         changeMoney(ofOrder: order) { $0.insert(row) }
         recordRefund(index)
+        // After an exchange between events, the old event's payment has the money. The refund is
+        // *passed on* to that event, which then does the rest.
         if needsPassingOn(refunds[index].row) { return }
         appendToFeed(.refundDue, ofOrder: order, subject: index.number, at: now)
         confirmChargedBack(ofPayment: payment, at: now)
@@ -50,6 +54,8 @@ extension EventShard {
                 ?? (level.reversesDisputes ? disputes.last : nil)
         else { return }
         for index in payments[payment].refunds where refunds[index].row.status == .due {
+            // `openRefund` is nil if nothing is left to pay. Disputes cover the oldest refunds
+            // first, so the loop ends at the first refund that isn't fully covered.
             guard openRefund(index) == nil else { return }
             post(nil, to: payment) { $0.settle(refund: index, lost.reference, at: now) }
         }
@@ -91,6 +97,7 @@ extension EventShard {
     /// For example, the list shows 40.00, but a lost dispute has since given the buyer 10.00. The
     /// till is then told that 30.00 is owed.
     private func refusal(ofPayout report: ObserveRefund, _ index: RefundIndex) -> Refusal? {
+        // A planted bug, which only the simulator can switch on.
         if Mutant.payoutAmountIgnored.isPlanted { return nil }
         let row = refunds[index].row
         guard let expected = report.expectedAmount, !hasMovement(.payout, row) else { return nil }
@@ -111,10 +118,12 @@ extension EventShard {
         if Mutant.paidOutTwice.isPlanted { return false }
         guard report.status == .paidOut, let requestingKey, let first = movement(.payout, of: row)
         else { return false }
+        // A movement only names its key if that isn't the payment's seller.
         let payer = first.seller ?? payments[row.paymentIndex].row.seller ?? requestingKey
-        return !Owner(payer).name.hasSameUTF8(as: Owner(requestingKey).name)
-            || !first.reference.isEmpty && !report.reference.isEmpty
-                && !first.reference.hasSameUTF8(as: report.reference)
+        let isSameKey = Owner(payer).name.hasSameUTF8(as: Owner(requestingKey).name)
+        if !isSameKey { return true }
+        return !first.reference.isEmpty && !report.reference.isEmpty
+            && !first.reference.hasSameUTF8(as: report.reference)
     }
 
     mutating func performRefundReport(
@@ -123,6 +132,7 @@ extension EventShard {
         let row = refunds[index].row
         let isSettled = isSettledOtherwise(row)
         let money = movement(for: command, index, at: now)
+        // `post` makes the change, and adds `money` to the ledger.
         post(money, to: row.paymentIndex) { shard in
             switch command.status {
             case .delayed: shard.updateRefund(index) { $0.wait = command.wait }
@@ -152,6 +162,7 @@ extension EventShard {
         var left = paid
         for index in payments[row.paymentIndex].refunds {
             let renewal = refunds[index].row
+            // All renewals of a refund name the first one as their `original`.
             guard renewal.original == row.original ?? row.number, renewal.status == .due,
                 renewal.netAmount <= left
             else { continue }
@@ -160,6 +171,7 @@ extension EventShard {
         }
     }
 
+    /// The ledger's row for the money that moves with this report. Nil if none moves.
     private func movement(
         for command: ObserveRefund, _ index: RefundIndex, at now: WallTime
     ) -> Movement? {
@@ -181,6 +193,7 @@ extension EventShard {
         return movement
     }
 
+    /// Whether the refund's payment has a lost dispute with this reference.
     private func isLost(_ dispute: String, _ row: RefundRow) -> Bool {
         payments[row.paymentIndex].row.disputes.contains {
             $0.reference == dispute && $0.status == .lost

@@ -27,6 +27,7 @@ extension EventShard {
     /// the seats that are given back are subtracted. The result is never negative, because the hold
     /// may never be paid for, so it must not make room for other holds.
     func addedSeats(by hold: HoldRow, having count: Int) -> Int {
+        // `exchangedOrder` is 0 unless the hold is an exchange.
         guard level.countsExchanges, !holdTerms.isEmpty, hold.status != .booked,
             let terms = holdTerms[hold.number], terms.exchangedOrder > 0
         else { return count }
@@ -46,6 +47,7 @@ extension EventShard {
         let event = events[index]
         // Goes through the event's own seats, because the shard may have a million other holds. An
         // archived event has no seats.
+        // A hold is collected at its first seat, so that it appears only once.
         var slots: [HoldSlot] = []
         for number in event.states.indices {
             let seat = SeatIndex(UInt32(number))
@@ -54,7 +56,8 @@ extension EventShard {
             }
             slots.append(slot)
         }
-        // In this order, each claim is appended to its user's list. That matters because a box
+        // Adds the exchanges, which may not claim any seat yet. The slots are sorted, so that each
+        // is appended to its user's list instead of inserted. A box office has many claims.
         // office has many claims.
         slots = Set(slots).union(openExchanges(ofEvent: index)).sorted()
         var claims: [UInt128: UserClaims] = [:]

@@ -15,17 +15,17 @@ struct SeatPrices: Sendable {
 
     init(_ prices: [SectionPrice], in layout: Layout, isPartial: Bool = false) {
         var list = PriceList(capacity: 0)
-        var ofRows: [(id: [UInt8], amount: Int64)] = []
+        var rowPrices: [(id: [UInt8], amount: Int64)] = []
         for price in prices {
             let id = [UInt8](price.section.utf8)
             if layout.isPriced(asSection: id) {
                 _ = list.insert(id, price.amount)
             } else {
-                ofRows.append((id, price.amount))
+                rowPrices.append((id, price.amount))
             }
         }
         sections = layout.sections.map { list[$0.id] ?? (isPartial ? Self.absent : 0) }
-        guard !ofRows.isEmpty else {
+        guard !rowPrices.isEmpty else {
             rows = []
             return
         }
@@ -33,7 +33,7 @@ struct SeatPrices: Sendable {
         for (section, price) in sections.enumerated() {
             rows += Array(repeating: price, count: layout.rows(ofSection: section).count)
         }
-        for (id, amount) in ofRows {
+        for (id, amount) in rowPrices {
             for row in layout.rows(withPrefix: id) { rows[row] = amount }
         }
         self.rows = rows

@@ -11,12 +11,15 @@ extension EventShard {
     mutating func checkSeats(
         of plan: HoldPlan, in layout: Layout, at now: WallTime
     ) throws(Refusal) {
-        guard !areFree(plan.details.seatList, ofEvent: plan.eventIndex),
-            let refusal = refusal(
-                ofSeats: plan.seats, keeping: level.keepsSeatsInExchanges ? plan.keptSeats : [],
-                in: layout, plan.eventIndex, for: plan.pool, at: now)
-        else { return }
-        throw refusal
+        if areFree(plan.details.seatList, ofEvent: plan.eventIndex) { return }
+        // An exchange may take the seats that it gives back (`keptSeats`), although they are
+        // booked.
+        if let refusal = refusal(
+            ofSeats: plan.seats, keeping: level.keepsSeatsInExchanges ? plan.keptSeats : [],
+            in: layout, plan.eventIndex, for: plan.pool, at: now)
+        {
+            throw refusal
+        }
     }
 
     /// A fast path for the usual hold, whose seats are distinct and all available. If so, `refusal`
@@ -59,15 +62,18 @@ extension EventShard {
         at seat: SeatIndex, ofEvent index: EventIndex, for pool: UInt8 = 0, at now: WallTime
     ) -> SeatConflict.State? {
         var state = events[index].state(of: seat)
+        // A planted bug, which only the simulator can switch on.
         plant(.heldSeatsGiven) { if state == .held { state = .available } }
         return switch state {
         case .available: nil
         case .held where !isHeldByLapsed(seat, ofEvent: index, at: now): .held
         case .held:
+            // The hold has lapsed, so the seat is free, unless it belongs to somebody else's pool.
             [0, pool].contains(events[index].pools.number(of: seat)) ? nil : .blocked
         case .paymentPending: .held
         case .booked: .booked
         case .blocked:
+            // A pool is a set of seats for some buyers. Its free seats are blocked for all others.
             pool > 0 && events[index].pools.number(of: seat) == pool ? nil : .blocked
         }
     }

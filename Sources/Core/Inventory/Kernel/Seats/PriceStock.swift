@@ -26,6 +26,7 @@ struct PriceStock: Sendable {
 
     init(_ content: EventContent, _ states: [SeatState]) {
         let layout = content.layout
+        // The prices of the default ticket type, which win over the event's.
         let own = content.ownPrices(ofType: 0)
         var amounts: [Int64] = []
         for section in layout.sections.indices {

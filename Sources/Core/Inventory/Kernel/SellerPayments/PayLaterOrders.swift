@@ -10,6 +10,7 @@ import Primitives
 extension EventShard {
     /// Makes a new payment that of a pay-later order.
     mutating func reserve(_ index: PaymentIndex, at now: WallTime) {
+        // `reservedUntil` marks a pay-later payment, and is the latest that its deadline can be.
         updatePayment(index) { $0.reservedUntil = $0.deadline }
         moveDeadline(ofLaterPayment: index, at: now)
         guard level.managesPayLaterOrders else { return }
@@ -40,6 +41,7 @@ extension EventShard {
     }
 
     private mutating func setAmount(_ amount: Int64, ofLaterPayment index: PaymentIndex) {
+        // A planted bug, which only the simulator can switch on.
         if Mutant.reservationKeepsAmount.isPlanted { return }
         updatePayment(index) { $0.amount = amount }
     }

@@ -46,6 +46,7 @@ extension RefusedReport.Cause: FieldValue { package static var blank: Self { .se
 extension PaymentRow {
     /// The earlier refusal that a report with this reference repeats. Nil if the report is new.
     func refusedReport(repeatedBy reference: String) -> RefusedReport? {
+        // A planted bug, which only the simulator can switch on.
         if Mutant.refusedReportBooked.isPlanted { return nil }
         if let same = refusedReports.first(where: { $0.reference.hasSameUTF8(as: reference) }) {
             return same
@@ -71,6 +72,8 @@ extension EventShard {
         case .holdCommitted: refusal = .holdCommitted(orders[order].row.id)
         case .holdReleased: refusal = .holdReleased
         case .seatsUnavailable:
+            // Names the seats that are taken now. If they are all free again, the refusal names
+            // none.
             let present = self.refusal(toCollect: index) ?? self.refusal(toBook: order, at: now)
             refusal =
                 if case .seatsUnavailable = present { present } else {

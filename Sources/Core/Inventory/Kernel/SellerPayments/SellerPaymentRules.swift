@@ -13,8 +13,8 @@ extension EventShard {
         let decision = decidePurchase(
             of: command.hold, key: command.key, command.payment, command.order,
             expecting: command.expectedAmount, at: now)
-        // The seller has taken money for seats that are already paid for. The seller must learn
-        // this, or the money would never be returned.
+        // A purchase of a hold that is already booked normally gets the order. But if this is new
+        // money, with another key and reference, it is refused, so that the seller returns it.
         if case .answer(.order(let order, _)) = decision, !isRepeated(command),
             !order.payments.contains(where: {
                 $0.provider == PaymentRow.external && $0.reference == command.reference
@@ -26,6 +26,7 @@ extension EventShard {
         let hold = holds[plan.slot].row
         let currency = events[hold.eventIndex].row.content.currency
         var isExpectedMoney = hold.amountToPay == command.amount && currency == command.currency
+        // A planted bug, which only the simulator can switch on.
         plant(.foreignMoneyTaken) { isExpectedMoney = hold.amountToPay == command.amount }
         guard isExpectedMoney else { return .refuse(.amountMismatch(hold.amountToPay, currency)) }
         return decision
@@ -79,10 +80,11 @@ extension EventShard {
         let order = orderIndex(ofPayment: index)
         let payment = payments[index].row
         let replay = Decision<SettlementPlan>.answer(.order(view(ofOrder: order), .replayed))
-        guard command.isPaid else {
+        if !command.isPaid {
             switch payment.status {
             case .pending, .cancelling: return .perform(.fail(index))
             case .declined, .cancelled: return replay
+            // The money came, but couldn't book the seats, and is already due back.
             case .succeeded where orders[order].row.status == .failed: return replay
             case .succeeded: return .refuse(.holdCommitted(orders[order].row.id))
             }
@@ -90,12 +92,14 @@ extension EventShard {
         if let earlier = payment.refusedReport(repeatedBy: command.reference) {
             return decideRepetition(of: earlier, by: command, index, at: now)
         }
+        // Asks what a provider's report of a success would do. The refund id isn't used.
         let success = ObservePayment(
             payment: payment.id, status: .succeeded, amount: payment.amount,
             currency: currency(ofPayment: index), reference: command.reference,
             refund: RefundID(beside: payment.id, bits: 0))
         guard let plan = plan(ofSuccess: success, index, at: now) else {
-            // Another till was faster, so this one has to return the money.
+            // The payment is already paid, so this is normally a repeated report. But any till may
+            // collect a pay-later order. If another one was faster, this one must return the money.
             return payment.reservedUntil != nil && !isRepeated(command, of: payment)
                 ? .refuse(.holdCommitted(orders[order].row.id)) : replay
         }

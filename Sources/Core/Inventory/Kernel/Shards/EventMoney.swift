@@ -64,6 +64,7 @@ extension EventShard {
     /// comparing the rows before and after, whichever rule made the change.
     mutating func changeMoney(ofOrder index: OrderIndex, _ change: (inout EventShard) -> Void) {
         let event = orders[index].row.eventIndex
+        // An order has no hold once its event is archived.
         if orders[index].holdSlot == nil { prepareChange(ofArchivedOrder: index) }
         events[event].money -= money(ofOrder: index)
         change(&self)
@@ -82,6 +83,9 @@ extension EventShard {
             money.refunds.expected = credits.count + (own > 0 ? 1 : 0)
         }
         if let terms {
+            // `credits` is money that payments of earlier orders hold for this order, and `lent` is
+            // money that its own payments hold for later orders. `moved` is the money of seats that
+            // were exchanged for seats of another event.
             let moved = terms.moves.flatMap(\.funds)
             money.carried =
                 (credits + moved).filter { !isOwn($0, ofOrder: index) }.total - terms.lent
@@ -89,7 +93,8 @@ extension EventShard {
             money.retained = terms.retained
         }
         for payment in orders[index].payments {
-            // If money did not pay for the order, the refund has the amount that was captured.
+            // *Surplus* money never paid for the order, such as a payment of the wrong amount. It
+            // is refunded in full, so its first refund says how much was captured.
             var surplus: Int64?
             for refundIndex in payments[payment].refunds {
                 let refund = refunds[refundIndex].row
@@ -106,6 +111,7 @@ extension EventShard {
                     money.refunds.done += 1
                 }
             }
+            // A stand-in for money that a payment of another event holds has captured nothing.
             if payments[payment].row.isMoved {
                 money.moved += payments[payment].row.amount
                 continue

@@ -21,7 +21,7 @@ struct EventShard: Rules, Sendable {
     var clock = WallTime.zero
     /// The sum of the rows' `RowHash`es, updated with every change.
     var digest: UInt64 = 0
-    /// The same sum for the rows that `digest` leaves out, which are the ended holds.
+    /// The same sum for the ended holds, which are excluded from `digest`.
     var excludedDigest: UInt64 = 0
 
     /// Only a purge removes events.
@@ -122,6 +122,7 @@ struct EventShard: Rules, Sendable {
         case .erasePersonalData(let step): decideErasure(step).answer
         case .observeRefund(let command): decideRefundReport(command).answer
         case .expireDue(let step):
+            // Nil, which means that there is work to do, if something is due by now.
             nextDue(for: step).map { $0 <= now } == true ? nil : .done
         case .archiveEvent(let step): decideArchive(step, at: now).answer
         case .purgeEvent(let step): decidePurge(step, at: now).answer
@@ -130,6 +131,8 @@ struct EventShard: Rules, Sendable {
 
     private mutating func dryRun(_ command: HoldSeats, at now: WallTime) -> Outcome? {
         let answer = decideHold(command, at: now).answer
+        // "Too few seats" isn't final if expired holds still have seats. Only an entry can free
+        // those, so the command must go into the log.
         return mayFindSeats(after: answer, at: now) ? nil : answer
     }
 
@@ -209,6 +212,8 @@ struct EventShard: Rules, Sendable {
     }
 
     private mutating func hold(_ command: HoldSeats, at now: WallTime) -> Outcome {
+        // Seats of holds whose time is up may be freed first: for a buyer who lets the cluster
+        // choose, and for a feature whose own buyers are waiting for them.
         endLapsedHolds(for: command, at: now)
         prepareTaking(command.seats, ofEvent: { $0.eventIndex(command.event) }, at: now)
         return perform(decideHold(command, at: now)) {

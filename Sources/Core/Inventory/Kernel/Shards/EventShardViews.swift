@@ -122,6 +122,7 @@ extension EventShard {
         {
             (row.seats, row.amount) = whole
         }
+        // A goodwill refund (a rebate) lowers the stored amount, but clients see the full price.
         if row.orderNumber != nil { row.amount += rebate(on: row.seats, ofHold: row.number) }
         return HoldView(
             row, of: view(ofKnownEvent: row.eventIndex), status: status, order: order,
@@ -141,6 +142,7 @@ extension EventShard {
             refunded: refunded(ofOrder: index),
             terms: terms(ofHold: row.holdNumber, of: row.holder, event: row.eventIndex))
         if let terms = row.terms { view.paidElsewhere = paidElsewhere(terms, ofOrder: index) }
+        // A reissued order also shows the payments of the order that was originally paid for.
         if let first = view.terms?.firstIssue.map(OrderIndex.init(number:)), orders.contains(first)
         {
             view.formerPayments = shownPayments(ofOrder: first)
@@ -164,14 +166,21 @@ extension EventShard {
     /// The money for this order that other orders' payments hold, minus the money in its own
     /// payments that isn't for its seats any more.
     private func paidElsewhere(_ terms: OrderTerms, ofOrder index: OrderIndex) -> Int64 {
-        var sum = terms.credits.filter { !isOwn($0, ofOrder: index) }.total
-        // Such a payment only stands for money of another event.
-        for moveIndex in orders[index].payments where payments[moveIndex].row.isMoved {
-            let payment = payments[moveIndex]
-            sum += payment.refunds.reduce(payment.row.amount) { $0 - refunds[$1].row.amount }
+        // After an exchange, payments of earlier orders hold money for this one, as its credits.
+        var heldElsewhere = terms.credits.filter { !isOwn($0, ofOrder: index) }.total
+        // If the old seats were of another event, the order has a stand-in payment for their money.
+        // That money is elsewhere, too, except for the part that was refunded.
+        for standIn in orders[index].payments where payments[standIn].row.isMoved {
+            let payment = payments[standIn]
+            heldElsewhere += payment.refunds.reduce(payment.row.amount) {
+                $0 - refunds[$1].row.amount
+            }
         }
-        let moved = terms.moves.flatMap(\.funds).filter { isOwn($0, ofOrder: index) }
-        return sum - terms.lent - terms.retained - moved.total
+        // The order's own payments also hold money that isn't for its seats: for later orders of
+        // this event, as cancellation fees, and for orders of other events.
+        let (forLaterOrders, fees) = (terms.lent, terms.retained)
+        let forOtherEvents = terms.moves.flatMap(\.funds).filter { isOwn($0, ofOrder: index) }
+        return heldElsewhere - forLaterOrders - fees - forOtherEvents.total
     }
 
     private func shownPayments(ofOrder index: OrderIndex) -> [PaymentView] {
@@ -237,6 +246,8 @@ extension EventShard {
             id: row.id, payment: payment.id, provider: payment.provider,
             paymentReference: payment.reference, amount: row.amount,
             currency: currency(ofPayment: row.paymentIndex), status: row.status,
+            // A person must pay it if a seller took the money, if the provider has failed, or if a
+            // dispute has changed how much is owed.
             isByHand: payment.provider == PaymentRow.external || row.failedAt != nil
                 || row.renewed > 0 || row.status == .due && chargedBack(of: index) > 0,
             reason: row.reason, reference: row.reference, createdAt: row.createdAt,

@@ -143,8 +143,10 @@ struct EventState: Sendable {
         let former = states[index]
         states[index] = state
         claims[index] = claim.map { UInt32($0.position) } ?? Self.noClaim
+        // A free seat of a pool has the state `blocked`, because the public can't have it.
         pools.updateFreeCount(seat, wasFree: former == .blocked, isFree: state == .blocked)
         var updatesVacancies = true
+        // A planted bug, which only the simulator can switch on.
         plant(.takenSeatChosen) { updatesVacancies = state == .available }
         if updatesVacancies { updateVacancies(of: seat) }
         if stock != nil { updateStock(of: seat, from: former, to: state) }

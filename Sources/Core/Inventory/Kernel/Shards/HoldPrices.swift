@@ -13,17 +13,17 @@ extension EventShard {
 
     /// Updates a hold's stored prices when its seats change. If a seller has set the hold's prices,
     /// seats that are added later cost the event's prices.
-    /// - Parameter left: seats that were added in this way and are now released.
+    /// - Parameter released: seats that were added in this way and are now released.
     mutating func changePrices(
-        ofHold number: UInt64, adding seats: [SeatIndex], dropping left: [SeatIndex],
+        ofHold number: UInt64, adding seats: [SeatIndex], dropping released: [SeatIndex],
         event index: EventIndex
     ) {
-        guard !seats.isEmpty || !left.isEmpty, !holdPrices.isEmpty,
+        guard !seats.isEmpty || !released.isEmpty, !holdPrices.isEmpty,
             var row = holdPrices[number]
         else { return }
         digest &-= RowHash.holdPrices(row)
-        if !left.isEmpty {
-            let others = zip(row.seats, row.amounts).filter { !left.contains($0.0) }
+        if !released.isEmpty {
+            let others = zip(row.seats, row.amounts).filter { !released.contains($0.0) }
             (row.seats, row.amounts) = (others.map(\.0), others.map(\.1))
         }
         for seat in seats where !row.seats.contains(seat) {
@@ -52,6 +52,7 @@ extension Inventory {
         let hold = eventShards[shardNumber].holds.slot(
             ofKey: KeyHash.of(.hold, eventNumber: event.number, user, key))
         let number = hold.map { eventShards[shardNumber].holds.row(at: $0).number }
+        // `.max` is later than every hold, so it gives the present prices.
         return eventShards[shardNumber].events[event].content?.price(
             of: [seat], atHold: number ?? .max) ?? 0
     }

@@ -54,14 +54,15 @@ extension EventShard {
         var row = HoldTermsRow(
             holdNumber: hold.number, pool: 0, exchangedOrder: 0, exchangedSeats: [])
         if let terms {
-            guard
+            let needsRow =
                 terms.pool > 0 || terms.exchangedOrder > 0 || terms.moveSource != nil
-                    || annotations != nil || terms.inherited != nil || !terms.fares.isEmpty
-            else { return }
+                || annotations != nil || terms.inherited != nil || !terms.fares.isEmpty
+            guard needsRow else { return }
             (row.pool, row.exchangedOrder) = (terms.pool, terms.exchangedOrder)
             (row.exchangedSeats, row.exchangedTypes) = (terms.exchangedSeats, terms.exchangedTypes)
             (row.moveSource, row.fares) = (terms.moveSource, terms.fares)
             row.annotations = terms.inherited ?? Annotations()
+            // Short hashes of the copied fields show later whether the old order was corrected.
             if level.followsCorrections { row.inheritedMarks = terms.inherited?.fingerprints }
         }
         row.annotations = row.annotations.changed(by: annotations)
@@ -95,6 +96,7 @@ extension EventShard {
         holdTerms.set(row)
         indexSubjects(ofHold: row.holdNumber, from: nil, to: row.allSubjects)
         guard row.exchangedOrder > 0 else { return }
+        // An ended hold gets a slot that doesn't exist, so no lookup finds it.
         exchangesByOrder[row.exchangedOrder, default: [:]][row.holdNumber] =
             slot ?? HoldSlot(position: .max)
     }
@@ -125,6 +127,7 @@ extension EventShard {
         ofHold number: UInt64, of holder: @autoclosure () -> String, event index: EventIndex
     ) -> HoldTermsView? {
         if holdTerms.isEmpty, holdPrices.isEmpty { return nil }
+        // `forRules` is nil for a hold that has no row, or only annotations.
         guard let row = holdTerms[forRules: number] else {
             var view = HoldTermsView(exchange: nil)
             view.fares = ownFares(ofHold: number)

@@ -112,6 +112,7 @@ extension HoldTermsRow {
         {
             others.count -= 1
         }
+        // The bytes use 0 and the empty text for nil, so they can't store those values.
         if firstAnnotations ?? 0 != 0 { others.count -= 1 }
         if subjects?.users.count == 1 { others.count -= 1 }
         return others.count == 0 && pool == 0 && exchangedOrder == 0 && exchangedSeats.isEmpty

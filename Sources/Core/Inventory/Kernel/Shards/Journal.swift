@@ -148,8 +148,8 @@ extension EventShard {
         journal.holds.append(slot)
     }
 
-    /// Adds the hold's hash to the digest. If the hold has ended, adds it to the excluded digest
-    /// instead.
+    /// Adds the hold's hash to the digest. Ended holds are excluded from that digest, so their
+    /// hashes go to a sum of their own, `excludedDigest`.
     mutating func addHash(ofHold slot: HoldSlot) {
         let hash = RowHash.hold(holds[slot].row)
         if holds[slot].row.status.isLive { digest &+= hash } else { excludedDigest &+= hash }

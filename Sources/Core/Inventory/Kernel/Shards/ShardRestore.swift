@@ -21,6 +21,7 @@ extension EventShard {
         clock = image.clock
         try image.checkEventRows(with: sums)
         digest = image.digest
+        // The digest excludes ended holds, whose hashes have a sum of their own.
         excludedDigest = sums.excluded
         retired = image.retired
         try loadEvents(image.events, group)
@@ -140,6 +141,7 @@ extension EventShard {
         slots[row.number] = slot
         if row.status.isOpen { holds.openCount += 1 }
         var claimsSeats = row.status.isLive && !events[event].isArchived
+        // A planted bug, which only the simulator can switch on.
         plant(.claimsForgotten) { claimsSeats = false }
         if claimsSeats { updateClaims(of: slot) }
         schedule(slot)
@@ -175,6 +177,7 @@ extension EventShard {
         }
     }
 
+    /// Whether the seat's state agrees with the status of the hold that it names.
     private func claimFits(_ image: SeatImage, _ slot: HoldSlot?) -> Bool {
         let status = slot.map { holds[$0].row.status }
         return switch image.state {
@@ -214,6 +217,7 @@ extension EventShard {
                 rawIndex(of: row.id) == nil
             else { throw .inconsistent("order \(row.number) of hold \(row.holdNumber)") }
             insert(row, holdSlot: slot)
+            // An order only stores a holder if its buyer has given it to another user.
             if row.terms?.holder != nil { didHandOver(of: row) }
             if slot == nil { events[event].archivedOrderCount += 1 }
             events[event].orders.append(OrderIndex(number: row.number))
@@ -261,7 +265,7 @@ extension EventShard {
         for row in image.holds { insertTerms(row, slots[row.holdNumber]) }
     }
 
-    private mutating func loadFeed(_ rows: [FeedRow], _ pastEvents: [UInt32])
+    private mutating func loadFeed(_ rows: [FeedRow], _ eventsOfColdOrders: [UInt32])
         throws(InventoryRestoreError)
     {
         var last: FeedRow?
@@ -270,7 +274,9 @@ extension EventShard {
                 throw .inconsistent("change \(row.step) of entry \(row.index)")
             }
             last = row
-            loadFeedRow(row, eventOfColdOrder: index < pastEvents.count ? pastEvents[index] : 0)
+            loadFeedRow(
+                row,
+                eventOfColdOrder: index < eventsOfColdOrders.count ? eventsOfColdOrders[index] : 0)
         }
     }
 

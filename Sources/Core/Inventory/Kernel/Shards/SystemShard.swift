@@ -69,6 +69,7 @@ struct SystemShard: Sendable {
             let before = parts.updateValue(part.bytes, forKey: part.part)
             if let before { hash &-= hash(of: part.part, before) }
             hash &+= hash(of: part.part, part.bytes)
+            // What was read so far may have come from the replaced part, so reading stops.
             if before != nil { readParts = nil }
             while let number = readParts, let next = parts[number] {
                 layoutHash.update(next)
@@ -281,6 +282,7 @@ struct SystemShard: Sendable {
 
     private func decideWebhook(_ command: KeepWebhook) -> Decision<Void> {
         let isNew = !webhookHashes.contains(command.bodyHash)
+        // At newer feature levels, the oldest webhook makes room for the new one.
         let fits = level.evictsWebhooks || webhooks.count < WebhookLimits.countMax
         return isNew && fits ? .perform(()) : .answer(.done)
     }

@@ -107,6 +107,7 @@ struct HoldSlab: Sendable {
     mutating func remove(_ slot: HoldSlot) {
         removeFromIndexes(records[slot].row, at: slot)
         vacate(slot)
+        // If the slot's whole chunk is vacant now, frees its memory.
         records.share(Self.vacantChunk, at: slot) { $0.row.number == 0 }
     }
 

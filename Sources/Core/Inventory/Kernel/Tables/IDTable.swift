@@ -30,10 +30,10 @@ struct IDTable<Index: TableIndex>: Sendable {
 
     /// Updates the position of the key's record. The table must have the key with the first
     /// position.
-    mutating func move(_ key: UInt128, from index: Index, to newPlace: Index) {
+    mutating func move(_ key: UInt128, from index: Index, to newIndex: Index) {
         let hash = Self.hash(key)
         segments[Self.segment(hash)].replace(
-            Segment.Entry(hash, index.position), by: Segment.Entry(hash, newPlace.position))
+            Segment.Entry(hash, index.position), by: Segment.Entry(hash, newIndex.position))
     }
 
     /// Does nothing if the table doesn't have the key with this position.

@@ -20,6 +20,7 @@ extension ByteWriter {
         signed(row.createdAt.rawValue &- endedAt.rawValue)
         signed(row.expiresAt.rawValue &- endedAt.rawValue)
         signed(row.amount)
+        // Zero stands for no requested time, so the others are stored plus one.
         varint(row.requestedTTLSeconds.map { UInt64($0) + 1 } ?? 0)
         row.withStrings { user, key in
             bytes(user)
@@ -27,6 +28,7 @@ extension ByteWriter {
         }
         row.withSeats { requestedSeats, seats in
             list(requestedSeats)
+            // A flag says whether a second list follows. Most holds have the seats they asked for.
             if seats.elementsEqual(requestedSeats) {
                 u8(0)
             } else {

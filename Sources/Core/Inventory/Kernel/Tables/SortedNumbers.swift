@@ -70,6 +70,7 @@ struct NumbersByUser<Number: Comparable & Sendable>: Sendable {
 
     /// - Returns: whether the user has other numbers.
     @discardableResult mutating func insert(_ number: Number, for user: UInt128) -> Bool {
+        // The result is only nil if the user isn't in `several`.
         if several[user]?.insert(number) != nil { return true }
         guard let other = single.updateValue(number, forKey: user) else { return false }
         single[user] = nil
