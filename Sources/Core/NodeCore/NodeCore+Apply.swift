@@ -59,6 +59,7 @@ extension NodeCore {
 
     mutating func applyCommitted(_ effects: inout Effects) {
         guard appliedIndex < raft.commitIndex, !mustPauseApplying, halted == nil else { return }
+        // `buggify` makes rare but legal choices in simulations. In a server it never takes one.
         let count = buggify.takes(.applyOne) ? 1 : Self.entriesPerStepMax
         let last = min(raft.commitIndex, appliedIndex.advanced(by: count))
         var bytes = 0
@@ -121,6 +122,7 @@ extension NodeCore {
             halt(.unreadableEntry(entry.index, reason: reason), &effects)
             return false
         }
+        // The entry needs archived orders that are only in the files. It is tried again later.
         if inventory.hasColdOrders, entryAwaitsColdOrders(batch.commands) { return false }
         let waiters = takeWaiters(for: entry, &effects)
         invariant(
@@ -133,9 +135,10 @@ extension NodeCore {
         if !isOwn, batch.commands.count > 1 { inventory.prefetch(for: batch.commands) }
         for (offset, command) in batch.commands.enumerated() {
             record(applying: (entry.index, offset))
-            let isKnown = isKnown(command)
+            let isRepeat = repeatsRefundReport(command)
             let outcome = applyToInventory(command)
-            if !isKnown { follow(command, outcome, isOwn: isOwn, &effects) }
+            // `follow` starts and ends calls to the payment provider, and reports to the operator.
+            if !isRepeat { follow(command, outcome, isOwn: isOwn, &effects) }
             if let waiters { deliver(outcome, to: waiters[offset], &effects) }
         }
         inventory.endEntry()
@@ -143,6 +146,7 @@ extension NodeCore {
     }
 
     @inline(__always) private mutating func applyToInventory(_ command: Command) -> Outcome {
+        // A planted bug, which only the simulator can switch on.
         if Mutant.ownReplayWindow.isPlanted { return inventory.apply(withOwnReplayWindow(command)) }
         return inventory.apply(command)
     }
@@ -156,7 +160,7 @@ extension NodeCore {
 
     /// Whether the command repeats what is already known about a refund. It then has no effect, but
     /// its outcome doesn't show that. A confirmed refund can still fail days later.
-    private func isKnown(_ command: Command) -> Bool {
+    private func repeatsRefundReport(_ command: Command) -> Bool {
         guard case .shard(_, .observeRefund(let observation)) = command.unattributed,
             let refund = inventory.refund(observation.refund)
         else { return false }
@@ -170,8 +174,8 @@ extension NodeCore {
         case .nobody:
             break
         case .provider(let request):
-            // An earlier command has changed or forgotten the payment since the notice arrived. If
-            // the notice arrives again, it is kept.
+            // Make the provider send its notice again, because an earlier command has changed or
+            // forgotten the payment since it arrived. The next time, it is stored for operators.
             if case .refused = outcome {
                 return answer(request, .outcomeUnknown, &effects)
             }
@@ -183,12 +187,13 @@ extension NodeCore {
                 return conclude(request, outcome, &effects)
             }
             let purchase = (request, replay, now.monotonic)
-            // Sellers get their instructions immediately.
-            guard payment.provider != PaymentRow.external else {
+            // If a seller collects the money, there is no provider to wait for, so answer at once.
+            if payment.provider == PaymentRow.external {
                 return answer(purchase, of: payment.id, &effects)
             }
             let waits = paymentWaiters.append(
                 purchase, payment: payment.id, until: now.monotonic + configuration.purchaseTimeout)
+            // Too many requests already wait for this payment.
             if !waits { answer(purchase, of: payment.id, &effects) }
         }
     }

@@ -85,11 +85,11 @@ package struct NodeCore: Sendable {
         _ configuration: NodeCoreConfiguration, inventory: Inventory, log: RestoredLog,
         random: PRNG, at now: Instant
     ) {
-        let isEven =
+        let areShardsAtCommit =
             inventory.smallestAppliedIndex == log.committed
             && inventory.largestAppliedIndex == log.committed
         invariant(
-            isEven && log.last.index.distance(from: log.committed) <= log.tail.count,
+            areShardsAtCommit && log.last.index.distance(from: log.committed) <= log.tail.count,
             "INV-30: shards at \(inventory.smallestAppliedIndex)…\(inventory.largestAppliedIndex),"
                 + " committed \(log.committed), \(log.tail.count) entries to \(log.last)")
         self.configuration = configuration
@@ -125,6 +125,8 @@ package struct NodeCore: Sendable {
     package mutating func handle(_ input: Input, at now: Instant, effects: inout Effects) {
         effects.halt = halted
         guard halted == nil else { return }
+        // The process was paused, or its monotonic clock has jumped. The node must not campaign
+        // until it has compared clocks with its peers again.
         if self.now.monotonic + Clocks.gapMax < now.monotonic {
             clocks.skipGap(from: self.now.monotonic, to: now.monotonic)
             raft.eligibility = .votesOnly
@@ -284,6 +286,8 @@ extension NodeCore {
         let elapsed = now.monotonic.milliseconds(since: lastTickAt).rawValue
         let ticks = elapsed / NodeCoreConfiguration.tick.rawValue
         guard ticks > 0 else { return }
+        // After a pause, the missed ticks are dropped. Otherwise the fraction of a tick that is
+        // left over counts toward the next one.
         lastTickAt =
             ticks > Self.ticksPerIterationMax
             ? now.monotonic
@@ -340,6 +344,7 @@ extension NodeCore {
     private mutating func endIteration(_ effects: inout Effects) {
         guard halted == nil else { return }
         if coldOrders.needsIteration { beginColdOrderRound(&effects) }
+        // `buggify` makes rare but legal choices in simulations. In a server it never takes one.
         if !buggify.takes(.proposeLater) { propose() }
         emitRaftEffects(&effects)
         if buggify.takes(.takeRowsEarly) { writeBehind.scheduleImmediately() }
@@ -353,6 +358,7 @@ extension NodeCore {
     private mutating func emitRaftEffects(_ effects: inout Effects) {
         guard !raftEffects.isEmpty else { return }
         announceForcedElection(&effects)
+        // `resolve` returns only the work of reads that failed. Confirmed work waits in `reads`.
         for outcome in raftEffects.reads { giveUp(reads.resolve(outcome), &effects) }
         for write in raftEffects.writes { health.log.issued(write.id, at: now.monotonic) }
         for outbound in raftEffects.messages {

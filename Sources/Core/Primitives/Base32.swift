@@ -60,6 +60,7 @@
         guard text.count == uint128Length else { return nil }
         var value: UInt128 = 0
         for character in text {
+            // If any of the top five bits is set, another digit would overflow.
             guard let digit = fiveBits(of: character), value >> 123 == 0 else { return nil }
             value = value << 5 | UInt128(digit)
         }
@@ -104,7 +105,7 @@
         }
         // Five or more remaining bits mean that there is one character too many. Fewer are padding,
         // which must be zero.
-        guard bitCount < 5, bits & (1 << bitCount - 1) == 0 else { return nil }
+        guard bitCount < 5, bits & ((1 << bitCount) - 1) == 0 else { return nil }
         return bytes
     }
 

@@ -7,6 +7,7 @@ package enum Base64 {
         var text: [UInt8] = []
         for start in stride(from: 0, to: bytes.count, by: 3) {
             let group = bytes[start..<min(start + 3, bytes.count)]
+            // Three bytes make 24 bits, or four digits. A shorter last group is padded with `=`.
             let bits = group.reduce(0) { $0 << 8 | Int($1) } << (8 * (3 - group.count))
             for index in 0..<4 {
                 text.append(
@@ -38,18 +39,19 @@ package enum Base64 {
         // All digits ORed together, so that one comparison at the end finds an invalid character.
         var union: UInt8 = 0
         let bytes = [UInt8](unsafeUninitializedCapacity: text.count) { bytes, written in
-            var (bits, count, index) = (0, 0, 0)
+            var (bits, bitCount, index) = (0, 0, 0)
             for character in text {
                 let digit = values[Int(character)]
                 union |= digit
-                (bits, count) = (bits &<< 6 | Int(digit), count &+ 6)
-                guard count >= 8 else { continue }
-                count &-= 8
-                bytes[index] = UInt8(truncatingIfNeeded: bits &>> count)
+                (bits, bitCount) = (bits &<< 6 | Int(digit), bitCount &+ 6)
+                guard bitCount >= 8 else { continue }
+                bitCount &-= 8
+                bytes[index] = UInt8(truncatingIfNeeded: bits &>> bitCount)
                 index &+= 1
             }
             written = index
         }
+        // A last group of one character has only 6 bits, which is less than a byte.
         return union < 64 && text.count % 4 != 1 ? bytes : nil
     }
 }

@@ -72,6 +72,7 @@ package struct NodeInstance: Hashable, Sendable {
             let high = digits.first.flatMap(Base32.fiveBits),
             let low = digits.dropFirst().first.flatMap(Base32.fiveBits)
         else { return nil }
+        // All five bits of the first digit, and the top three of the second.
         self.init(high << 3 | low >> 2)
     }
 }

@@ -55,6 +55,7 @@ package struct PRNG: Equatable, Sendable {
         invariant(bound > 0, "there is no number below 0")
         var product = next().multipliedFullWidth(by: bound)
         if product.low < bound {
+            // 2^64 modulo `bound`: the number of draws that have to be rejected.
             let surplus = (0 &- bound) % bound
             while product.low < surplus { product = next().multipliedFullWidth(by: bound) }
         }

@@ -53,6 +53,7 @@ extension TextCursor {
         text.put(twoDigits: milliseconds / 60_000 % 60, at: 14)
         text.put(twoDigits: milliseconds / 1_000 % 60, at: 17)
         text.put(twoDigits: milliseconds / 10 % 100, at: 20)
+        // The last digit of the milliseconds is added to the template's `0`.
         text[22] += UInt8(truncatingIfNeeded: milliseconds % 10)
     }
 }

@@ -36,6 +36,7 @@ package struct SavedSecret: Hashable, Sendable {
     package var surplus: String? {
         guard text != bytes else { return nil }
         let position = TextPosition(at: zip(text, bytes).prefix { $0 == $1 }.count, of: bytes)
+        // If the bytes aren't UTF-8 there, or are zero, the file was saved as UTF-16.
         guard let character = position.character, character != "\u{FFFD}", character != "\0" else {
             return "UTF-16"
         }

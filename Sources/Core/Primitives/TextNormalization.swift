@@ -72,8 +72,11 @@ extension Unicode.Scalar {
     /// shape symbols and pictures. After other characters, they do nothing.
     fileprivate func isInvisible(behind last: Unicode.Scalar?) -> Bool {
         switch value {
+        // The soft hyphen, U+00AD, is the first invisible character.
         case ..<0xAD: false
+        // The zero-width non-joiner and joiner.
         case 0x200C, 0x200D: !(last?.isJoined ?? false)
+        // Variation selectors and tags. They do nothing after Latin, Greek or Cyrillic letters.
         case 0x180B...0x180F, 0xFE00...0xFE0F, 0xE0020...0xE007F, 0xE0100...0xE01EF:
             (last?.value ?? 0) < 0x590
         default: properties.isDefaultIgnorableCodePoint

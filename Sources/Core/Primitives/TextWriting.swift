@@ -119,6 +119,7 @@ extension UnsafeBufferPointer<UInt8> {
     /// Whether all bytes are printable ASCII. Has no branches either.
     package var isPrintableASCII: Bool {
         var hasOthers: UInt8 = 0
+        // The subtraction wraps, so one comparison checks for the range 0x20...0x7E.
         for byte in self { hasOthers |= byte &- 0x20 < 0x5F ? 0 : 1 }
         return hasOthers == 0
     }

@@ -17,6 +17,7 @@ package struct CommandBatch: Hashable, Sendable {
     ///   command needs a higher level, the batch gets that one.
     package init(stamp: WallTime, level: FeatureLevel, commands: [Command]) {
         self.stamp = stamp
+        // No command needs more than the current level, so the usual case looks at none of them.
         featureLevel =
             level >= .current ? level : commands.reduce(level) { max($0, $1.featureLevel) }
         self.commands = commands

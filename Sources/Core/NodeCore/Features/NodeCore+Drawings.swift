@@ -69,29 +69,32 @@ package struct NewDrawing: Sendable {
     /// The first difference from the layout. A misspelt row is reported before the row that it
     /// leaves without positions.
     fileprivate func difference(from layout: Layout) -> DrawingRefusal? {
-        var isKnown = Array(repeating: false, count: counts.count)
+        var isInLayout = Array(repeating: false, count: counts.count)
         func count(_ section: StableHash, _ row: String?) -> Int {
             guard let offset = offsets[Self.key(section, row)] else { return 0 }
-            isKnown[offset] = true
+            isInLayout[offset] = true
             return counts[offset].count
         }
-        var first: DrawingRefusal?
+        var firstMismatch: DrawingRefusal?
         for section in layout.sections {
             let hash = Self.hash(of: section.id)
             let shapes = count(hash, nil)
             for row in section.rows {
                 let given = row.isStanding ? shapes : count(hash, row.id)
-                guard first == nil, given != (row.isStanding ? 1 : row.seats.count) else {
+                // A standing area needs one shape, and a row one position for each seat.
+                guard firstMismatch == nil, given != (row.isStanding ? 1 : row.seats.count) else {
                     continue
                 }
-                first =
+                firstMismatch =
                     row.isStanding
                     ? .standingShapes(section: section.id, given: given)
                     : .positions(
                         section: section.id, row: row.id, given: given, seats: row.seats.count)
             }
         }
-        guard let unknown = isKnown.firstIndex(of: false).map({ counts[$0] }) else { return first }
+        guard let unknown = isInLayout.firstIndex(of: false).map({ counts[$0] }) else {
+            return firstMismatch
+        }
         return unknown.row.map { .unknownRow(section: unknown.section, row: $0) }
             ?? .unknownSection(unknown.section)
     }
@@ -111,6 +114,7 @@ extension NodeCore {
             return .refuse(.feature(.drawing(mismatch)))
         }
         let commands = drawing.parts.map { Command.system(.drawingPart($0)) }
+        // A dry run has an outcome if the first part would be refused, or would change nothing.
         if let outcome = commands.first.flatMap({ dryRun($0) }) {
             return .answer(.outcome(outcome))
         }

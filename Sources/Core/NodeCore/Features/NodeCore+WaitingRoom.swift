@@ -81,9 +81,9 @@ extension NodeCore {
     /// existing waiting room also counts as proof that they can.
     func ticketBits(of hold: NewHold) -> UInt128? {
         guard let ticket = hold.ticket else { return nil }
-        let isKnown =
+        let canReadTickets =
             members.featureLevel.hasWaitingRooms || inventory.queue(of: hold.event) != nil
-        return isKnown ? ticket.bits : nil
+        return canReadTickets ? ticket.bits : nil
     }
 }
 
@@ -108,9 +108,10 @@ extension NodeCore {
     /// law), so this also reacts to slow disks and networks.
     private var sparePercent: UInt32 {
         let waiting = queueDepth - proposals.backgroundCount
-        let requests = waiting * 100 / max(1, configuration.queueDepthMax / 4)
-        let rows = writeBehind.backlogRows * 100 / max(1, configuration.writeBehindRowsMax)
-        return UInt32(100 - min(100, max(requests, rows)))
+        let queuePercent = waiting * 100 / max(1, configuration.queueDepthMax / 4)
+        let backlogPercent =
+            writeBehind.backlogRows * 100 / max(1, configuration.writeBehindRowsMax)
+        return UInt32(100 - min(100, max(queuePercent, backlogPercent)))
     }
 }
 

@@ -56,14 +56,19 @@ extension NodeCore {
         (command.pick.sections, command.sectionNames) = (sections.sorted(), [])
         // While members are older, the holder is dropped, because their versions ignore it, too.
         if members.featureLevel < command.featureLevel { command.holder = nil }
+        // Only the leader checks the quota, below, so the flag doesn't go into the log.
         command.isBeyondQuota = false
         let plan = proposal(.feature(.wishes(.make(command))), of: wish.event, .event)
         let stamp = clocks.log?.stamp(at: now.monotonic) ?? now.wall
+        // A planted bug, which only the simulator can switch on.
         if Mutant.offerBeyondQuota.isPlanted { return plan }
-        guard wish.isBeyondQuota, case .propose(let proposed) = plan,
+        // The dry run returns nil for a new wish. A repeated one gets its first answer.
+        if wish.isBeyondQuota, case .propose(let proposed) = plan,
             dryRun(proposed, at: stamp) == nil,
             inventory.wouldServe(command, at: stamp, by: members.featureLevel)
-        else { return plan }
-        return .refuse(.feature(.wishes(.beyondQuota)))
+        {
+            return .refuse(.feature(.wishes(.beyondQuota)))
+        }
+        return plan
     }
 }

@@ -69,12 +69,14 @@ extension Raft {
     mutating func tickDoubt(_ effects: inout RaftEffects) {
         guard awaitsAllLogs else { return }
         doubt?.ticksLeft -= 1
+        // If the wait has just ended without a leader, skip the terms that may have been lost.
         guard !awaitsAllLogs, leader == nil else { return }
         follow(term: Term(term.rawValue + LogDoubt.skippedTerms), effects: &effects)
     }
 
     /// Whether the doubt, if any, lets this node vote for a log that ends at `last`.
     func doubtAllowsVote(for last: LogPosition) -> Bool {
+        // A planted bug, which only the simulator can switch on.
         if Mutant.doubtIgnored.isPlanted { return true }
         return !awaitsAllLogs || isAtLeastAsNewAsAllVoters(last)
     }
@@ -122,6 +124,8 @@ extension Raft {
     /// The index of this node's first entry that the winner of a forced election may have lacked.
     /// Nil if this node has no such entry.
     package var firstEntryMissedByElection: LogIndex? {
+        // Find an election that came after this log's last term, but whose winner's log ended
+        // before this one.
         forcedElections.first { log.last.term < $0.term && log.last > $0.lastKept }
             .map { log.newest(atMost: $0.lastKept).index.next }
     }

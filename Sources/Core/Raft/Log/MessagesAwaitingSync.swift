@@ -70,6 +70,7 @@ extension Message {
         case .voteResponse(let response):
             let isGrantedPreVote = response.kind == .preVote && response.verdict == .granted
             var prerequisite: Prerequisite = isGrantedPreVote ? .nothing : .hardState
+            // A planted bug, which only the simulator can switch on.
             plant(.voteBeforeSync) { prerequisite = .nothing }
             return prerequisite
         case .appendResponse(let response):

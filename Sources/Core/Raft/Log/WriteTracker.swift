@@ -54,6 +54,7 @@ struct WriteTracker: Sendable {
         write.truncateFrom = index
         staged = write
         durableIndex = min(durableIndex, index.previous)
+        // A planted bug, which only the simulator can switch on.
         if Mutant.staleCompletionCounts.isPlanted { return }
         for slot in appends.indices { appends[slot].last = min(appends[slot].last, index.previous) }
     }

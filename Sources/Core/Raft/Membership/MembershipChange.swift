@@ -53,6 +53,7 @@ extension ClusterMembership {
         var (members, voters) = (members, voterSets.voters)
         if let slot = members.firstIndex(where: { $0.id == new.id }) {
             members[slot].contact = new.contact ?? members[slot].contact
+            // The node was wiped. It loses its vote until it has caught up again.
             if members[slot].incarnation != new.incarnation {
                 members[slot].incarnation = new.incarnation
                 if voters.contains(new.id) { members[slot].pendingPromotion = .voter }
@@ -79,6 +80,7 @@ extension ClusterMembership {
     private func removing(_ id: NodeID) throws(MembershipChangeError) -> ClusterMembership {
         guard voterSets.contains(id) else { throw .notAMember(id) }
         var members = members.filter { $0.id != id }
+        // A learner that was to replace the removed member now simply becomes a voter.
         for slot in members.indices where members[slot].pendingPromotion == .successor(of: id) {
             members[slot].pendingPromotion = .voter
         }
@@ -127,8 +129,8 @@ extension ClusterMembership {
         let addedCount = new.count { !old.contains($0) }
         let removed = old.filter { !new.contains($0) }
         guard addedCount + removed.count > 1 else { return target }
-        let staying = members.filter { removed.contains($0.id) }
-        let joint = try? with(target.members + staying, voters: new, outgoingVoters: old)
+        let outgoing = members.filter { removed.contains($0.id) }
+        let joint = try? with(target.members + outgoing, voters: new, outgoingVoters: old)
         guard let joint else { invariantFailure("INV-13: no step from \(self) to \(target)") }
         return joint
     }

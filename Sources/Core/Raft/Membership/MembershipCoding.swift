@@ -83,13 +83,14 @@ extension ClusterMembership {
         var (members, voters, outgoingVoters): ([Member], [NodeID], [NodeID]) = ([], [], [])
         for _ in 0..<(try reader.u8()) {
             let id = NodeID(try reader.u16())
-            guard id.rawValue > 0, let part = VotingStatus(rawValue: try reader.u8()) else {
+            guard id.rawValue > 0, let status = VotingStatus(rawValue: try reader.u8()) else {
                 return nil
             }
-            if part == .voter || part == .bothVoters { voters.append(id) }
-            if part == .outgoingVoter || part == .bothVoters { outgoingVoters.append(id) }
+            if status == .voter || status == .bothVoters { voters.append(id) }
+            if status == .outgoingVoter || status == .bothVoters { outgoingVoters.append(id) }
             var member = Member(id: id, incarnation: Incarnation(try reader.u64()))
             let (promotion, predecessor) = (try reader.u8(), NodeID(try reader.u16()))
+            // 0 is no promotion, 1 a promotion to voter, and 2 one that replaces `predecessor`.
             guard promotion <= 2 else { return nil }
             if promotion == 1 { member.pendingPromotion = .voter }
             if promotion == 2 { member.pendingPromotion = .successor(of: predecessor) }

@@ -31,6 +31,7 @@ extension Raft {
         guard mayChangeMembers, state.leading.ticks >= configuration.responseTicks else {
             throw .changeInProgress
         }
+        // Don't let a new node take the id of a member that is still running.
         if case .add(let new) = change, let known = membership[new.id],
             known.incarnation != new.incarnation, isResponding(new.id)
         {
@@ -51,6 +52,7 @@ extension Raft {
             else { throw .changeInProgress }
             throw .noQuorum(silent: silent, skewed: voters.filter(skewedMembers.contains))
         }
+        // No entry is appended if the change removes this leader, which has to hand over first.
         guard let position = appendStep(toward: target, effects: &effects) else {
             guard let transfer = state.leading.transfer else { throw .noSuccessor }
             throw .transferring(to: transfer.target)
@@ -86,6 +88,7 @@ extension Raft {
         let former = membership
         let next = former.step(to: target)
         var staysVoter = next.hasVoter(configuration.instance)
+        // A planted bug, which only the simulator can switch on.
         plant(.leaderRemovesItself) { staysVoter = true }
         guard staysVoter else {
             transferLeadership(toOneOf: target.voterSets.voters, effects: &effects)
@@ -246,8 +249,8 @@ extension Raft {
     /// current member gets enough time to restart.
     private func mayReplace(_ newcomer: UnknownIncarnation) -> Bool {
         guard let slot = state.leading.slot(of: newcomer.instance.node) else { return false }
-        let timeout = newcomer.hasLog ? Self.restartFactor : 1
-        return state.leading.peers[slot].silentTicks > timeout * configuration.electionTicksMax
+        let timeoutCount = newcomer.hasLog ? Self.restartFactor : 1
+        return state.leading.peers[slot].silentTicks > timeoutCount * configuration.electionTicksMax
     }
 
     /// The time allowed for a restart, in longest election timeouts. Half a minute by default.

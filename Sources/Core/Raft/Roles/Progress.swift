@@ -77,6 +77,8 @@ struct Progress: Sendable {
         withoutEntries: WithoutEntries
     ) -> Step {
         guard fetching == nil, phase != .probed else { return .wait }
+        // The next entry was compacted. As after a probe, send nothing more until an answer
+        // arrives.
         guard nextIndex > log.base.index else {
             phase = .probed
             inflights.removeAll()
@@ -157,10 +159,13 @@ struct Progress: Sendable {
     mutating func reject(previous: LogIndex, hint: LogPosition, log: LogView) {
         switch phase {
         case .probing, .probed:
+            // Ignore a late rejection that doesn't answer the current probe.
             guard previous == nextIndex.previous, previous > matchIndex else { return }
-            // Below the log's base, no terms can be compared and no entries sent.
-            let end = hint.index < log.base.index ? hint.index : log.newest(atMost: hint).index
-            nextIndex = max(matchIndex.next, min(previous, end.next))
+            // Go back to the newest entry that can still match. Below the log's base, no terms can
+            // be compared, so the hint is taken as it is.
+            let lastCandidate =
+                hint.index < log.base.index ? hint.index : log.newest(atMost: hint).index
+            nextIndex = max(matchIndex.next, min(previous, lastCandidate.next))
         case .replicating:
             guard previous > matchIndex else { return }
             nextIndex = matchIndex.next

@@ -46,12 +46,15 @@ extension Raft {
     /// only this node's connection broke, the others still hear the leader and reject the pre-vote.
     package mutating func peerDidDisconnect(_ peer: NodeID) {
         guard role == .follower(leader: peer) else { return }
-        let earlier = voterSets.members.count { $0 < id && $0 != peer && voterSets.isVoter($0) }
-        timer.shorten(to: configuration.disconnectTicks + earlier * configuration.heartbeatTicks)
+        let votersAhead = voterSets.members.count { $0 < id && $0 != peer && voterSets.isVoter($0) }
+        timer.shorten(
+            to: configuration.disconnectTicks + votersAhead * configuration.heartbeatTicks)
     }
 
-    /// A node that is not a voter according to its own log needn't campaign. It receives the entry
-    /// that removes it only once that entry is committed, so others have everything that it has
+    /// Whether this node may start an election. The host must allow it, and a node that may have
+    /// lost its last entries must first know that no other log is newer (`LogDoubt.swift`). A node
+    /// that is not a voter according to its own log needn't campaign. It receives the entry that
+    /// removes it only once that entry is committed, so others have everything that it has
     /// (`Raft+Members.swift`).
     var mayCampaign: Bool {
         eligibility == .full && isVoter && doubtAllowsVote(for: lastPositionForVoting)
@@ -91,6 +94,7 @@ extension Raft {
     mutating func handle(
         _ response: VoteResponse, from voter: NodeID, effects: inout RaftEffects
     ) {
+        // Ignore responses that belong to another round or term.
         switch (state, response.kind, response.verdict) {
         case (.preCandidate, .preVote, .granted):
             guard response.term == term.next else { return }
@@ -149,6 +153,7 @@ extension Raft {
     ) {
         // The election restriction (Raft paper §5.4.1).
         var isUpToDate = request.last >= lastPositionForVoting
+        // A planted bug, which only the simulator can switch on.
         plant(.staleLogElected) { isUpToDate = true }
         let mayStartSecondCluster = request.last == .zero && membership.members.isEmpty
         let mayGrant =

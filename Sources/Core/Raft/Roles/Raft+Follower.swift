@@ -42,12 +42,14 @@ extension Raft {
         }
         guard previous.index >= log.base.index else {
             // This node has compacted the entry before the new ones. Compacted entries were
-            // committed, so the leader has them, too.
+            // committed, so the leader has them, too, and can go on from this node's commit index.
+            // That isn't true if they come from the restored backup of another cluster.
             if !hasOnlyRestoredEntries { accept(commitIndex, from: sender, effects: &effects) }
             return
         }
         // The consistency check (Raft paper §5.3).
         var hasPrevious = log.matches(previous)
+        // A planted bug, which only the simulator can switch on.
         plant(.previousNotCompared) { hasPrevious = previous.index <= log.last.index }
         guard hasPrevious else {
             reject(
@@ -137,6 +139,7 @@ extension Raft {
             }
             commit(through: min(heartbeat.commit, log.last.index))
         }
+        // A heartbeat without a round only carries the commit index, and needs no answer.
         guard heartbeat.round > .zero else { return }
         let response = HeartbeatResponse(term: term, round: heartbeat.round)
         send(.heartbeatResponse(response), to: sender, effects: &effects)
@@ -148,6 +151,7 @@ extension Raft {
         _ offer: SnapshotOffer, from sender: NodeID, effects: inout RaftEffects
     ) {
         guard follows(sender, leaderOf: offer.term, effects: &effects) else { return }
+        // This node has committed another entry at that index, so the leader's log has lost data.
         if offer.base.index <= commitIndex, offer.base.index >= log.base.index,
             !log.matches(offer.base), !hasOnlyRestoredEntries
         {
@@ -158,6 +162,7 @@ extension Raft {
             effects.snapshotSource = sender
             return
         }
+        // Entries from another cluster's backup say nothing about this leader's log.
         guard !hasOnlyRestoredEntries else { return }
         accept(max(commitIndex, offer.base.index), from: sender, effects: &effects)
     }

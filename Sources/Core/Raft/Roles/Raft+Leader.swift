@@ -87,6 +87,8 @@ extension Raft {
     }
 
     mutating func becomeLeader(_ effects: inout RaftEffects) {
+        // A new cluster's first entry must name every member's data directory (its incarnation). If
+        // one is still unknown, this node can't lead.
         guard let firstEntry = termStartEntry else {
             return becomeFollower(of: nil, effects: &effects)
         }
@@ -106,6 +108,7 @@ extension Raft {
     /// like any other voter, once the entry is on its own disk.
     mutating func advanceCommit(_ effects: inout RaftEffects) {
         var own = writeTracker.durableIndex
+        // A planted bug, which only the simulator can switch on.
         plant(.ownCopyUnsynced) { own = log.last.index }
         let quorumIndex = state.leading.indexReachedByQuorum(voterSets, own: own)
         guard quorumIndex > commitIndex else { return }
@@ -119,6 +122,7 @@ extension Raft {
         invariant(
             commitIndex <= log.last.index && state.leading.uncommittedBytes >= 0,
             "INV-03: commit \(commitIndex), log ends at \(log.last), \(state.leading) bytes")
+        // Reads have waited for the term's first commit, and can begin now.
         if !hadCommittedInTerm { confirmReads(&effects) }
         replicateToAll(&effects)
         notifyRemovedMembers(&effects)

@@ -56,6 +56,7 @@ extension Raft {
     /// A round starts as soon as the previous one ends, without waiting for a tick.
     private mutating func beginRound(_ effects: inout RaftEffects) {
         var knowsCommitIndex = hasCommittedInTerm
+        // A planted bug, which only the simulator can switch on.
         plant(.readBeforeFirstCommit) { knowsCommitIndex = true }
         guard knowsCommitIndex, state.leading.reads.begin(at: commitIndex) else { return }
         sendHeartbeats(&effects)

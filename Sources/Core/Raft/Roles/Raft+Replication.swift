@@ -112,6 +112,7 @@ extension Raft {
         let peer = state.leading.peers[slot]
         // A follower may only commit entries that it is known to have (scylladb #10578).
         var commit = min(peer.matchIndex, commitIndex)
+        // A planted bug, which only the simulator can switch on.
         plant(.heartbeatCommitUnbounded) { commit = commitIndex }
         let heartbeat = Heartbeat(term: term, commit: commit, round: state.leading.reads.newest)
         send(.heartbeat(heartbeat), to: peer.id, effects: &effects)

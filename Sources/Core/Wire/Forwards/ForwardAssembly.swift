@@ -44,6 +44,7 @@ struct ForwardAssembly: Sendable {
     /// The whole forward that this chunk completes. Nil if more chunks are to come.
     mutating func add(_ chunk: ForwardChunk) throws(ForwardAssemblyError) -> PeerFrame? {
         var payload = chunk.payload
+        // A first chunk is either a whole short forward, or the beginning of a long one.
         if chunk.sequence == 0 {
             if chunk.position == .last {
                 return try Self.decode(chunk.kind, id: chunk.id, payload: &payload)

@@ -52,6 +52,7 @@ struct ForwardChunk {
         let id = try reader.u64()
         let sequence = try reader.u32()
         let position = Position(rawValue: try reader.u8())
+        // The rest of the frame is the payload. Keep a reader for it, and skip it in the caller's.
         let payload = reader
         _ = try reader.rawSlice(count: reader.remaining)
         guard let position, payload.remaining <= payloadBytesMax else { return nil }

@@ -57,6 +57,7 @@ package struct ForwardHeaders: Hashable, Sendable {
             throw .lengthOverLimit(length: stated, limit: reader.remaining / 2)
         }
         count = Int(stated)
+        // Find the end of the headers with a copy of the reader, and then take them in one piece.
         var end = reader
         for _ in 0..<2 * count { _ = try end.skipBytes() }
         bytes = try reader.raw(count: end.offset - reader.offset)

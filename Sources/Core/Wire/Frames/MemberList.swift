@@ -66,6 +66,7 @@ package struct MemberList: Hashable, Sendable {
         for _ in 0..<(try reader.u8()) {
             let (id, incarnation) = (NodeID(encoded: try reader.u16()), try reader.u64())
             let (echoed, age) = (try reader.u64(), try reader.u32())
+            // A time of 0 means that there is no echo, and then the age must be 0, too.
             guard let id, echoed > 0 || age == 0 else { return nil }
             let echo = Echo(
                 sentAt: MonotonicTime(nanoseconds: echoed), age: Milliseconds(Int64(age)))

@@ -36,8 +36,8 @@ package struct PeerSession: Hashable, Sendable {
     package var version: UInt8
     /// For the frames on this connection, which all come from the initiator.
     package var protection: FrameProtection
-    /// The port on which the peer listens for its peers. 0 if it dialled and doesn't say, or if it
-    /// was dialled.
+    /// The port on which the peer listens for its peers. 0 if the peer's hello doesn't say, or if
+    /// this node has dialled the peer.
     package var peerPort: UInt16
 
     package var peerInstance: NodeInstance { NodeInstance(peer, peerIncarnation) }
@@ -236,6 +236,7 @@ package struct Handshake: Sendable {
         var challenge = Challenge(
             version: version, from: local, origin: origin, to: hello.from.node,
             nonce: nonce, proof: [])
+        // The first key is this node's own secret.
         let proofs = Proofs(
             hello: received, challenge: challenge, key: secret.keys(ofVersion: version)[0])
         challenge.proof = proofs.acceptor

@@ -122,6 +122,7 @@ enum HandshakeMessage: Hashable, Sendable {
         case .rejection(let rejection): writer.u8(rejection.rawValue)
         }
         var bytes = writer.bytes
+        // Fill in the low byte of the body's size, which was written as 0 above.
         bytes[6] = UInt8(truncatingIfNeeded: bytes.count - Self.headBytes)
         return bytes
     }

@@ -79,17 +79,20 @@ extension NodeCore {
     mutating func plan(_ operation: WriteOperation, by requester: Requester) -> Plan {
         let traits = operation.traits
         if let refusal = refusal(of: traits, to: requester) { return .refuse(refusal) }
+        // A seller may make some writes, such as a cancellation, only for their own sales.
         if !requester.mayOrganize, needsOwnSale(operation, about: traits.subject, requester),
             let refusal = refusal(of: traits.subject, toSeller: requester.owner)
         {
             return .refuse(refusal)
         }
-        guard case .payOutRefund(let id, let reference, let method, let amount) = operation else {
-            return attributed(plan(operation), by: requester)
+        // The rules for a payout check who reports it, so its plan needs the key's owner.
+        if case .payOutRefund(let id, let reference, let method, let amount) = operation {
+            return attributed(
+                planPayout(
+                    of: id, reference, method: method, expecting: amount, by: requester.owner),
+                by: requester)
         }
-        return attributed(
-            planPayout(of: id, reference, method: method, expecting: amount, by: requester.owner),
-            by: requester)
+        return attributed(plan(operation), by: requester)
     }
 }
 
@@ -104,6 +107,8 @@ extension NodeCore {
     /// asked for it. While a member's version can't read attributed commands, the plan stays as it
     /// is. Requests then still work, but aren't recorded.
     func attributed(_ plan: Plan, by requester: Requester) -> Plan {
+        // A step is a command that must be applied before the write's own. Only a seller's steps
+        // are attributed.
         if requester.maySell, case .step(.shard(let shard, let command)) = plan,
             command.isAttributed
         {

@@ -17,6 +17,7 @@ extension NodeCore {
         // the handler's copy of the keys may be older than the state that decides the request.
         if let key = requester.issuedKey {
             var isValid = inventory.keyring[key]?.isValid(at: now.wall) == true
+            // A planted bug, which only the simulator can switch on.
             plant(.revokedKeyWorks) { isValid = true }
             guard isValid else { return .feature(.keys(.invalid)) }
         }
@@ -43,6 +44,7 @@ extension NodeCore {
             return !(isOurs(id) && inventory.isReserved(id))
         case .refund: return true
         case .payment:
+            // Any till may report that it has received the money.
             if case .settlePayment(let report) = operation, report.isPaid { return false }
             return requester.issuedKey != nil
         // If the seller sets the prices of an exchange, that exchange could refund any order in
@@ -101,6 +103,7 @@ extension NodeCore {
 
     /// Nil unless the subject belongs to another seller's sale.
     func refusal(of subject: Subject, toSeller seller: String) -> Refusal? {
+        // Nil if there is no sale to check, for example because the hold exchanges no order.
         let isOwn: Bool?
         switch subject {
         case .order(let id):
@@ -113,8 +116,8 @@ extension NodeCore {
         case .exchange(let order, _): isOwn = inventory.wasSold(order, by: seller)
         case .hold(let id), .changingHold(let id):
             let terms = inventory.hold(id)?.terms
-            let former = terms?.exchange?.order ?? terms?.move?.order
-            isOwn = former.flatMap { inventory.wasSold($0, by: seller) }
+            let exchangedOrder = terms?.exchange?.order ?? terms?.move?.order
+            isOwn = exchangedOrder.flatMap { inventory.wasSold($0, by: seller) }
         case .venue, .layout, .event, .shop, .personalData, .key, .notice, .own: return nil
         }
         return isOwn == false ? .feature(.soldByAnother) : nil

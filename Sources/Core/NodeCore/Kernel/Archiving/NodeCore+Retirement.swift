@@ -15,6 +15,7 @@ extension NodeCore {
     /// still to be written, because archiving a large event changes tens of thousands more.
     mutating func proposeRetirement(_ effects: inout Effects) {
         let isIdle = requestsInFlight == 0
+        // Only a leader has this time. It ignores a sudden jump of the clocks for an hour.
         guard let time = clocks.retirementTime(at: now.monotonic), raft.hasCommittedInTerm,
             members.featureLevel.hasArchiving,
             writeBehind.backlogRows <= configuration.writeBehindRowsMax / 4,
@@ -57,7 +58,8 @@ struct RetirementSchedule: Sendable {
         now: MonotonicTime, every interval: Milliseconds, isIdle: Bool
     ) -> Command? {
         if isInFlight { return nil }
-        if let checkedAt, now.milliseconds(since: checkedAt) < interval, !(isIdle && hasFound) {
+        let maySkipPause = isIdle && hasFound
+        if let checkedAt, now.milliseconds(since: checkedAt) < interval, !maySkipPause {
             return nil
         }
         checkedAt = now

@@ -37,6 +37,7 @@ package struct RetirementClock: Sendable {
     ///     a jump is trusted, this clock continues from the log's last time after a restart.
     ///   - last: the log's last time; zero in a new cluster.
     package init(age: Milliseconds, last: WallTime, at now: MonotonicTime) {
+        // With a time in the distant past, the first reading counts as a jump and waits an hour.
         if age >= Self.trustedAfter {
             time = .zero
         } else if last > .zero {
@@ -53,6 +54,7 @@ package struct RetirementClock: Sendable {
 
     /// Takes the current time of the quorum's clock.
     package mutating func follow(_ wall: WallTime, at now: MonotonicTime) {
+        // The clock is far ahead. Follow it only once it has run normally for an hour.
         if time != nil, wall - time(at: now) > Self.jumpMax {
             guard let pendingJump, pendingJump.isFollowed(by: wall, at: now) else {
                 // After another jump, the hour starts again.

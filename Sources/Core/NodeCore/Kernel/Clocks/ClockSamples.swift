@@ -79,6 +79,7 @@ package struct ClockSamples: Sendable {
         guard let slot = slot(of: peer) else { return }
         peers[slot].heardAt = now
         let origin = WallTime(clock.rawValue - now.milliseconds(since: .zero).rawValue)
+        // Merge the frame into the newest sample, if that began only a moment ago.
         if let last = peers[slot].samples.last,
             now.milliseconds(since: last.begunAt) < Self.sampleSpan
         {
@@ -125,6 +126,7 @@ package struct ClockSamples: Sendable {
         guard let echo = list.members.first(where: { $0.instance.node == own })?.echo,
             echo.sentAt <= now, now.milliseconds(since: echo.sentAt) < Self.freshFor
         else { return }
+        // By this node's clock, the earliest time at which the peer can have read its own.
         let askedAt = echo.sentAt + echo.age
         guard askedAt <= now else { return }
         let origin = WallTime(clock.rawValue - askedAt.milliseconds(since: .zero).rawValue)
@@ -159,6 +161,7 @@ package struct ClockSamples: Sendable {
         let (median, all) = spread(of: known)
         if hasMajority(near: .zero) { return .agreed(offset: median) }
         var isOutvoted = peers.indices.contains { known[$0].map(hasMajority) ?? false }
+        // A planted bug, which only the simulator can switch on.
         plant(.twoClocksStopSales) { isOutvoted = true }
         return isOutvoted ? .disagreed(offset: median) : .undecided(offset: median, all: all)
     }
@@ -176,6 +179,7 @@ package struct ClockSamples: Sendable {
     private func spread(
         of known: borrowing InlineArray<22, Milliseconds?>
     ) -> (median: Milliseconds, all: ClosedRange<Milliseconds>) {
+        // An insertion sort. It begins with this node's own offset, which is zero.
         var offsets = InlineArray<8, Milliseconds>(repeating: .zero)
         var count = 1
         for slot in peers.indices where voterSets.voters.contains(peers[slot].id) {
@@ -209,6 +213,8 @@ package struct ClockSamples: Sendable {
         guard let floor = best(of: slot, at: now.monotonic).map({ $0 - origin }) else {
             return nil
         }
+        // A peer that seems to be behind may only be far away. If a recent round trip gives an
+        // upper bound, take the offset between the two bounds that is nearest to zero.
         guard floor < .zero, let ceiling = peers[slot].ceiling,
             now.monotonic.milliseconds(since: ceiling.measuredAt) <= Self.roundTripFreshFor
         else { return floor }

@@ -52,6 +52,7 @@ struct Clocks: Sendable {
 
     /// Forgets everything that relies on the monotonic clock.
     mutating func skipGap(from before: MonotonicTime, to now: MonotonicTime) {
+        // A planted bug, which only the simulator can switch on.
         if Mutant.monotonicJumpCounted.isPlanted { return }
         peers.forgetSamples()
         log?.skipGap(from: before, to: now)
@@ -82,12 +83,15 @@ struct Clocks: Sendable {
             majorityTime = (time, now.monotonic)
             retirement.follow(time, at: now.monotonic)
             feed.follow(time, at: now.monotonic)
+            // While no majority agreed, the log may have followed a clock that was behind.
             if hasGuessed { log?.catchUp(with: time, at: now.monotonic) }
             hasGuessed = false
         case .disagreed: majorityTime = (time, now.monotonic)
         case .undecided: hasGuessed = true
         case .unknown: break
         }
+        // Steer the log's clock, which only a leader has. With peers it drifts toward their time.
+        // The only node of a cluster follows its own wall clock.
         log?.closeGap(toward: time)
         if peers.voterSets.members.count > 1 {
             log?.aim(at: time, now: now.monotonic)
@@ -113,7 +117,8 @@ struct Clocks: Sendable {
     private func settledAgreement(at now: Instant) -> ClockSamples.Agreement {
         let found = peers.agreement(at: now)
         if case .agreed = found { return found }
-        return gapEndedAt.map { now.monotonic < $0 + Self.gossipTime } == true ? .unknown : found
+        let wasJustPaused = gapEndedAt.map { now.monotonic < $0 + Self.gossipTime } == true
+        return wasJustPaused ? .unknown : found
     }
 
     /// The best estimate of the true time. Nil if too few clocks are heard.
@@ -130,10 +135,12 @@ struct Clocks: Sendable {
         case .undecided(let offset, let all):
             let (earliest, latest) = (now.wall + all.lowerBound, now.wall + all.upperBound)
             if Mutant.laterClockFollowed.isPlanted { return latest }
-            guard let (time, at) = majorityTime else {
-                return now.wall + offset + LogClock.leadMax < logTime ? latest : now.wall + offset
+            if let (time, at) = majorityTime {
+                return min(max(earliest, time + now.monotonic.milliseconds(since: at)), latest)
             }
-            return min(max(earliest, time + now.monotonic.milliseconds(since: at)), latest)
+            let median = now.wall + offset
+            let isFarBehindLog = median + LogClock.leadMax < logTime
+            return isFarBehindLog ? latest : median
         }
     }
 

@@ -43,6 +43,7 @@ package struct LogClock: Sendable {
     /// quorum's median.
     package init(lastStamp: WallTime, median: WallTime, at now: MonotonicTime) {
         var start = max(lastStamp, median)
+        // A planted bug, which only the simulator can switch on.
         plant(.stampGoesBack) { start = median }
         nanoseconds = start.rawValue * 1_000_000
         readAt = now
@@ -93,6 +94,7 @@ package struct LogClock: Sendable {
         let pause = min(span, stamp(at: now) - time)
         guard pause > .zero else { return }
         nanoseconds = advanced(to: now)
+        // The clock doesn't advance before `readAt`, so a time in the future stops it until then.
         readAt = max(readAt, now) + pause
     }
 
@@ -133,6 +135,7 @@ struct ClockRate: Sendable {
     mutating func gain(on wall: WallTime, at now: MonotonicTime) -> Milliseconds {
         let present = WallTime(wall.rawValue - now.milliseconds(since: .zero).rawValue)
         let gain = origin - present
+        // A small gain is left to add up. A loss only moves the origin.
         guard gain < .zero || gain > Self.gainMin else { return .zero }
         origin = present
         // A larger gain means that the wall clock was set back.

@@ -22,6 +22,7 @@ extension NodeCore {
         guard isReadyToLead, halted == nil else { return false }
         clocks.compare(at: now, logTime: inventory.clock, &effects)
         let commands = dueCommands(by: time)
+        // Propose more only when the last commands are applied and the node has nothing else to do.
         let areLastApplied = proposals.entriesInFlight == 0 || appliedIndex > expiry.catchUpIndex
         if areLastApplied, proposals.isEmpty, coldOrders.count == 0, !isCrowded {
             expiry.catchUpIndex = raft.lastPosition.index
@@ -43,11 +44,14 @@ extension NodeCore {
                 shard.isSystem ? .system(.expireDue(step)) : .shard(shard, .expireDue(step)))
         }
         commands += dueAdmissions(at: time)
+        // Steps of exchanges between events. A dry run returns nil for a step that has an effect.
         var search = MoveSearch()
         for move in inventory.moveSteps(&search, lookingAt: MoveSchedule.examinedMax)
         where dryRun(move) == nil {
             commands.append(move)
         }
+        // Find the next step of archiving or purging. Each call checks some events and advances
+        // `index`, which returns to 0 after the last event.
         var index = 0
         repeat {
             if let next = inventory.nextRetirement(configuration.retirement, from: &index, at: time)

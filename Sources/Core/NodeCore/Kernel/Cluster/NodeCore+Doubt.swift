@@ -14,7 +14,8 @@ import Raft
 import Wire
 
 struct DoubtState: Sendable {
-    /// The latest gossip of every node that was heard since this node started.
+    /// The latest report of every node that was heard since this node started. The value is nil for
+    /// a node of an earlier version, whose gossip has no report.
     fileprivate var reports: [NodeID: LogReport?] = [:]
     /// Whether the node was in doubt and waited for the others at the last tick.
     fileprivate var wasWaiting = false
@@ -64,11 +65,14 @@ extension NodeCore {
     private mutating func keepsEntries(
         from leader: NodeID, _ term: Term, _ effects: inout Effects
     ) -> Bool {
+        // A planted bug, which only the simulator can switch on.
         if Mutant.onlyCopyDropped.isPlanted { return false }
         if let index = raft.firstEntryMissedByElection {
             halt(.entriesMissingInCluster(from: index), &effects)
             return true
         }
+        // Keep them until the leader has sent gossip from its own term. An earlier version sends no
+        // report of its log, so there is nothing to wait for.
         guard let report = doubt.reports[leader] else { return true }
         return report.map { $0.last.term < term } ?? false
     }
@@ -109,6 +113,8 @@ extension NodeCore {
         gossip(&effects)
     }
 
+    /// Forgets forced elections that every voter has passed, tells the operator how this node's
+    /// doubt stands, and ends the doubt once the node has caught up. Called with each tick.
     mutating func watchDoubt(_ effects: inout Effects) {
         if !raft.forcedElections.isEmpty {
             raft.remember(raft.forcedElections.filter(concernsAnyVoter), effects: &raftEffects)

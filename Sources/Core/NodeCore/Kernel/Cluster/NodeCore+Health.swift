@@ -39,6 +39,8 @@ extension NodeCore {
     /// Checks whether this node's log takes too long to sync.
     mutating func watchLog(_ effects: inout Effects) {
         let delay = health.log.delay(at: now.monotonic)
+        // If a majority's disks are full, no other node could do better, so the delay doesn't
+        // count.
         let isStalled = delay >= configuration.logStallMax && headroomOfMajority != .exhausted
         if isStalled != health.isLogStalled {
             effects.events.append(isStalled ? .logStalled(delay) : .logRecovered)
@@ -53,9 +55,12 @@ extension NodeCore {
         let stall = health.commits.stall(of: raft, now: now.monotonic)
         guard stall >= configuration.commitStallMax else { return }
         effects.events.append(.commitStalled(stall))
-        guard headroomOfMajority == .exhausted else { return raft.stepDown(effects: &raftEffects) }
+        let areDisksFull = headroomOfMajority == .exhausted
+        if !areDisksFull { return raft.stepDown(effects: &raftEffects) }
         health.commits = CommitWatch()
         proposals.abandonProposed(at: now.monotonic)
+        // Retries of those requests must wait until these entries are applied, or they could take
+        // effect twice.
         calls.unknownThrough = raft.lastPosition.index
     }
 
@@ -79,10 +84,12 @@ extension NodeCore {
         var mustStepDown = health.isLogStalled || health.isStateDisputed
         var knowsTime = clocks.mayBeginLeadership(at: now.monotonic)
         if case .disagreed = clocks.agreement {
-            // This node's clock is wrong, but a member in doubt may be waiting for its log
-            // (`LogDoubt.swift`). It then leads by the majority's time, until that member has its
-            // entries.
+            // This node's clock is wrong, so it usually must not lead. The exception is that a
+            // member may have lost entries, and will vote only for this node's log
+            // (`LogDoubt.swift`). This node then leads by the majority's time, until that member
+            // has the entries.
             knowsTime = isLogAwaited
+            // A planted bug, which only the simulator can switch on.
             plant(.wrongClockBarsOnlyCopy) { knowsTime = false }
             if !knowsTime { mustStepDown = true }
         }

@@ -25,7 +25,7 @@ struct MembersState: Sendable {
     fileprivate var levelInLog = FeatureLevel.v1
     /// Nil if nothing has been sent yet.
     fileprivate var lastGossipAt: MonotonicTime?
-    /// The value of `Raft.membershipChanges` that clocks, digests and the host have followed.
+    /// The value of `Raft.membershipChanges` when `followMembership` last ran.
     fileprivate var followedChanges: Int
     /// Whether this node is a member according to the newest membership that a peer has reported.
     fileprivate var reportedMembership = (index: LogIndex.zero, isMember: true)
@@ -44,6 +44,7 @@ struct MembersState: Sendable {
     /// Remembers the level of an entry that was just proposed. The entry may not be applied for a
     /// while, and no later one may have a lower level.
     mutating func didPropose() {
+        // Older levels aren't recorded in the files, so a cluster may still go back from them.
         if featureLevel.isStored { levelInLog = featureLevel }
     }
 
@@ -117,7 +118,7 @@ extension Inventory {
         history = membership.flatMap { HistoryID($0) } ?? history
     }
 
-    /// Whether the state was restored, directly or not, from the cluster that this node founded.
+    /// Whether the state was restored, directly or not, from the cluster that `founder` began.
     package func continuesCluster(foundedBy founder: NodeInstance) -> Bool {
         shares(.zero, with: HistoryID(founder: founder))
     }
@@ -232,12 +233,15 @@ extension NodeCore {
     /// Whether this node is not a member, as far as it knows.
     private var isOutside: Bool {
         guard raft.leader == nil, raft.membership.isBootstrapped else { return false }
+        // A peer knows a newer membership than this node's log has, so the peer's decides.
         if members.reportedMembership.index > raft.membershipIndex {
             return !members.reportedMembership.isMember
         }
         return !raft.membership.hasMember(configuration.raft.instance)
     }
 
+    /// Tracks since when this node has been outside the membership, and tells the host once if it
+    /// was removed. Called with each tick.
     mutating func watchRemoval(_ effects: inout Effects) {
         if isOutside {
             members.outsideSince = members.outsideSince ?? now.monotonic
@@ -296,6 +300,7 @@ extension NodeCore {
         let mayWait = now.monotonic < requested.dueAt + configuration.outcomeTimeout
         let request = requested.request
         guard isLeading, !hasOutlastedLeadership(request) else {
+            // Wait for the election, so that the answer can name the new leader.
             if mayWait, raft.leader == nil { return false }
             answer(request, notLeading, &effects)
             return true
@@ -308,6 +313,7 @@ extension NodeCore {
                 answer(request, .outcome(.done), &effects)
             }
         } catch {
+            // These obstacles usually pass soon, so try again at the next tick.
             switch error {
             case .transferring, .noSuccessor, .changeInProgress:
                 if mayWait { return false }

@@ -55,6 +55,7 @@ extension NodeCore {
 
     /// Keeps this leader from writing entries of a lower level than the log's last entry has.
     private mutating func adoptLevelOfLog(_ level: FeatureLevel) {
+        // A planted bug, which only the simulator can switch on.
         if Mutant.levelGoesBack.isPlanted { return }
         agreeOnFeatureLevel(inLog: level)
     }

@@ -52,6 +52,7 @@ extension NodeCore {
     /// whether it has heard from all.
     var retentionTimes: (longest: RetentionTimes, areComplete: Bool) {
         var (longest, areComplete) = (ownTimes, true)
+        // A planted bug, which only the simulator can switch on.
         if Mutant.ownAgesUsed.isPlanted { return (longest, true) }
         for member in raft.membership.members where member.id != raft.id {
             let news = members.reports.report(of: member.id)

@@ -37,6 +37,7 @@ extension NodeCore {
         let peers = raft.peers
         return raft.membership.members.map { member in
             let isOwn = member.id == raft.id
+            // Only a leader has `peers`. Other nodes judge a member's health by its last message.
             let peer = peers.first { $0.id == member.id }
             return MemberStatus(
                 id: member.id, role: isOwn ? roleName : role(of: member.id),
@@ -61,7 +62,8 @@ extension NodeCore {
     package var blockedRefunds: Set<RefundID> {
         guard isLeading else { return [] }
         return payments.blockedRefunds.filter {
-            inventory.openRefund($0)?.wait ?? .dispute != .dispute
+            guard let wait = inventory.openRefund($0)?.wait else { return false }
+            return wait != .dispute
         }
     }
 
@@ -89,6 +91,7 @@ extension NodeCore {
             case .disagreed, .undecided: return true
             case .agreed, .unknown: return false
             }
+        // Only the host can detect this, and reports it in `hostImpairments`.
         case .filesDamaged: return false
         }
     }

@@ -85,6 +85,7 @@ package struct StateDigests: Sendable {
     }
 
     private var finding: Finding {
+        // This node agrees with itself.
         var agreeing = 1
         var differing: [StateDigest] = []
         for peer in peers {

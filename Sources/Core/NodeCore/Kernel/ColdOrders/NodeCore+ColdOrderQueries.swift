@@ -37,6 +37,7 @@ extension NodeCore {
             return inventory.queries(
                 forOrdersOf: query.user, in: organization, after: query.after,
                 limit: query.limit + 1)
+        // A search may skip most orders, so it needs as many as it may examine, not just one page.
         case .eventOrders(let query):
             return inventory.queries(
                 forOrdersOf: query.event, skipping: query.skipped, status: query.status,
@@ -50,6 +51,7 @@ extension NodeCore {
             }
             return inventory.queries(
                 forChangesAfter: position, limit: query.limit, in: organization)
+        // A certificate is the public list of who got an event's seats.
         case .feature(.certificate(_, let event, let offset)):
             return inventory.queries(
                 forOrdersOf: event, skipping: offset, limit: CertificatePage.ordersMax,

@@ -140,16 +140,17 @@ extension NodeCore {
     /// thread. Each order changes random pages of an index, so an idle node writes several steps at
     /// once, and each page less often.
     private mutating func makeOrdersCold() {
-        let (step, isIdle) = (
-            configuration.coldOrders.stepMax, coldOrders.cooling.index == appliedIndex
-        )
+        let step = configuration.coldOrders.stepMax
+        let isIdle = coldOrders.cooling.index == appliedIndex
         coldOrders.cooling.index = appliedIndex
         guard writeBehind.backlogRows <= step, space.own == .ample else { return }
         for _ in 0..<inventory.shardCount {
             let shard = coldOrders.cooling.shard
             let didMakeCold = inventory.makeOrdersCold(in: inventory.shards[shard], atMost: step)
             if didMakeCold { coldOrders.cooling.steps += 1 }
+            // An idle node stays with this shard, and takes another step at the next tick.
             if didMakeCold, isIdle, coldOrders.cooling.steps < Self.idleStepsMax { return }
+            // Otherwise it goes on to the next shard, and has this one written if it has changed.
             coldOrders.cooling.shard = (shard + 1) % inventory.shardCount
             guard coldOrders.cooling.steps > 0 else { continue }
             coldOrders.cooling.steps = 0
@@ -187,8 +188,10 @@ extension NodeCore {
     mutating func beginColdOrderRound(_ effects: inout Effects) {
         coldOrders.isDue = false
         let (queries, oldest) = resumeColdOrderWork(&effects)
-        let ofEntry = coldOrders.entryQueries.filter { !coldOrders.failed.queries.contains($0) }
-        let entry = ofEntry.isEmpty ? nil : appliedIndex.next
+        let entryQueries = coldOrders.entryQueries.filter {
+            !coldOrders.failed.queries.contains($0)
+        }
+        let entry = entryQueries.isEmpty ? nil : appliedIndex.next
         // Whatever is first in line may need several rounds. If its orders were evicted in between,
         // it would never end.
         let continuesLastRound =
@@ -196,7 +199,7 @@ extension NodeCore {
             || oldest != nil && oldest == coldOrders.served.work
         if !continuesLastRound, evict() { return }
         var seen: Set<ColdOrderQuery> = []
-        effects.coldOrderQueries = (ofEntry + queries).filter { seen.insert($0).inserted }
+        effects.coldOrderQueries = (entryQueries + queries).filter { seen.insert($0).inserted }
         coldOrders.isReading = !seen.isEmpty
         coldOrders.served = (entry, oldest)
     }
@@ -208,25 +211,28 @@ extension NodeCore {
     {
         let works = coldOrders.waiting.prefix(Self.worksPerRound)
         coldOrders.waiting.removeFirst(works.count)
-        var (all, left) = ([ColdOrderQuery](), [ColdOrderLoader.Waiting]())
+        var allQueries: [ColdOrderQuery] = []
+        var stillWaiting: [ColdOrderLoader.Waiting] = []
         var oldest: Int?
         for waiting in works {
             let queries = queries(for: waiting.work)
             if queries.isEmpty {
                 resume(waiting.work, &effects)
             } else if coldOrders.failed.queries.isDisjoint(with: queries) {
-                all += queries
-                left.append(waiting)
+                allQueries += queries
+                stillWaiting.append(waiting)
                 oldest = oldest ?? waiting.number
             } else if waiting.work.hasRequest {
+                // The files have just failed to answer one of its queries.
                 giveUp(waiting.work, .unavailable(.overloaded), &effects)
             } else if !workAround(waiting.work, &effects) {
-                left.append(waiting)
+                stillWaiting.append(waiting)
             }
         }
-        if left.count < works.count, !coldOrders.waiting.isEmpty { coldOrders.isDue = true }
-        coldOrders.waiting.insert(contentsOf: left, at: 0)
-        return (all, oldest)
+        // Some work has left the list, so more may fit into another round.
+        if stillWaiting.count < works.count, !coldOrders.waiting.isEmpty { coldOrders.isDue = true }
+        coldOrders.waiting.insert(contentsOf: stillWaiting, at: 0)
+        return (allQueries, oldest)
     }
 
     /// Handles a command whose orders can't be read. One unreadable order must not keep holds from
@@ -235,6 +241,7 @@ extension NodeCore {
     private mutating func workAround(_ work: ColdOrderWork, _ effects: inout Effects) -> Bool {
         switch work {
         case .command(.shard(let shard, .expireDue(var step)), _):
+            // Expire the holds without trimming the feed, which is the part that needs the orders.
             step.feedSeconds = nil
             enqueue(.shard(shard, .expireDue(step)), &effects)
         case .command(.shard(_, .purgeEvent), _): retirement.skip()
@@ -249,6 +256,7 @@ extension NodeCore {
         case .read(let request, let operation): perform(.read(request, operation), &effects)
         case .write(let request, let operation): submitConfirmed(operation, from: request, &effects)
         case .command(let command, let waiter):
+            // A step of an exchange between events may be replaced, now that its order is known.
             enqueue(inventory.moveStep(afterLoadingFor: command) ?? command, waiter, &effects)
         }
     }

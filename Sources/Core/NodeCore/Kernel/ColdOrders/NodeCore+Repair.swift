@@ -23,7 +23,9 @@ extension NodeCore {
     /// apply its next entry also transfers leadership. Called with each tick.
     mutating func repairColdOrders(_ effects: inout Effects) {
         if isLeading, isStuckOnColdOrders {
-            // This node may be the only one that can be elected, so it doesn't just step down.
+            // Transfer leadership, preferably to a voter that has got past this entry. Just
+            // stepping down could leave no leader, because this node may be the only one that can
+            // be elected.
             let ahead = raft.otherVoters.first {
                 health.digests.appliedIndex(of: $0) > appliedIndex
             }
@@ -36,7 +38,8 @@ extension NodeCore {
         effects.snapshotSource = others[repair.askCount / Self.asksPerMember % others.count]
     }
 
-    /// Whether this node should restart with the files of a snapshot that has arrived.
+    /// Whether this node should restart with the files of a snapshot that has arrived. It keeps its
+    /// log, so the log must have the snapshot's last entry.
     package func needsFiles(of snapshot: LogPosition) -> Bool {
         repair.isDamaged && raft.term(at: snapshot.index) == snapshot.term
     }
@@ -45,7 +48,9 @@ extension NodeCore {
     /// If the peer needs it to catch up, a leader tries anyway, because the failure makes it
     /// transfer leadership.
     package func givesSnapshot(to peer: NodeID) -> Bool {
-        !repair.isDamaged
-            || isLeading && raft.term(at: health.digests.appliedIndex(of: peer)) == nil
+        guard repair.isDamaged else { return true }
+        guard isLeading else { return false }
+        let logLacksPeersEntry = raft.term(at: health.digests.appliedIndex(of: peer)) == nil
+        return logLacksPeersEntry
     }
 }

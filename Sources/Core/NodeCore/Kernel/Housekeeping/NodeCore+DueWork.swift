@@ -18,6 +18,8 @@ extension NodeCore {
         var step = expiryStep
         if members.featureLevel.keepsFeed {
             let (times, areComplete) = retentionTimes
+            // The log's clock may be ahead by this many seconds, so changes are kept that much
+            // longer.
             let delay = clocks.feedDelay(at: now.monotonic).rawValue / 1_000
             // While a member's settings are unknown, no change is forgotten for its age. The limit
             // on the number of changes still applies.
@@ -53,7 +55,7 @@ struct ExpirySchedule: Sendable {
     /// Nil if the leader should check immediately.
     private var checkedAt: MonotonicTime?
     private var inFlight: [ShardID] = []
-    /// The log's last entry when `catchUp` last proposed commands.
+    /// The log's last entry when `holdfast dev` last proposed commands to skip time (`catchUp`).
     var catchUpIndex = LogIndex.zero
 
     func isCheckDue(at now: MonotonicTime, every interval: Milliseconds) -> Bool {

@@ -86,6 +86,8 @@ extension NodeCore {
             if report.isAtLimit { fullest.isAtLimit = true }
         }
         memory.ofCluster = fullest
+        // Promised memory counts until the members' reports include it. A venue that is still being
+        // imported isn't in any report yet.
         if proposals.hasImports { memory.promised.until = now.monotonic + Self.reportDelayMax }
         if now.monotonic >= memory.promised.until { memory.promised.bytes = 0 }
     }
@@ -99,10 +101,12 @@ extension NodeCore {
         {
             return shortage
         }
+        // Ended holds are kept for a while to answer repeated requests, and have their own limit.
         if !memory.canRememberHolds, case .shard(_, .hold) = command.unattributed {
             return .overloaded
         }
-        // A few small requests for large halls could fill the memory between two reports.
+        // Estimate the memory for a new venue or event, and set it aside. Otherwise a few small
+        // requests for large halls could fill the memory between two reports.
         var bytes = importedBytes * Self.bytesPerImportedByte
         if case .shard(_, .createEvent(let event)) = command.unattributed {
             bytes += (inventory.venue(event.venue)?.layout.seatCount ?? 0) * Self.bytesPerSeat
@@ -120,6 +124,9 @@ extension NodeCore {
         return nil
     }
 
+    /// Why a command with this need is refused. As memory fills up, commands that begin something
+    /// (`ample`) are refused first, then changes (`little`), and then those that end something but
+    /// take more memory (`belowLimit`).
     private func shortage(of need: SpaceNeed) -> Unavailability? {
         if space.ofCluster == .exhausted || space.ofCluster == .scarce && need == .ample {
             return .storageFull

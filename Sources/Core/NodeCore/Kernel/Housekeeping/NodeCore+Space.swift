@@ -62,6 +62,7 @@ extension NodeCore {
     @inline(__always) func lacksSpace(for message: Message) -> Bool {
         switch message {
         case .appendRequest(let request):
+            // Entries without commands are small, and elections and membership changes need them.
             (space.own == .exhausted || hasEntryBacklog)
                 && request.entries.contains { $0.kind == .commands }
         case .snapshotOffer: space.own != .ample
@@ -90,7 +91,8 @@ extension NodeCore {
         }
         guard space.own != .ample, now.monotonic >= space.mayHandOverAt,
             let successor = raft.bestSuccessor(where: {
-                members.reports.space(of: $0).rawValue < space.own.rawValue
+                let hasMoreSpace = members.reports.space(of: $0).rawValue < space.own.rawValue
+                return hasMoreSpace
             })
         else { return }
         space.mayHandOverAt = now.monotonic + Self.handOverInterval
@@ -109,13 +111,14 @@ extension NodeCore {
         let (voterSets, reports) = (raft.voterSets, members.reports)
         // A node that waits to join knows no members.
         guard !voterSets.voters.isEmpty else { return own }
-        func isThere(atMost worst: Headroom) -> Bool {
+        func quorumHas(atLeast worst: Headroom) -> Bool {
             voterSets.hasQuorum { member in
                 let space = member == id ? own : reports.space(of: member)
+                // A smaller raw value means more space.
                 return space.rawValue <= worst.rawValue
             }
         }
-        if isThere(atMost: .ample) { return .ample }
-        return isThere(atMost: .scarce) ? .scarce : .exhausted
+        if quorumHas(atLeast: .ample) { return .ample }
+        return quorumHas(atLeast: .scarce) ? .scarce : .exhausted
     }
 }

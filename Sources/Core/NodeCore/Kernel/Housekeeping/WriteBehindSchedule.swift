@@ -101,6 +101,7 @@ package struct WriteBehindSchedule: Sendable {
         flushes = []
         snapshot = .none
         for shardIndex in due {
+            // A shard without changes still writes its applied index, if that has advanced.
             guard
                 let delta = inventory.takeDelta(
                     of: inventory.shards[shardIndex], idle: .writePosition),
@@ -121,10 +122,12 @@ package struct WriteBehindSchedule: Sendable {
         guard
             now.milliseconds(since: takenAt) >= pace.interval
                 || waiting.map({ $0.rows >= pace.rowsEarly }) ?? false,
-            let last = takenIndexes.indices.min(by: { takenIndexes[$0] < takenIndexes[$1] }),
-            takenIndexes[last] < appliedIndex
+            let furthestBehind = takenIndexes.indices.min(by: {
+                takenIndexes[$0] < takenIndexes[$1]
+            }),
+            takenIndexes[furthestBehind] < appliedIndex
         else { return nil }
-        return last..<last + 1
+        return furthestBehind..<furthestBehind + 1
     }
 
     /// Whether `take` would take anything now, according to the last count of rows.
@@ -144,6 +147,7 @@ package struct WriteBehindSchedule: Sendable {
     ) -> LogIndex? {
         while let first = staged.first {
             var isInLog = first.appliedIndex <= durableIndex
+            // A planted bug, which only the simulator can switch on.
             plant(.rowsBeforeLog) { isInLog = true }
             guard isInLog else { break }
             _ = staged.popFirst()

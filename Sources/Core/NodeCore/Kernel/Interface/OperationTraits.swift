@@ -133,16 +133,20 @@ extension Command {
             return .little
         case .shard(_, .cancelOrder), .shard(_, .cancelSeats): return .belowLimit
         case .shard(_, .beginPayment(let payment)):
-            let mayTry = inventory.paymentCount(ofHold: payment.hold) < Self.lastAttemptsMax
-            return mayTry && payment.annotations?.metadata == nil ? .belowLimit : .little
+            // A hold's first attempts end its sale. Further attempts, and metadata, could fill the
+            // memory.
+            let isEarlyAttempt = inventory.paymentCount(ofHold: payment.hold) < Self.lastAttemptsMax
+            return isEarlyAttempt && payment.annotations?.metadata == nil ? .belowLimit : .little
         case .shard(_, .bookPaid(let payment)):
             return payment.annotations?.metadata == nil ? .belowLimit : .little
         case .shard(_, .amendEvent(let change)):
+            // Stopping a sale must always be possible.
             if let status = change.status, status != .onSale { return .reserved }
-            // A full memory must not keep an organizer from taking a cancellation back.
+            // So must changing the time of a cancellation, for example to take it back.
             guard let time = change.cancelAt else { return .little }
             return time == inventory.event(change.event)?.content.cancelAt ? .little : .reserved
         case .shard(_, .feature(let command)):
+            // Only commands that crowds send, such as joining a waiting room, name a user.
             if command.traits.user != nil { return .ample }
             return command.traits.isUrgent ? .reserved : .little
         case .system(.expireDue), .system(.feature(.keys(.revoke))), .shard(_, .releaseHold),

@@ -31,6 +31,7 @@ extension NodeCore {
         case .shard(let shard, .moveStep):
             features.moves.didApplyStep()
             handleFurtherRefunds(of: shard, &effects)
+        // An attributed command wraps another one with the API key that has sent it.
         case .attributed: follow(command.unattributed, outcome, isOwn: isOwn, &effects)
         case .shard(let shard, .beginPayment):
             if case .payment(let payment, .first) = outcome { drive(payment, isNew: isOwn) }
@@ -38,6 +39,7 @@ extension NodeCore {
         case .shard(let shard, .bookPaid), .shard(let shard, .settlePayment),
             .shard(let shard, .correctOrder), .shard(let shard, .observeDispute):
             handleFurtherRefunds(of: shard, &effects)
+        // The log now has the provider's id for the payment, so the buyer may be told what to do.
         case .shard(_, .trackPayment(let tracked)):
             guard case .payment = outcome else { break }
             for purchase in paymentWaiters.removeAll(for: tracked.payment) {
@@ -82,15 +84,20 @@ extension NodeCore {
         }
     }
 
+    /// Handles an applied report about a refund: ends its calls, and tells the operator.
     private mutating func follow(_ report: ObserveRefund, _ effects: inout Effects) {
         guard report.status != .delayed else { return }
+        // After an exchange between events, a payment of the old event makes this refund. The
+        // report is then only a step of that exchange, and no provider was called.
         if inventory.refund(report.refund)?.isPassedOn == true {
             return features.moves.didApplyStep()
         }
+        // A person reports a payout, so it isn't the answer to any call of the driver.
         if isLeading, report.status != .paidOut { payments.settled(.refund(report.refund)) }
         if report.status != .failed {
             effects.events.append(.refundConfirmed(report.refund))
         } else if inventory.openRefund(report.refund)?.wait == .payout {
+            // The provider has failed, and a person has to pay the money out.
             effects.events.append(.refundFailed(report.refund))
         }
     }
@@ -101,9 +108,12 @@ extension NodeCore {
         for refund in inventory.takeDerivedRefunds(of: shard) { handleDueRefund(refund, &effects) }
     }
 
+    /// Handles an applied report about a payment. If the payment has ended, this answers the
+    /// purchases that wait for it.
     private mutating func follow(
         _ observation: ObservePayment, _ outcome: Outcome, _ effects: inout Effects
     ) {
+        // Such a report is also a step of an exchange between events (a move).
         if observation.isPledged { features.moves.didApplyStep() }
         guard case .payment(let payment, let replay) = outcome else { return }
         guard !payment.status.isOpen else { return drive(payment) }
@@ -112,7 +122,8 @@ extension NodeCore {
             answer(purchase, of: payment.id, &effects)
         }
         guard case .first = replay else {
-            // This is a second charge under the same id. No order and no refund covers it.
+            // The payment had ended before this report. If the report names another charge, alert
+            // the operator, because no order and no refund covers that money.
             if let found = observation.captured, found.reference != payment.reference {
                 effects.events.append(.paymentMismatched(payment.id, found: found))
             }
@@ -144,7 +155,8 @@ extension NodeCore {
         } else {
             conclude(purchase.request, outcome, &effects)
         }
-        // An exchange may have further steps, and then has no reply yet.
+        // Record in the reply how long the provider took. There may be no reply yet, because an
+        // exchange can have further steps.
         let last = effects.replies.count - 1
         if last >= 0, effects.replies[last].id == purchase.request {
             let waited = now.monotonic.milliseconds(since: purchase.since)
@@ -155,8 +167,8 @@ extension NodeCore {
     /// The step that an open payment waits for. Nil if it waits for the provider.
     private func step(of payment: PaymentDetails) -> PaymentStep? {
         if payment.provider == PaymentRow.external {
-            let isBounded = payment.deadlineRule == .free
-            return .seller(payment.id, until: isBounded ? payment.deadline : nil)
+            let freesSeatsAtDeadline = payment.deadlineRule == .free
+            return .seller(payment.id, until: freesSeatsAtDeadline ? payment.deadline : nil)
         }
         return payments.action(for: payment.id).map { .buyer($0, until: payment.deadline) }
     }
@@ -186,6 +198,8 @@ extension NodeCore {
     /// the buyer has repeated their purchase, or the provider has sent a webhook.
     mutating func pollProviderIfNeeded(_ operation: WriteOperation) {
         if case .webhook(let notice) = operation {
+            // A restored cluster doesn't rely on a notice that a refund has succeeded, because that
+            // refund may have paid only a part. It asks the provider instead.
             if isRestored, case .refund(let id, _, _, false) = notice.subject, isOurs(id),
                 let refund = inventory.refund(id), refund.awaitsProvider, !refund.isPassedOn
             {
@@ -261,6 +275,7 @@ extension NodeCore {
                 TrackPayment(
                     payment: id, reference: reference,
                     actionTimeout: configuration.paymentActionTimeout)))
+        // Propose the id unless the log has it already, in which case the dry run has an outcome.
         if members.featureLevel.hasTrackedPayments,
             inventory.dryRun(track, at: .zero, by: .v5) == nil
         {

@@ -11,17 +11,20 @@ import Primitives
 extension NodeCore {
     mutating func plan(_ payment: NewPayment) -> Plan {
         let command = command(of: payment)
+        // The purchase has a field that older members would ignore, so the caller has to be told.
         if members.featureLevel.ignoresField(of: command) {
             return .answer(.unavailable(.membersAreOlder))
         }
         let shard = payment.hold.shard
-        // Only new payments can exceed the limit. Repeated requests are answered as usual.
+        // Only new payments can exceed the limit. A dry run returns nil for them, because they
+        // would change the state. Repeated requests are answered as usual.
         if isOurs(payment.hold), inventory.paymentCount(ofHold: payment.hold) >= Self.paymentsMax,
             dryRun(.shard(shard, command)) == nil
         {
             return .refuse(.limitExceeded(.payments(max: UInt32(Self.paymentsMax))))
         }
-        // An offer to a wish that a restore has kept can't be bought while its sale is paused.
+        // After a restore, a hold that was offered to somebody on the waiting list can't be bought
+        // while the sale is paused.
         if isRestored, isOurs(payment.hold), inventory.isUncheckedOffer(payment.hold),
             dryRun(.shard(shard, command)) == nil
         {
@@ -35,19 +38,23 @@ extension NodeCore {
         {
             return .refuse(.optionRefused(.exchangeReserved))
         }
+        // If the hold replaces seats of another event, those must be locked (pledged) first.
         let plan =
             pledge(before: .shard(shard, command), of: payment.hold)
             ?? proposal(command, of: payment.hold, .hold)
         switch payment.form {
         case .token(let token) where !token.isEmpty && !takesOwnPayments: return plan
+        // The buyer pays in the provider's own window, so no token is needed. `requiringLevel`
+        // rejects the purchase while a member's version is too old for that.
         case .token where configuration.paysInWindow: return requiringLevel(plan)
         case .token:
             // Without a token, only a free hold can be bought.
             let hold = isOurs(payment.hold) ? inventory.hold(payment.hold) : nil
-            guard hold?.amount ?? 0 > 0, dryRun(.shard(shard, command)) == nil else {
-                return requiringLevel(plan)
+            let costsMoney = hold?.amount ?? 0 > 0
+            if costsMoney, dryRun(.shard(shard, command)) == nil {
+                return takesOwnPayments ? .refuse(.noProvider) : .answer(.tokenMissing)
             }
-            return takesOwnPayments ? .refuse(.noProvider) : .answer(.tokenMissing)
+            return requiringLevel(plan)
         case .paid, .paying: return plan
         }
     }
@@ -61,6 +68,8 @@ extension NodeCore {
             deadline: configuration.paymentDeadline)
         command.annotations = readable(payment.annotations)
         command.expectedAmount = payment.expectedAmount
+        // The request's email address was ignored. Keep the hold's address instead, unless the
+        // request names another person.
         if payment.keepsAddress, isOurs(payment.hold) {
             let holder = inventory.hold(payment.hold)?.terms?.annotations.holder
             let names = [holder, command.annotations?.holder].compactMap { $0?.name?.lowercased() }
@@ -82,6 +91,8 @@ extension NodeCore {
             command.provider = PaymentRow.external
             command.deadline =
                 seconds.map { .seconds(Int64($0)) } ?? configuration.sellerPaymentTimeout
+            // A time limit from the seller frees the seats. The default one only reports the
+            // payment as overdue.
             command.deadlineRule = seconds == nil ? .report : .free
         }
         return .beginPayment(command)

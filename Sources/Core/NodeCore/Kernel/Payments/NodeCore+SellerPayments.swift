@@ -25,6 +25,7 @@ extension NodeCore {
 
     /// Plans a seller's report that they have collected a payment, or have failed to.
     mutating func plan(_ report: SettlePayment) -> Plan {
+        // The report has a field that older members would ignore, so the caller has to be told.
         if members.featureLevel.ignoresField(of: .settlePayment(report)) {
             return .answer(.unavailable(.membersAreOlder))
         }
@@ -33,12 +34,15 @@ extension NodeCore {
         guard report.isPaid, let step = pledge(forLate: report.payment, report.reference) else {
             return plan
         }
-        // A late payment for an exchange between events is booked by several commands, which don't
-        // carry the expected amount. So the amount is checked here.
-        guard let expected = report.expectedAmount, let payment = inventory.payment(report.payment),
+        // The money has arrived after the hold of an exchange between events ended, so `step` first
+        // locks (pledges) the old seats again. The commands that then book the payment don't carry
+        // the expected amount, so the amount is checked here.
+        if let expected = report.expectedAmount, let payment = inventory.payment(report.payment),
             payment.amount != expected, payment.status != .succeeded
-        else { return step }
-        return .refuse(.amountChanged(payment.amount, payment.currency))
+        {
+            return .refuse(.amountChanged(payment.amount, payment.currency))
+        }
+        return step
     }
 
     /// Plans the report that a person has paid out a refund. That is only allowed if no provider
@@ -53,6 +57,8 @@ extension NodeCore {
         if members.featureLevel.ignoresField(of: .observeRefund(payout)) {
             return .answer(.unavailable(.membersAreOlder))
         }
+        // A refund that is passed on is made by another event's payment, so nobody pays it out
+        // here.
         guard isOurs(id), let refund = inventory.refund(id), !refund.isPassedOn else {
             return .refuse(.notFound(.refund))
         }
@@ -64,10 +70,10 @@ extension NodeCore {
         if case .refused(let refusal)? = inventory.dryRun(command, at: .zero, by: .current) {
             return .refuse(refusal)
         }
-        guard
-            refund.isByHand || payments.isRefused(id)
-                || refund.status == .confirmed && refund.reference == reference
-        else { return .refuse(.notFound(.refund)) }
+        let isRepeatedReport = refund.status == .confirmed && refund.reference == reference
+        guard refund.isByHand || payments.isRefused(id) || isRepeatedReport else {
+            return .refuse(.notFound(.refund))
+        }
         return proposal(report, of: id, .refund)
     }
 }
@@ -104,6 +110,7 @@ extension NodeCore {
         if Mutant.ownPaymentDriven.isPlanted { return false }
         if payment.provider == PaymentRow.own { return true }
         var hadNoProvider = payment.provider == "none"
+        // A planted bug, which only the simulator can switch on.
         plant(.lostProgramDeclines) { hadNoProvider = true }
         return hadNoProvider && takesOwnPayments && !configuration.hasPaymentProgram
     }

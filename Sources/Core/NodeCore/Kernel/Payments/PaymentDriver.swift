@@ -90,6 +90,7 @@ package struct PaymentDriver: Sendable {
         for _ in 0..<Self.resumedMax {
             guard let payment = inventory.nextOpenPayment(&resumption) else { return }
             guard conversations[payment.id] == nil else { continue }
+            // A planted bug, which only the simulator can switch on.
             if Mutant.paymentsNotResumed.isPlanted { continue }
             drive(.payment(payment.id), reference: payment.reference, at: now)
         }
@@ -105,16 +106,14 @@ package struct PaymentDriver: Sendable {
     package mutating func drive(
         _ subject: Subject, reference: String = "", isNew: Bool = false, at now: MonotonicTime
     ) {
-        guard case .payment(let id) = subject else {
-            if case .refund(let id) = subject { refunds.add(id, at: now) }
-            return
-        }
+        if case .refund(let id) = subject { refunds.add(id, at: now) }
+        guard case .payment(let id) = subject else { return }
         switch conversations[id]?.state {
         case nil:
-            let isKnown = !reference.isEmpty
+            let existsAtProvider = !reference.isEmpty
             conversations[id] = Conversation(
-                state: .resting(until: now, next: isKnown ? .poll : .create),
-                finding: isKnown ? .asked(reference: reference) : .nothing,
+                state: .resting(until: now, next: existsAtProvider ? .poll : .create),
+                finding: existsAtProvider ? .asked(reference: reference) : .nothing,
                 isUnknownToProvider: isNew)
             setAlarm(id, at: now)
         case .reported(let next):
@@ -149,6 +148,7 @@ package struct PaymentDriver: Sendable {
     ) {
         guard let conversation = conversations[id] else { return }
         if let proof { conversations[id]?.proof = proof }
+        // Only the long pauses while the buyer has to act are cut short.
         guard case .resting(let until, let next) = conversation.state, conversation.action != nil,
             until > now + Self.backoffMin
         else { return }
@@ -191,6 +191,7 @@ package struct PaymentDriver: Sendable {
             guard let conversation = conversations[alarm.payment],
                 case .resting(let until, let next) = conversation.state, until <= now
             else { continue }
+            // A call that repeats a failed one may have to wait, because retries are rate-limited.
             guard conversation.failures == 0 || retries.takesRetry(at: now) else {
                 rest(alarm.payment, for: RetryLimit.pause, then: next, at: now)
                 continue
@@ -275,7 +276,8 @@ package struct PaymentDriver: Sendable {
             return nil
         }
         payment.reference = finding.reference
-        // The provider has had the token since the buyer was asked to act, so it isn't sent again.
+        // Leave out the token if the buyer was asked to act, which has moved the deadline. The
+        // provider has had the token since then.
         if payment.deadlineRule == .cancelOnceMoved, step == .confirm { payment.token = "" }
         let isOverdue = payment.status == .cancelling
         return switch step {
@@ -311,22 +313,24 @@ package struct PaymentDriver: Sendable {
         _ id: PaymentID, _ request: ProviderCall.Request, _ result: ProviderResult,
         in inventory: Inventory, at now: MonotonicTime
     ) -> Verdict {
-        if case .notTaken = result {} else { conversations[id]?.isUnknownToProvider = false }
+        let mayHaveArrived = if case .notTaken = result { false } else { true }
+        if mayHaveArrived { conversations[id]?.isUnknownToProvider = false }
         switch result {
         case .payment(let payment):
             return handleFound(payment, for: id, request, in: inventory, at: now)
         case .absent:
             return handleAbsent(id, request, at: now)
         case .notTaken(let reason):
-            // The deadline has passed, and no call has reached the provider. So nothing was
-            // charged, and the buyer gets the hold back.
+            // If the deadline has passed and no call has ever reached the provider, nothing was
+            // charged. So the payment ends, and the buyer gets the hold back.
             let isUnheardOf = conversations[id]?.isUnknownToProvider ?? false
             if isUnheardOf, inventory.payment(id)?.status == .cancelling {
                 return report(.nothingPaid(for: id, .tryAgain), request)
             }
             return fail(id, then: request.retryStep, reason, at: now)
         case .refused(let reason, let cause):
-            // The provider may have the payment with different terms.
+            // Look the payment up before giving up, because the provider may refuse only because it
+            // has the payment with different terms.
             conversations[id]?.finding = .refusal(cause)
             return fail(id, then: request.checkStep, reason, at: now)
         case .unknown(let reason):
@@ -359,25 +363,27 @@ package struct PaymentDriver: Sendable {
         in inventory: Inventory, at now: MonotonicTime
     ) -> Verdict {
         let payment = inventory.payment(id)
-        let isAsked = payment.map(found.matches(_:)) ?? false
-        let before = conversations[id]?.finding
+        let matchesOurs = payment.map(found.matches(_:)) ?? false
+        let previousFinding = conversations[id]?.finding
         conversations[id]?.finding =
-            isAsked ? .asked(reference: found.reference) : .mismatch(found)
-        // A success with another amount counts once it was reported twice. After our own
-        // cancellation any final state counts, because the payment can't take money any more, and
-        // our key creates no other.
-        let counts =
-            isAsked
-            || (found.status == .succeeded ? before == .mismatch(found) : request.isCancellation)
-        if counts, let observation = ObservePayment(payment: id, found: found) {
+            matchesOurs ? .asked(reference: found.reference) : .mismatch(found)
+        // A payment with another amount or currency is recorded in only two cases. If it has
+        // succeeded, the provider must have reported it twice. Otherwise it must answer our own
+        // cancellation, because it can't take money any more, and our key creates no other payment.
+        let mayRecord =
+            matchesOurs
+            || (found.status == .succeeded
+                ? previousFinding == .mismatch(found) : request.isCancellation)
+        if mayRecord, let observation = ObservePayment(payment: id, found: found) {
             return report(observation, request)
         }
-        guard isAsked else {
+        guard matchesOurs else {
             // The payment is left alone until somebody has corrected it or its deadline has passed.
             // Meanwhile, its seats stay locked for payment.
             rest(id, for: Self.pollInterval, then: request.checkStep, at: now)
-            // A mismatch that took money is reported once it counts.
-            if case .mismatch = before { return .goesOn }
+            // Tell the operator only once. A mismatch that took money is reported when it is
+            // recorded.
+            if case .mismatch = previousFinding { return .goesOn }
             return found.status == .succeeded ? .goesOn : .mismatched(id, found: found)
         }
         if payment?.status == .cancelling {
@@ -413,7 +419,8 @@ package struct PaymentDriver: Sendable {
             // There is no such payment, and there will be none.
             return report(.nothingPaid(for: id, cause), request)
         case (.asked, .fetch):
-            // The provider may have named the payment and still not find it by our id.
+            // Go on with the provider's own id, because it may know the payment by that id and
+            // still not find it by ours.
             step = .confirm
         case (.mismatch, .fetch):
             step = .poll

@@ -189,6 +189,7 @@ extension ProviderCall {
         guard let refund = inventory.refund(id), refund.awaitsProvider else { return nil }
         self.init(id: call, request: .refund(refund))
         guard isRestored else { return }
+        // A planted bug, which only the simulator can switch on.
         if Mutant.earlierRefundsIgnored.isPlanted { return }
         let all = inventory.refunds(ofPayment: refund.payment)
         guard all.first(where: \.awaitsProvider)?.id == id else { return nil }

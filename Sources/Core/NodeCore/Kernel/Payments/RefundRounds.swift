@@ -42,7 +42,7 @@ struct RefundRounds: Sendable {
 
     private var round = ShardWalk()
     private var nextRoundAt = MonotonicTime.zero
-    private var hasSettled = false
+    private var hasRoundSettledAny = false
     /// Consecutive rounds that settled nothing.
     private var unproductiveRounds = 0
 
@@ -56,13 +56,13 @@ struct RefundRounds: Sendable {
     private var dueAt = MonotonicTime.zero
 
     /// Whether a call may begin. The rate limit allows a burst of `callsMax` calls.
-    private func isOpen(at now: MonotonicTime) -> Bool {
+    private func mayCall(at now: MonotonicTime) -> Bool {
         inFlight.count < concurrency && pausedUntil <= now
             && dueAt <= now + Milliseconds(Self.interval.rawValue * Int64(RefundShare.callsMax))
     }
 
     func isDue(at now: MonotonicTime) -> Bool {
-        isOpen(at: now) && (!urgent.isEmpty || !round.isOver || nextRoundAt <= now)
+        mayCall(at: now) && (!urgent.isEmpty || !round.isOver || nextRoundAt <= now)
     }
 
     var isResting: Bool { inFlight.isEmpty && urgent.isEmpty && round.isOver }
@@ -95,11 +95,12 @@ struct RefundRounds: Sendable {
             dueAt = max(dueAt, now) + Self.interval
             return refund
         }
+        // The round has just ended, so schedule the next one.
         if round.isOver, !wasOver {
-            if hasSettled { unproductiveRounds = 0 }
+            if hasRoundSettledAny { unproductiveRounds = 0 }
             nextRoundAt = now + Self.pause(after: unproductiveRounds, jitter: 0)
             unproductiveRounds += 1
-            hasSettled = false
+            hasRoundSettledAny = false
         }
         return nil
     }
@@ -135,16 +136,17 @@ struct RefundRounds: Sendable {
 
     /// A refusal says nothing about other refunds, so their rounds continue as before.
     private mutating func refuse(_ refund: RefundID, _ reason: String) -> PaymentDriver.Verdict {
-        let isKnown = refused.contains(refund)
+        let wasRefusedBefore = refused.contains(refund)
         answered(refund)
         if refused.count < Self.refusedMax { refused.insert(refund) }
-        return isKnown || refused.count > Self.refusalsReportedMax
+        // `unreachable` tells the operator, which is only worth it for the first new refusals.
+        return wasRefusedBefore || refused.count > Self.refusalsReportedMax
             ? .goesOn : .unreachable(.refund(refund), reason: reason)
     }
 
     /// The log has the refund's result.
     mutating func settled(_ refund: RefundID) {
-        hasSettled = true
+        hasRoundSettledAny = true
         answered(refund)
     }
 
@@ -176,6 +178,7 @@ struct RefundRounds: Sendable {
         guard let askedAt = inFlight.removeValue(forKey: refund), askedAt >= failedAt else {
             return false
         }
+        // Back off, and then probe the provider with one call at a time.
         concurrency = 1
         failedAt = now
         pausedUntil = now + Self.pause(after: failures, jitter: Int64(refund.bits & 63))

@@ -114,21 +114,26 @@ extension NodeCore {
             return false
         }
         var state = calls.states[attempt.call]
+        // A planted bug, which only the simulator can switch on.
         plant(.answeredCallRepeated) { if case .answered? = state { state = nil } }
         switch state {
         case .open(let waiting)? where waiting.count < RecentCalls.waitingMax:
             calls.states[attempt.call] = .open(waiting: waiting + [request])
         case .open?:
             answer(request.id, .unavailable(.overloaded), &effects)
-        // A deposed leader must not answer, because its successor may be carrying out an attempt.
-        // Writes are confirmed by their entry or their refusal.
+        // Confirm the leadership first, and then admit the attempt again. A deposed leader must not
+        // answer, because its successor may be carrying out an attempt. A new write needs no
+        // confirmation here, because its entry or its refusal is confirmed later.
         case .answered? where !isConfirmed,
             nil where !isConfirmed && request.operation.isAdministrative:
             reads.append(.attempt(request))
         case .answered(let first)?:
             answer(request.id, first.replayed, &effects)
+        // Full disks have left entries uncommitted, and one of them may have an earlier attempt of
+        // this call. Starting another could carry the call out twice.
         case nil where appliedIndex < calls.unknownThrough:
             answer(request.id, .unavailable(.storageFull), &effects)
+        // This is the call's first attempt.
         case nil:
             calls.states[attempt.call] = .open(waiting: [])
             calls.running[request.id] = (attempt, request.operation.isPurchase)
@@ -137,6 +142,7 @@ extension NodeCore {
         return false
     }
 
+    /// Whether the stamp is from this term, and newer than every answer that was forgotten.
     private func isCurrent(_ stamp: LeadershipStamp) -> Bool {
         var isOfThisTerm = stamp.term == raft.term
         plant(.oldTermAttemptServed) { isOfThisTerm = true }
@@ -156,13 +162,16 @@ extension NodeCore {
         if !calls.running.isEmpty { closeAttempt(request, with: answer) }
     }
 
+    /// Ends a running attempt, and remembers its answer for later attempts of the same call.
     private mutating func closeAttempt(_ request: RequestID, with answer: Answer) {
-        let isLate = hasOutlastedLeadership(request)
-        guard let (attempt, isPurchase) = calls.running.removeValue(forKey: request), !isLate,
+        let isOfEarlierTerm = hasOutlastedLeadership(request)
+        guard let (attempt, isPurchase) = calls.running.removeValue(forKey: request),
+            !isOfEarlierTerm,
             case .open(let waiting)? = calls.states.removeValue(forKey: attempt.call)
         else { return }
         for other in waiting { reads.append(.attempt(other)) }
-        // Once a purchase is accepted, its idempotency key makes any other attempt harmless.
+        // An accepted purchase needn't be remembered, because its idempotency key makes any other
+        // attempt harmless.
         guard answer.isFinal, !isPurchase || !answer.isAccepted, let round = raft.readRound
         else { return }
         calls.states[attempt.call] = .answered(answer)
@@ -196,6 +205,7 @@ extension Answer {
         return true
     }
 
+    /// Whether a purchase with this answer has created an order, paid or not.
     fileprivate var isAccepted: Bool {
         if case .outcome(.order) = self { return true }
         if case .paymentPending = self { return true }

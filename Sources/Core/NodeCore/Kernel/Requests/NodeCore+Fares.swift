@@ -16,6 +16,7 @@ extension NodeCore {
                 let field = "\(tickets[name] == nil ? "amounts" : "tickets").\(name)"
                 throw Unresolved(answer: .unknownSeats([], .key(field)))
             }
+            // Two spellings may name the same seat, so keep what an earlier name has set.
             choices[seat] = FareChoice(
                 seat: seat, type: tickets[name] ?? choices[seat]?.type,
                 amount: amounts[name] ?? choices[seat]?.amount)
@@ -29,11 +30,13 @@ extension NodeCore {
         -> Refusal?
     {
         guard !choices.isEmpty, let content = inventory.event(id)?.content,
-            let barred = content.event.sellersTypes,
-            let choice = choices.first(where: { $0.type.map(barred.contains) == true }),
-            dryRun(.shard(id.shard, command))?.isKeyReplay != true
+            let sellersOnly = content.event.sellersTypes,
+            let choice = choices.first(where: { $0.type.map(sellersOnly.contains) == true })
         else { return nil }
-        let offered = content.ticketTypes.map(\.id).filter { !barred.contains($0) }
+        // A repeated request gets its first answer, even if the type was restricted since.
+        let isRepeated = dryRun(.shard(id.shard, command))?.isKeyReplay == true
+        if isRepeated { return nil }
+        let offered = content.ticketTypes.map(\.id).filter { !sellersOnly.contains($0) }
         return .fareInvalid(
             .unknownType(seat: content.layout.seatName(choice.seat), known: offered))
     }
@@ -41,21 +44,23 @@ extension NodeCore {
     /// Whether a hold asks for a type that only sellers may give. Such a type may be free, so an
     /// exchange for it could refund any order in full, as one with a seller's own prices could.
     func namesSellersType(_ operation: WriteOperation) -> Bool {
-        func names(_ tickets: [String: String], _ content: EventContent?) -> Bool {
+        func hasSellersType(_ tickets: [String: String], _ content: EventContent?) -> Bool {
+            // A planted bug, which only the simulator can switch on.
             if Mutant.sellersTypeUnguarded.isPlanted { return false }
-            let barred = content?.event.sellersTypes ?? []
-            return tickets.values.contains(where: barred.contains)
+            let sellersOnly = content?.event.sellersTypes ?? []
+            return tickets.values.contains(where: sellersOnly.contains)
         }
+        // `remembered` has one request in two forms, which differ in their idempotency keys.
         if case .remembered(let first, _) = operation { return namesSellersType(first) }
         if case .hold(let hold) = operation, hold.isBySeller, let options = hold.options,
             options.exchange != nil, isOurs(hold.event)
         {
-            return names(options.tickets, inventory.event(hold.event)?.content)
+            return hasSellersType(options.tickets, inventory.event(hold.event)?.content)
         }
         guard case .amendHold(let change) = operation, change.isBySeller, !change.tickets.isEmpty,
             isOurs(change.hold)
         else { return false }
-        return names(change.tickets, inventory.hold(change.hold)?.event.content)
+        return hasSellersType(change.tickets, inventory.hold(change.hold)?.event.content)
     }
 
     /// Adds an amendment's fares and annotations to its command. Earlier versions ignored them
@@ -63,10 +68,10 @@ extension NodeCore {
     func resolveDetails(
         of amendment: HoldAmendment, in layout: Layout, for command: inout AmendHold
     ) throws(Unresolved) {
-        let changesMore =
+        let hasOtherChanges =
             command.extendSeconds != nil || !command.releaseSeats.isEmpty
             || !command.addSeats.isEmpty
-        guard members.featureLevel.hasFares || !changesMore else { return }
+        guard members.featureLevel.hasFares || !hasOtherChanges else { return }
         command.fares = try fares(amendment.tickets, amendment.amounts, in: layout)
         command.annotations = amendment.annotations?.readable(at: members.featureLevel)
     }

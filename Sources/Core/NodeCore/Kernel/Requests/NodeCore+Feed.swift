@@ -18,15 +18,17 @@ extension NodeCore {
         case .oldest: position = nil
         case .latest: position = .end(of: appliedIndex)
         case .restored(let reader):
+            // Return only a cursor at the point of the restore. The empty read checks that the
+            // changes after that point are still kept.
             guard let index = restoredIndex(for: reader),
                 inventory.changes(after: .end(of: index), limit: 0) != nil
             else { return .changesForgotten }
             let cursor = FeedReaderPosition(history: inventory.history, position: .end(of: index))
             return .changes(FeedPage(changes: [], next: cursor))
         case .after(let cursor):
-            guard
+            let isInOurHistory =
                 cursor.history == inventory.history && !isRolledBack(before: cursor)
-                    || inventory.shares(cursor.position.index, with: cursor.history)
+            guard isInOurHistory || inventory.shares(cursor.position.index, with: cursor.history)
             else { return .changesForgotten }
             position = cursor.position
         }
@@ -49,6 +51,8 @@ extension NodeCore {
         guard let reader, reader.history == inventory.history else {
             return inventory.restoredIndex(of: reader?.history)
         }
+        // The history is the same, so entries are lost only if the disk was rolled back. The reader
+        // then shares the log as it was when this node started.
         return isRolledBack(before: reader) ? indexAtStart : nil
     }
 

@@ -28,13 +28,13 @@ extension NodeCore {
         _ options: NewHoldOptions, of hold: NewHold, in layout: Layout
     ) throws(Unresolved) -> HoldOptions {
         var resolved = HoldOptions(pick: options.pick, allotment: options.allotment)
-        // The rules need to know which prices are the seller's own, because the others depend on
-        // ticket types.
-        let hasTypes =
+        // If the event has ticket types, a seller's prices go into the fares, too. The rules need
+        // to tell them from the other prices, which depend on each seat's type.
+        let pricesGoInFares =
             hold.amounts != nil && inventory.event(hold.event)?.content.ticketTypes.isEmpty == false
         if members.featureLevel.hasFares {
             resolved.fares = try fares(
-                options.tickets, hasTypes ? hold.amounts ?? [:] : [:], in: layout)
+                options.tickets, pricesGoInFares ? hold.amounts ?? [:] : [:], in: layout)
         }
         for (position, name) in options.sections.enumerated() {
             guard let section = layout.section(lookingLike: name) else {
@@ -43,12 +43,12 @@ extension NodeCore {
             resolved.pick?.sections.append(UInt32(section))
         }
         guard let exchange = options.exchange else { return resolved }
-        let former = isOurs(exchange.order) ? inventory.order(exchange.order)?.event.content : nil
-        let isMove = former.map { $0.event.event != hold.event } ?? false
+        let oldEvent = isOurs(exchange.order) ? inventory.order(exchange.order)?.event.content : nil
+        let isMove = oldEvent.map { $0.event.event != hold.event } ?? false
         guard isMove || isOurs(exchange.order) && exchange.order.shard == hold.event.shard else {
             throw Unresolved(.optionRefused(.orderNotExchangeable))
         }
-        switch seats(exchange.seats, in: former?.layout ?? layout) {
+        switch seats(exchange.seats, in: oldEvent?.layout ?? layout) {
         case .success(let seats):
             // `changesHands` is left out while members are older, because they don't check who has
             // the seats, and could not read the field.
@@ -57,19 +57,21 @@ extension NodeCore {
                 changesHands: options.mayChangeHands
                     && (isMove || members.featureLevel.keepsHolders))
             var inheritsTypes = members.featureLevel.inheritsTicketTypes
+            // A planted bug, which only the simulator can switch on.
             plant(.typeNotInherited) { inheritsTypes = false }
             if inheritsTypes {
                 resolved.exchangedTypes = inventory.ticketTypes(of: wanted)
             }
-            guard isMove else {
+            if isMove {
+                // The old order may be in another shard, so the command has to carry its details.
+                do throws(Refusal) {
+                    (resolved.move, resolved.inherited) = try inventory.moveSource(
+                        wanted, to: hold.event, for: (hold.user, hold.key))
+                } catch {
+                    throw Unresolved(error)
+                }
+            } else {
                 resolved.exchange = wanted
-                break
-            }
-            do throws(Refusal) {
-                (resolved.move, resolved.inherited) = try inventory.moveSource(
-                    wanted, to: hold.event, for: (hold.user, hold.key))
-            } catch {
-                throw Unresolved(error)
             }
         case .failure(let unknown):
             throw Unresolved(answer: .unknownSeats(unknown.positions, .exchanged))
@@ -80,6 +82,8 @@ extension NodeCore {
     /// The change with its names spelled as in the venue's layout, and in a form that older members
     /// can read if it has one.
     func resolve(_ change: AmendEvent) -> AmendEvent {
+        // Leave out requests to remove fields that no event can have at this feature level. The
+        // level is only certain once everything committed is applied.
         let change =
             knowsAllCommitted ? change.withoutIdleRemovals(at: members.featureLevel) : change
         return inventory.event(change.event).map { change.spelled(as: $0.content.layout) } ?? change

@@ -27,12 +27,17 @@ extension NodeCore {
     /// only be paid for once these are pledged to it. Nil if the purchase can be proposed.
     mutating func pledge(before purchase: Command, of hold: HoldID) -> Plan? {
         guard isOurs(hold), let pledge = inventory.pledge(for: hold) else { return nil }
+        // A planted bug, which only the simulator can switch on.
         if Mutant.movedWithoutPledge.isPlanted { return nil }
-        let outcome = dryRun(pledge.command)
-        if case .done? = outcome { return nil }
+        // A dry run returns nil if the command would change the state, and otherwise its outcome.
+        let pledgeOutcome = dryRun(pledge.command)
+        // The seats are pledged already.
+        if case .done? = pledgeOutcome { return nil }
+        // The purchase is refused or repeated, so it needs no pledge.
         if let answer = dryRun(purchase) { return .answer(.outcome(answer)) }
-        return switch outcome {
+        return switch pledgeOutcome {
         case nil: .step(pledge.command)
+        // An earlier pledge may be in the way. If its hold has ended, settle it and try again.
         case .refused(.optionRefused(let reason))?:
             settlement(of: pledge.order) ?? .refuse(.optionRefused(reason))
         // The old seats are gone, so nobody can buy the hold.
@@ -66,10 +71,13 @@ extension NodeCore {
     /// The next step of a move that must be applied before a request is answered with this order.
     /// Nil if there is none.
     mutating func moveStep(after order: OrderView) -> Command? {
-        guard order.terms != nil, canMove, let step = inventory.moveStep(after: order),
-            dryRun(step) == nil || !queries(forProposing: step).isEmpty
-        else { return nil }
-        return step
+        // Most orders have no terms, and so can't be part of a move.
+        guard order.terms != nil, canMove, let step = inventory.moveStep(after: order) else {
+            return nil
+        }
+        // A dry run can't judge a step whose orders must first be loaded from the files.
+        let mayHaveEffect = dryRun(step) == nil || !queries(forProposing: step).isEmpty
+        return mayHaveEffect ? step : nil
     }
 
     /// Proposes the steps that no request waits for, such as those that a former leader has left.
@@ -119,6 +127,7 @@ extension NodeCore {
     /// The annotations that a move's new order inherits from the old one, including corrections
     /// that are proposed but not applied. Nil unless the command pays for a move.
     @inline(__always) mutating func inheritance(of command: Command) -> Annotations? {
+        // Two cheap checks rule out almost every command before the proposals are searched.
         if case .shard(_, .hold) = command { return nil }
         guard inventory.inheritance(of: command, after: []) != nil else { return nil }
         return inheritanceAfterProposals(of: command)

@@ -43,6 +43,7 @@ extension NodeCore {
                 .createEvent(
                     inventory.venue(event.venue).map { event.spelled(as: $0.layout) } ?? event),
                 of: event.event, .event)
+        // The organizer saw the event in another history, for example before a restore.
         case .amendEvent(_, let seen) where !isOurs(seen):
             .refuse(.eventInvalid(.otherHistory))
         case .amendEvent(let change, _):
@@ -76,6 +77,7 @@ extension NodeCore {
         case .settlePayment(let settlement): plan(settlement)
         case .payOutRefund(let refund, let reference, let method, let amount):
             planPayout(of: refund, reference, method: method, expecting: amount)
+        // `settlement` is a step that first unlocks seats from an exchange that has ended.
         case .cancelOrder(let order, let seats?, let amount, _):
             settlement(of: order) ?? planPartialCancellation(of: order, seats, for: amount)
         case .cancelOrder(let order, nil, let amount, let bits):
@@ -102,17 +104,22 @@ extension NodeCore {
     }
 
     private mutating func plan(_ hold: NewHold) -> Plan {
-        // The request is planned again once everything committed is applied.
+        // A new leader may not have applied the waiting room of the hold's ticket yet. The caller
+        // doesn't send this answer at once, but plans again when everything committed is applied.
         if mayLackState(for: hold) { return .answer(.unavailable(.membersAreOlder)) }
         guard isOurs(hold.event), let layout = inventory.layout(ofEvent: hold.event) else {
             return .refuse(.notFound(.event))
         }
         var options: HoldOptions?
+        // A seller's own prices are resolved with the options, even if there are no others.
         if let wanted = hold.options ?? (hold.amounts == nil ? nil : NewHoldOptions()) {
             do throws(Unresolved) {
                 let found = try resolve(wanted, of: hold, in: layout)
+                // An exchange between events (a move) copies the old order's personal data, so an
+                // erasure of this user's data has to finish first.
                 if found.move != nil, let step = stepOfErasure(of: hold.user) { return .step(step) }
-                options = found == HoldOptions() ? nil : found
+                let isPlainHold = found == HoldOptions()
+                options = isPlainHold ? nil : found
             } catch {
                 return .answer(error.answer)
             }
@@ -185,11 +192,13 @@ extension NodeCore {
         let command = Command.shard(id.shard, command)
         // Usually, all members have the same version.
         if members.featureLevel == .current { return .propose(command) }
-        // An older leader may have carried out the request, and ignored its new fields.
+        // Some member can't read the command, so it would be rejected below. But an older leader
+        // may have carried out this request already, without its new fields. If so, repeat the
+        // answer.
         if members.featureLevel < command.featureLevel, let outcome = dryRun(command) {
             switch outcome {
             case .order(_, .replayed), .event(_, .replayed): return .answer(.outcome(outcome))
-            // The request may go on without this field.
+            // Refuse a cancellation in the past now, or the request might go on without that field.
             case .refused(.eventInvalid(.cancellationInThePast)): return .answer(.outcome(outcome))
             case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .payment, .order,
                 .paidOut, .feature, .refused:
@@ -243,8 +252,9 @@ extension NodeCore {
                 hold: amendment.hold, extendSeconds: amendment.extendSeconds,
                 releaseSeats: dropped, addSeats: added, seatsMax: amendment.seatsMax,
                 key: amendment.key)
-            let needsSeller = !added.isEmpty || members.featureLevel.managesPayLaterOrders
-            command.isBySeller = needsSeller && isExempt(seller: amendment.isBySeller)
+            // Older members know a seller's exemptions only for added seats.
+            let mayNameSeller = !added.isEmpty || members.featureLevel.managesPayLaterOrders
+            command.isBySeller = mayNameSeller && isExempt(seller: amendment.isBySeller)
             do throws(Unresolved) {
                 try resolveDetails(of: amendment, in: layout, for: &command)
             } catch {
@@ -266,9 +276,10 @@ extension NodeCore {
         let content = venue.content
         let publish = SystemCommand.publishVenue(content)
         if let outcome = dryRun(.system(publish)) { return .answer(.outcome(outcome)) }
-        guard
-            members.featureLevel >= max(content.featureLevel, venue.hasMarks ? .v8 : .v1)
-        else { return .answer(.unavailable(.membersAreOlder)) }
+        let layoutLevel: FeatureLevel = venue.hasMarks ? .v8 : .v1
+        guard members.featureLevel >= max(content.featureLevel, layoutLevel) else {
+            return .answer(.unavailable(.membersAreOlder))
+        }
         let commands = ImportVenuePart.parts(venue.layout, of: content.venue).map {
             SystemCommand.importVenuePart($0)
         }
@@ -289,17 +300,20 @@ extension NodeCore {
     private mutating func plan(_ notice: ProviderNotice) -> Plan {
         switch notice.subject {
         case .payment(let id, let found):
-            guard isOurs(id), let payment = inventory.payment(id),
-                found.matches(payment)
-                    || found.status == .succeeded && !payment.status.isOpen,
-                !found.isSecondCharge(of: payment)
-            else { return keep(notice) }
+            guard isOurs(id), let payment = inventory.payment(id) else {
+                return storeForOperators(notice)
+            }
+            let isLateCharge = found.status == .succeeded && !payment.status.isOpen
+            guard found.matches(payment) || isLateCharge, !found.isSecondCharge(of: payment) else {
+                return storeForOperators(notice)
+            }
             guard let observation = ObservePayment(payment: id, found: found) else {
                 return .answer(.outcome(.done))
             }
             let report = observation.withReadableCause(at: members.featureLevel)
-            // A late payment for a move needs a new pledge, unless the buyer has released the hold.
-            // They then get the money back.
+            // If money arrives after the hold of an exchange between events has ended, the old
+            // seats must first be locked (pledged) again. If the buyer has released the hold, they
+            // get the money back instead.
             if report.status == .succeeded, found.matches(payment),
                 inventory.hold(payment.hold)?.status != .released,
                 let step = pledge(forLate: id, report.reference)
@@ -308,43 +322,48 @@ extension NodeCore {
             }
             return proposal(.observePayment(report), of: id, .payment)
         case .refund(let refund, let reference, let amount, let hasFailed):
-            guard isOurs(refund), let due = inventory.refund(refund) else { return keep(notice) }
+            guard isOurs(refund), let due = inventory.refund(refund) else {
+                return storeForOperators(notice)
+            }
             let observation = ObserveRefund(
                 refund: refund, reference: reference, status: hasFailed ? .failed : .succeeded,
                 wait: notice.isDisputed ? .dispute : nil
             ).readable(at: members.featureLevel)
             let command = Command.shard(refund.shard, .observeRefund(observation))
-            let hasChanged = inventory.dryRun(command, at: .zero, by: .current) == nil
-            // After a restore, a refund with this id may have paid only a part, so the provider is
-            // asked (`pollProviderIfNeeded`). Nobody asks about a refund that a person or a bank
-            // has settled.
-            if isRestored, !hasFailed, due.status == .due || !hasChanged {
+            let wouldChangeState = inventory.dryRun(command, at: .zero, by: .current) == nil
+            // After a restore, only acknowledge a success, because a refund with this id may have
+            // paid just a part. The leader asks the provider instead (`pollProviderIfNeeded`). It
+            // doesn't ask about a refund that a person or a bank has settled, so news about such a
+            // refund is handled below.
+            if isRestored, !hasFailed, due.status == .due || !wouldChangeState {
                 return .answer(.outcome(.done))
             }
             // If part of a refund failed, it is treated like a failure of the whole refund, because
             // a person has to look at it.
-            guard hasFailed || due.amount == amount else { return keep(notice) }
-            // The notice is new, but only a later feature level could record it.
-            if hasChanged, dryRun(command) != nil { return keep(notice) }
+            guard hasFailed || due.amount == amount else { return storeForOperators(notice) }
+            // The notice would change the state under the newest rules, but not at the members'
+            // feature level. Store it, so that it isn't lost.
+            if wouldChangeState, dryRun(command) != nil { return storeForOperators(notice) }
             return proposal(.observeRefund(observation), of: refund, .refund)
         case .dispute(let id, let found):
             // A dispute that can't be recorded is stored rather than refused, because providers
             // disable an endpoint that doesn't accept their webhooks for a day.
             guard members.featureLevel.hasDisputes, isOurs(id),
                 let payment = inventory.payment(id)
-            else { return keep(notice) }
+            else { return storeForOperators(notice) }
             let command = ObserveDispute(payment: id, dispute: Dispute(found, of: payment))
             // The event was forgotten, there are too many disputes, or this one is closed.
             if case .refused? = dryRun(.shard(id.shard, .observeDispute(command))) {
-                return keep(notice)
+                return storeForOperators(notice)
             }
             return proposal(.observeDispute(command), of: id, .payment)
         case .unmatched:
-            return keep(notice)
+            return storeForOperators(notice)
         }
     }
 
-    private mutating func keep(_ notice: ProviderNotice) -> Plan {
+    /// The plan to store a webhook for operators, unless it is stored already.
+    private mutating func storeForOperators(_ notice: ProviderNotice) -> Plan {
         let command = Command.system(
             .keepWebhook(
                 KeepWebhook(
@@ -393,9 +412,11 @@ extension NodeCore {
         guard isOurs(id), let order = inventory.order(id) else { return .refuse(.notFound(.order)) }
         switch seats(names, in: order.event.content.layout) {
         case .success(let seats):
+            // The refund's id is derived from the payment and the seats, so a repeated request
+            // names the same refund. A surplus payment never paid for the order.
             let paid = order.payments.last { $0.status == .succeeded && !$0.isSurplus }
-            let leaving = order.seats.filter { seats.contains($0) }
-            let refund = paid.map { $0.id.refund(of: leaving) }
+            let cancelledSeats = order.seats.filter { seats.contains($0) }
+            let refund = paid.map { $0.id.refund(of: cancelledSeats) }
             let command = CancelSeats(
                 order: id, seats: seats, refund: refund ?? RefundID(beside: id, bits: id.bits),
                 amount: amount)

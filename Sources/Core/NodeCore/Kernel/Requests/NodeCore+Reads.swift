@@ -25,14 +25,17 @@ extension NodeCore {
             answer(request, .unavailable(.stale(staleness, max: max)), &effects)
             return
         }
+        // A read of archived orders that are only in the files (cold orders) has to wait until they
+        // are loaded, so it needs space in the queue.
         if inventory.hasColdOrders, queueDepth >= configuration.queueDepthMax,
             !queries(for: operation).isEmpty
         {
             return answer(request, .unavailable(.overloaded), &effects)
         }
         if awaitsColdOrders(.localRead(request, operation)) { return }
-        prepare(operation)
+        buildIndexIfNeeded(operation)
         let found = read(operation)
+        // This node may only be behind, so repeat the read as a linearizable one.
         if case .outcome(.refused(.notFound)) = found {
             guard queueDepth < configuration.queueDepthMax else {
                 return answer(request, .unavailable(.overloaded), &effects)
@@ -47,12 +50,13 @@ extension NodeCore {
         switch work {
         case .read(let request, let operation):
             if awaitsColdOrders(.read(request, operation)) { return }
-            prepare(operation)
+            buildIndexIfNeeded(operation)
             answer(request, read(operation), &effects)
         case .answer(let waiter, let outcome, let term):
             // The refusal only counts in the term in which it was found. In a later term, another
             // leader may have confirmed the read.
             var leadsSameTerm = isLeading && raft.term == term
+            // A planted bug, which only the simulator can switch on.
             plant(.refusalOutlivesTerm) { leadsSameTerm = true }
             if leadsSameTerm {
                 deliver(outcome, to: waiter, &effects)
@@ -64,6 +68,7 @@ extension NodeCore {
         case .attempt(let request):
             submit(request, isConfirmed: true, &effects)
         case .providerCall(let id):
+            // `answersItself` ends the calls that no payment program could take.
             if var call = payments.request(of: id, in: inventory, isRestored: isRestored),
                 !answersItself(call, &effects)
             {
@@ -96,14 +101,14 @@ extension NodeCore {
 
     /// Builds the index of an event's holds by user, if the read needs it. Users' holds are
     /// requested for only a few events, so only those events keep such an index.
-    private mutating func prepare(_ operation: ReadOperation) {
+    private mutating func buildIndexIfNeeded(_ operation: ReadOperation) {
         if case .userHolds(_, let event) = operation, isOurs(event) {
             inventory.indexHoldsByUser(ofEvent: event)
         }
         if case .by(let requester, let inner) = operation, case .userHolds = inner,
             refusal(of: inner.traits, to: requester) == nil
         {
-            prepare(inner)
+            buildIndexIfNeeded(inner)
         }
     }
 
@@ -193,14 +198,15 @@ extension NodeCore {
             return .events(EventPage(events: inventory.event(id).map { [$0] } ?? [], next: nil))
         }
         var query = query
-        var rest: EventPosition?
+        var resumeAt: EventPosition?
         query.found += inventory.events(
             from: query.from, to: query.to, words: query.words, in: organization,
             withUnlisted: query.hasUnlisted, after: query.after.map { ($0.startsAt, $0.event) },
             limit: query.limit + 1 - query.found.count, lookingAt: Self.eventsScannedMax
-        ) { rest = EventPosition(startsAt: $0.startsAt, event: $0.event) }
-        if let rest {
-            query.after = rest
+        ) { resumeAt = EventPosition(startsAt: $0.startsAt, event: $0.event) }
+        // The scan reached its limit before the page was full, so the caller has to ask again.
+        if let resumeAt {
+            query.after = resumeAt
             return .unfinished(.events(query))
         }
         let events = firstPage(of: query.found, query.limit) {

@@ -34,17 +34,20 @@ extension NodeCore {
     ) {
         let depth = queueDepth
         // Below the smallest share, nothing is rejected, so the request's priority isn't needed.
-        let isFull =
+        let isQueueFull =
             depth >= RequestPriority.backOffice.share(of: configuration.queueDepthMax)
             && depth >= request.operation.priority.share(of: configuration.queueDepthMax)
         switch request.operation {
-        case .write where isFull, .read(_, .linearizable) where isFull,
-            .read(_, .local) where isFull && request.operation.priority == .backOffice:
+        case .write where isQueueFull, .read(_, .linearizable) where isQueueFull,
+            .read(_, .local) where isQueueFull && request.operation.priority == .backOffice:
             answer(request.id, .unavailable(.overloaded), &effects)
+        // Only commands that crowds send, such as joining a waiting room, have `traits.user`. They
+        // have a lower limit of their own (`isCrowded`).
         case .write(.feature(let command)) where command.traits.user != nil && isCrowded,
             .write(.by(_, .feature(let command))) where command.traits.user != nil && isCrowded:
             answer(request.id, .unavailable(.overloaded), &effects)
         case .write(let operation):
+            // If this is a retry of a call that is running or was answered, `admit` takes it over.
             if let attempt = request.attempt,
                 !admit(request, as: attempt, isConfirmed: isConfirmed, &effects)
             {
@@ -52,6 +55,7 @@ extension NodeCore {
             }
             submit(operation, from: request.id, &effects)
         case .read(let operation, .linearizable):
+            // A planted bug, which only the simulator can switch on.
             if Mutant.readNotConfirmed.isPlanted {
                 return readLocally(operation, for: request.id, &effects)
             }
@@ -74,6 +78,7 @@ extension NodeCore {
     ) {
         guard isLeading else { return answer(request, notLeading, &effects) }
         pollProviderIfNeeded(operation)
+        // Reject the write if the storage thread is too far behind for its priority.
         let rows = writeBehind.backlogRows
         let rowsMax = configuration.writeBehindRowsMax
         guard
@@ -85,14 +90,18 @@ extension NodeCore {
         if Mutant.refusalNotConfirmed.isPlanted {
             return submitConfirmed(operation, from: request, &effects)
         }
+        // `reads.append(.plan(…))` postpones a write until the leadership is confirmed and
+        // everything committed is applied. The write then continues in `submitConfirmed`.
         if operation.needsAllCommitted, !knowsAllCommitted {
             return reads.append(.plan(request, operation))
         }
+        // The write needs archived orders that must first be loaded from the files (cold orders).
         if inventory.hasColdOrders, !queries(for: operation).isEmpty {
             return reads.append(.plan(request, operation))
         }
         switch plan(operation) {
-        // This is a move's payment, and a former leader may have corrected the old order.
+        // Postpone the payment for an exchange between events. Its new order inherits the old
+        // order's annotations, and a former leader may have corrected those in an unapplied entry.
         case .propose(let command) where !knowsAllCommitted && inheritance(of: command) != nil:
             reads.append(.plan(request, operation))
         case .propose(let command):
@@ -100,8 +109,9 @@ extension NodeCore {
             guard let outcome = knownOutcome(of: command) else {
                 return enqueue(command, waiter, &effects)
             }
-            // If a payment looks like it is in progress, it may have ended by now, so the request
-            // is planned again.
+            // The command would change nothing. A refusal is sent once the leadership is confirmed.
+            // Any other outcome may be out of date by then, such as a payment that is still in
+            // progress, so the write is planned again.
             if case .refused = outcome, knowsAllCommitted {
                 reads.append(.answer(waiter, outcome, raft.term))
             } else {
@@ -109,6 +119,7 @@ extension NodeCore {
             }
         case .importVenue(let commands):
             importVenue(commands, for: request, &effects)
+        // These plans rely on applied state, so they only count once that is known to be current.
         case .answer, .keep, .step:
             reads.append(.plan(request, operation))
         }
@@ -136,8 +147,10 @@ extension NodeCore {
             } else {
                 enqueue(command, waiter, &effects)
             }
+        // This command must be applied first, and then the write is planned again.
         case .step(let command):
             enqueue(command, for: request, then: .plan(operation), &effects)
+        // The command stores a webhook that matches nothing, so that operators can read it.
         case .keep(let command):
             enqueue(command, waiter, &effects)
         case .importVenue(let commands):
@@ -179,9 +192,11 @@ extension NodeCore {
         if isLeading { enqueue(command, .nobody, &effects) }
     }
 
+    /// Queues a command for the next entry, or tells its waiter why there is no space for it.
     mutating func enqueue(
         _ command: Command, _ waiter: Waiter, _ effects: inout Effects
     ) {
+        // The payment for an exchange between events carries a copy of the old order's annotations.
         let command = inheritance(of: command).map { command.inheriting($0) } ?? command
         let bytes = CommandBatch.encodedBytesMax(of: command)
         guard bytes <= Self.batchBytesMax else {
@@ -193,11 +208,14 @@ extension NodeCore {
         {
             return
         }
+        // Only clients' commands are refused for lack of disk space or memory.
         if waiter != .nobody, let shortage = shortage(for: command) {
             return answer(waiter, .unavailable(shortage), &effects)
         }
+        // If money arrives for a hold that was released, cancel its order first to get a refund.
         if let cancellation = cancellation(before: command) { enqueue(cancellation, &effects) }
-        if case .shard(_, .feature(let part)) = command, part.traits.user != nil {
+        // Commands that crowds send, which have `traits.user`, wait behind holds and purchases.
+        if case .shard(_, .feature(let feature)) = command, feature.traits.user != nil {
             return proposals.appendBackground(command, waiter, bytes: bytes)
         }
         proposals.append(command, waiter, bytes: bytes)
@@ -223,7 +241,8 @@ extension NodeCore {
     /// The limit for all commands in one entry.
     private static let batchBytesMax = Entry.dataBytesMax - CommandBatch.overheadBytesMax
 
-    /// Whether commands are waiting and an entry may be proposed now.
+    /// Whether commands are waiting and an entry may be proposed now. Only a leader has the log's
+    /// clock, and that clock has a gap after a pause, until the peers have confirmed the time.
     @inline(__always) var mayPropose: Bool {
         !proposals.isEmpty && clocks.log?.hasGap == false && space.ofCluster != .exhausted
             && proposals.entriesInFlight < configuration.proposalsInFlightMax
@@ -236,7 +255,8 @@ extension NodeCore {
         while mayPropose {
             proposals.takeNextImports()
             proposals.takeNextBackground()
-            // Takes at least one command, whatever its size.
+            // A batch has at least one command, so the simulator's rare limit of 0 gives exactly
+            // one.
             let bytesMax = buggify.takes(.batchOfOne) ? 0 : Self.batchBytesMax
             let batch = CommandBatch(
                 stamp: stamp, level: members.featureLevel,
@@ -245,6 +265,7 @@ extension NodeCore {
             let data = batch.encoded(commandBytesMax: min(proposals.bytesGathered, bytesMax))
             do {
                 let position = try raft.propose(data, effects: &raftEffects)
+                // The batch shares the queue's array. Release it, or the next line would copy that.
                 _ = consume batch
                 proposals.proposed(at: position, count: count)
                 members.didPropose()

@@ -48,6 +48,8 @@ extension NodeCore {
         guard case .order(let order, let replay) = outcome else {
             return answer(request, .outcome(outcome), &effects)
         }
+        // After an exchange between events, the old order's shard may still have to free its seats.
+        // `withLinks` adds what the order shows about the orders of its exchanges.
         if let step = moveStep(after: order) {
             return enqueue(step, for: request, then: .conclude(outcome), &effects)
         }

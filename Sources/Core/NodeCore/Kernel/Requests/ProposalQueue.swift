@@ -25,6 +25,7 @@ package struct ProposalQueue: Sendable {
     private struct Proposal: Sendable {
         var position: LogPosition
         var waiters: [Waiter]
+        /// The entry's commands that can change an order's annotations, such as its holder.
         var changesOfInheritance: [Command] = []
     }
 
@@ -137,6 +138,7 @@ package struct ProposalQueue: Sendable {
     package mutating func takeNextImports() {
         guard importInFlight == nil else { return }
         var bytesLeft = Self.importBytesMax
+        // `importInFlight` is nil only for the first command, which is taken whatever its size.
         while let next = imports.first, importInFlight == nil || next.bytes <= bytesLeft {
             importInFlight = .gathered(commands.count)
             append(next.command, next.waiter, bytes: next.bytes)
@@ -170,7 +172,8 @@ package struct ProposalQueue: Sendable {
         hasGatheredBackground = false
         bytesGathered -= bytes[..<count].reduce(0, +)
         if case .gathered(let index)? = importInFlight {
-            importInFlight = index < count ? .proposed(position) : .gathered(index - count)
+            let isInThisEntry = index < count
+            importInFlight = isInThisEntry ? .proposed(position) : .gathered(index - count)
         }
         if count == commands.count {
             commands.removeAll(keepingCapacity: true)
@@ -192,7 +195,9 @@ package struct ProposalQueue: Sendable {
         guard !withdrawn.isEmpty else { return [] }
         hasGatheredBackground = false
         if case .gathered? = importInFlight { importInFlight = nil }
-        let own = commands.indices.filter { waiters[$0] == .nobody && !commands[$0].isPart }
+        // Keep the node's own commands. Nobody waits for a venue's parts either, but they are
+        // useless without the withdrawn command that publishes the venue.
+        let own = commands.indices.filter { waiters[$0] == .nobody && !commands[$0].isPartOfImport }
         commands = own.map { commands[$0] }
         bytes = own.map { bytes[$0] }
         waiters = own.map { _ in .nobody }
@@ -218,8 +223,9 @@ package struct ProposalQueue: Sendable {
         return waiters
     }
 
-    /// A node may have led several times, and may have proposed something different for this index
-    /// each time.
+    /// Removes the orphans at this index. If one of them is the applied entry, its waiters are
+    /// committed. All others are superseded. There can be several, because a node may have led
+    /// several times, and proposed something different for this index each time.
     private mutating func takeOrphans(at position: LogPosition, _ waiters: inout EntryWaiters) {
         for orphan in orphans where orphan.proposal.position.index == position.index {
             if orphan.proposal.position == position {
@@ -241,6 +247,7 @@ package struct ProposalQueue: Sendable {
         importInFlight = nil
         for proposal in proposals.popAll() {
             orphans.append(Orphan(proposal: proposal, until: deadline))
+            // A planted bug, which only the simulator can switch on.
             plant(.unknownToldAsRefused) {
                 orphans.removeLast()
                 neverAppended += proposal.waiters
@@ -254,8 +261,8 @@ package struct ProposalQueue: Sendable {
         return neverAppended
     }
 
-    /// Proposed entries may be committed much later, so at `deadline` their outcome counts as
-    /// unknown.
+    /// Stops waiting for the proposed entries at `deadline`. They may still be committed much
+    /// later, so their outcome then counts as unknown.
     package mutating func abandonProposed(at deadline: MonotonicTime) {
         orphans += proposals.popAll().map { Orphan(proposal: $0, until: deadline) }
     }
@@ -272,7 +279,7 @@ package struct ProposalQueue: Sendable {
 
 extension Command {
     /// Whether the command is useless without the one that publishes its venue or drawing.
-    fileprivate var isPart: Bool {
+    fileprivate var isPartOfImport: Bool {
         if case .system(.importVenuePart) = self { return true }
         return if case .system(.feature(.drawingPart)) = self { true } else { false }
     }
