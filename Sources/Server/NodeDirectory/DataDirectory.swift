@@ -87,7 +87,8 @@ package struct DataDirectory {
     /// log names the members, the configuration is their only source.
     func checkBootstrap(_ identity: DirectoryIdentity) throws(StartError) {
         let bootstrap = configuration.bootstrapMembers()
-        guard identity.bootstrap != .none, identity.bootstrap.ids != bootstrap.ids else { return }
+        let foundsCluster = identity.bootstrap != .none
+        guard foundsCluster, identity.bootstrap.ids != bootstrap.ids else { return }
         throw configuration.unusable(
             "members", "\(bootstrap)",
             "the node in data_dir was initialised to found a cluster with the members "

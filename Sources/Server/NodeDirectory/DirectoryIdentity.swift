@@ -40,6 +40,8 @@ package struct DirectoryIdentity: Hashable {
             self.bootstrap = restored
         }
         shardCount = Int(shards)
+        // Encoding the value again must give the same bytes, which rejects anything else in the
+        // file.
         guard text == bytes else { return nil }
     }
 

@@ -25,6 +25,7 @@ extension DataDirectory {
     /// Whether this machine has a record that the cluster with this id has begun.
     var hasClusterBegun: Bool {
         guard FileSystem.exists(foundingRecordPath) else { return false }
+        // An unreadable record counts too, because founding twice is the greater danger.
         guard let bytes = try? readFile(foundingRecordPath) else { return true }
         return String(decoding: bytes, as: UTF8.self).contains(configuration.clusterID.hex)
     }
@@ -74,7 +75,8 @@ extension DataDirectory {
         guard isFoundingRequested else { return waiting }
         var node = waiting
         var disk = PosixDisk()
-        if node.identity.bootstrap == .none, node.isEmpty {
+        let isStillWaiting = node.identity.bootstrap == .none && node.isEmpty
+        if isStillWaiting {
             node.foundCluster(of: configuration.bootstrapMembers())
             let text = node.identity.text
             try failing(as: StartError.disk) { () throws(DiskError) in

@@ -40,6 +40,8 @@ extension DataDirectory {
     @discardableResult
     package func initialise(as origin: NodeOrigin) throws(StartError) -> Initialisation {
         if let identity = try presentIdentity() {
+            // The node was made to join (it has no initial members), and has never learned any
+            // voters.
             let isWaitingForCluster =
                 identity.bootstrap == .none && hadOtherVoters(than: identity.node.node) == nil
             guard origin == .newCluster, isWaitingForCluster else {
@@ -90,6 +92,8 @@ extension DataDirectory {
     /// identity syncs the directory's contents, but its own entry needs a sync of the parent.
     func makeFolders(_ disk: inout some Disk) throws(StartError) {
         do throws(DiskError) {
+            // Collect the folders that get a new entry: each missing parent, and the first that
+            // exists.
             var parents = [Self.parent(of: path)]
             while let missing = parents.last, (try? disk.list(directory: missing)) == nil,
                 missing != Self.parent(of: missing)

@@ -69,6 +69,7 @@ package final class PaymentClient {
     package func perform(
         _ call: ProviderCall, completion: @escaping (ProviderCallID, ProviderResult) -> Void
     ) {
+        // Only the refunds of a restored cluster have `settledRefunds`.
         if case .refund(let refund) = call.request, let settled = call.settledRefunds {
             return reconcile(refund, with: settled) { completion(call.id, $0) }
         }
@@ -98,10 +99,13 @@ package final class PaymentClient {
                 return completion(.unknown(reason: "the payment can't be read"))
             }
             let whole = RefundTerms(refund, settled: settled)
+            // Send the whole refund if the program accounts for lost refunds itself
+            // (`supportField`), or if the answer has no payment to compare with.
             guard let body = try? JSONValue(parsing: response.body),
                 body[RefundTerms.supportField] != .boolean(true),
                 let payment = ProviderPayment(body)
             else { return send(whole, for: refund, completion) }
+            // If the provider's total already covers this refund, the old cluster has made it.
             guard let rest = whole.remainder(afterTotal: payment.amountRefunded) else {
                 return completion(.refunded(reference: RefundTerms.totalReference))
             }
@@ -122,6 +126,8 @@ package final class PaymentClient {
             case .refunded, .refundFailed, .refused: self?.openRefunds[refund.id] = nil
             case .payment, .absent, .refundPending, .notTaken, .unknown: break
             }
+            // A remainder has an id of its own. Its reference says that earlier refunds paid the
+            // rest.
             if case .refunded(let reference) = result, terms.id != refund.id.text {
                 result = .refunded(reference: "\(RefundTerms.totalReference) and \(reference)")
             }
@@ -160,6 +166,7 @@ extension PaymentForm {
 
 extension ProviderCall {
     fileprivate func http(to host: HTTPHost) -> HTTPRequest {
+        // `serial` is unique to this call, even across changes of leader and restores.
         let (subject, serial) = (
             request.subject, "\(history.rawValue).\(term.rawValue).\(id.rawValue)"
         )

@@ -59,6 +59,7 @@ final class CertificateStore: @unchecked Sendable {
     /// live until the handle has connected.
     func attach(to handle: Curl.Handle, of curl: Curl) {
         if store != nil {
+            // 0 is a null path, so libcurl loads no authorities of its own.
             curl.set(.certificateFile, of: handle, to: 0)
             curl.set(.certificateFolder, of: handle, to: 0)
         }

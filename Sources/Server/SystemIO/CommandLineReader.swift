@@ -61,12 +61,13 @@ package struct CommandLineReader<Failure: CommandLineError> {
     package mutating func next() throws(Failure) -> String? {
         if attached != nil { throw .usage("\(option): doesn't take a value") }
         while let argument = rest.popFirst() {
-            guard argument != "--" else {
+            if argument == "--" {
                 positionals += rest
                 rest = []
                 break
             }
-            guard argument.hasPrefix("-"), argument != "-" else {
+            let isOption = argument.hasPrefix("-") && argument != "-"
+            if !isOption {
                 positionals.append(argument)
                 continue
             }
@@ -103,10 +104,9 @@ package struct CommandLineReader<Failure: CommandLineError> {
     private func checkPositionalCount() throws(Failure) {
         let requiredCount = names.count { !$0.hasPrefix("[") }
         let isVariadic = names.last?.contains("…") ?? false
-        guard positionals.count < requiredCount || positionals.count > names.count && !isVariadic
-        else {
-            return
-        }
+        let hasTooFew = positionals.count < requiredCount
+        let hasTooMany = positionals.count > names.count && !isVariadic
+        guard hasTooFew || hasTooMany else { return }
         throw .usage(
             names.isEmpty
                 ? "\(positionals[0]): unknown argument"

@@ -28,6 +28,7 @@ package struct ControlGroups {
     /// The process's own group and its parents. A container sees its own group at the root.
     private func folders(of controller: String) -> [String] {
         (contents("/proc/self/cgroup") ?? "").fields(by: "\n").flatMap { line -> [String] in
+            // A line is `ID:CONTROLLERS:PATH`. In version 2, the list of controllers is empty.
             let fields = line.fields(by: ":", countMax: 3)
             guard fields.count == 3,
                 fields[1].isEmpty || fields[1].fields(by: ",").contains(controller)

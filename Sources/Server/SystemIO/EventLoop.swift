@@ -213,6 +213,8 @@ package final class EventLoop {
         let count = wait(atMost: timeout)
         serve(count)
         probeBacklog(afterServing: count)
+        // After a full iteration, serve the urgent descriptors too, so that they don't wait behind
+        // clients.
         if count == Self.eventsPerIterationMax {
             serve(Int(max(0, epoll_wait(urgent.rawValue, &events, Int32(events.count), 0))))
         }
@@ -224,7 +226,8 @@ package final class EventLoop {
     private func serve(_ count: Int) {
         for index in 0..<count {
             let event = events[index]
-            guard event.data.u64 != Self.wakeupData else {
+            // The wakeup has no handler. It only ends a running measurement of the backlog.
+            if event.data.u64 == Self.wakeupData {
                 if let probe = probe.take() {
                     measuredBacklog = (probe.count + index, now.milliseconds(since: probe.sentAt))
                 }
@@ -245,7 +248,9 @@ package final class EventLoop {
     /// wakeup waits for as long as a request that arrives at the same time.
     private func probeBacklog(afterServing count: Int) {
         guard count == Self.eventsPerIterationMax else {
-            return (probe, measuredBacklog) = (nil, (0, .zero))
+            // The iteration wasn't full, so there is no backlog.
+            (probe, measuredBacklog) = (nil, (0, .zero))
+            return
         }
         probe?.count += count
         guard probe == nil else { return }

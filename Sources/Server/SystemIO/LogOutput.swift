@@ -18,7 +18,7 @@ package struct LogOutput: Sendable {
         var status = stat()
         let type = fstat(descriptor, &status) == 0 ? status.st_mode & S_IFMT : 0
         kind = type == S_IFSOCK ? .socket : .file
-        guard type == S_IFIFO else {
+        if type != S_IFIFO {
             self.descriptor = descriptor
             return
         }

@@ -55,6 +55,7 @@ public import Synchronization
             contents.messages.append(message)
             return count
         }
+        // `before` is the number of messages that were waiting, or nil if this one was refused.
         if before == 0 { wakeup.signal() }
         return before != nil
     }

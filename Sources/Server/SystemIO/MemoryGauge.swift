@@ -50,6 +50,8 @@ package struct MemoryGauge {
     /// kernel.
     private mutating func askMalloc(_ counts: inout KernelMemoryCounts) {
         let heap = holdfast_heap_now()
+        // In mallinfo(3), `uordblks` is the heap in use, `hblkhd` the large blocks that are mapped
+        // separately, and `fordblks` the free heap.
         let used = Int(clamping: heap.uordblks + heap.hblkhd) + counts.shared
         if counts.resident - used - free.resident > limits.residentBytes / 32 {
             trimMalloc()
@@ -155,6 +157,7 @@ package final class MemoryBudget: Sendable {
     /// Sets memory aside until the grant is released. Nil if there is no space.
     package func reserve(_ bytes: Int) -> Grant? {
         reservedBytes.add(bytes, ordering: .relaxed)
+        // If the reservation has overdrawn the budget, dropping the grant gives the bytes back.
         let grant = Grant(bytes, of: self)
         return hasSpace(for: 0) ? grant : nil
     }

@@ -131,7 +131,8 @@ package enum Flushed: Hashable, Sendable {
         chunk index: Int, vectors: UnsafeMutableBufferPointer<iovec>, filled: Int, offered: Int,
         to socket: Int32
     ) -> (offered: Int, result: SendResult) {
-        guard index < chunks.count, filled < vectors.count else {
+        // The recursion ends, and sends, once there is no chunk or no vector left.
+        if index >= chunks.count || filled >= vectors.count {
             var message = msghdr()
             message.msg_iov = vectors.baseAddress
             message.msg_iovlen = filled

@@ -50,7 +50,11 @@ package enum Trap {
     /// takes over.
     private static func handle(_ signal: Int32, wasSent: Bool) {
         for case (let signal, var former) in formerActions { sigaction(signal, &former, nil) }
-        guard !wasSent else { return _ = raise(signal) }
+        // A signal that a process has sent won't repeat itself, so raise it for the former handler.
+        if wasSent {
+            _ = raise(signal)
+            return
+        }
         guard let watched, pthread_equal(watched.thread, pthread_self()) != 0 else { return }
         alarm(timeoutSeconds)
         watched.onTrap()

@@ -141,7 +141,8 @@ package enum Tunnel {
             }
             if !unsent.isEmpty {
                 let code = curl.send(handle, outgoing + unsent.lowerBound, unsent.count, &count)
-                // After an error, the server's response may still be readable.
+                // After an error, drop the unsent bytes but go on, because the server's response
+                // may still be readable.
                 if code != Curl.again { unsent = unsent.dropFirst(code == 0 ? count : size) }
             }
             var sockets = [
@@ -152,6 +153,8 @@ package enum Tunnel {
             ]
             guard uninterrupted({ poll(&sockets, 2, -1) }) > 0 else { return }
             guard sockets[0].revents != 0 else { continue }
+            // While bytes are unsent, the local socket isn't polled for input, so an event means
+            // that it has closed.
             count = unsent.isEmpty ? uninterrupted { recv(local, outgoing, size, 0) } : 0
             guard count > 0 else { return }
             unsent = 0..<count

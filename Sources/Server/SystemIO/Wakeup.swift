@@ -6,8 +6,8 @@ import Synchronization
 /// Wakes one receiving thread, which is in `EventLoop.iterate` or `Mailbox.wait`, from any other
 /// thread. The receiver announces when it goes to sleep, so a signal to a busy receiver costs one
 /// atomic exchange, and any number of signals to a sleeping one cost one write.
-/// The receiver's state. In the comments, an arrow names the states that can follow.
 @usableFromInline package final class Wakeup: Sendable {
+    /// The receiver's state. In the comments, an arrow names the states that can follow.
     private enum Receiver: UInt8, AtomicRepresentable {
         /// It checks its mailboxes before it sleeps. → asleep, signalled
         case awake

@@ -118,6 +118,8 @@ package struct DayRecorder {
 
     private func totals() -> Totals {
         let holds = metrics.holds
+        // Time the holds that were decided: 201 is a new hold, and 409 a conflict such as taken
+        // seats.
         let answers = [201, 409].map {
             metrics.httpRequests.histogram(route: holdRoute, status: $0).snapshot().cumulativeCounts
         }
@@ -134,6 +136,7 @@ package struct DayRecorder {
         minute.payments = totals.payments - before.payments
         let counts = zip(totals.durations, before.durations).map(-)
         guard let all = counts.last, all > 0 else { return }
+        // The counts are cumulative, so this finds the first bucket that covers 99% of the holds.
         let bound = zip(Histogram.bounds, counts).first { $1 * 100 >= all * 99 }?.0
         minute.holdNanoseconds = bound ?? Histogram.bounds.last
     }

@@ -42,9 +42,16 @@ enum InitCommand {
             }
             let configuration = try arguments.configuration
             let directory = DataDirectory(of: configuration)
-            let result = try directory.initialise(
-                as: joins || isSystemdUnitCommand()
-                    ? .joiner : founds ? .newCluster : .bootstrapNode)
+            // A systemd unit runs its command at every start, so it never founds a cluster.
+            let origin: NodeOrigin =
+                if joins || isSystemdUnitCommand() {
+                    .joiner
+                } else if founds {
+                    .newCluster
+                } else {
+                    .bootstrapNode
+                }
+            let result = try directory.initialise(as: origin)
             writeToStandardOutput(
                 summary(of: result, "node \(configuration.nodeID)", directory) + "\n")
             return ExitCode.success

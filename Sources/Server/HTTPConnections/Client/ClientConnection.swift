@@ -66,6 +66,7 @@ final class ClientConnection {
     func keepOnlyStatus() -> Bool {
         guard firstBytes.count == Self.statusBytes else { return false }
         let response = firstBytes + " \r\nContent-Length: 0\r\nConnection: close\r\n\r\n".utf8
+        // Shorten `firstBytes`, so that the guard above fails if the replacement is malformed too.
         firstBytes.removeLast()
         body = []
         parser = ResponseParser(limits: HTTPLimits())
@@ -77,7 +78,9 @@ final class ClientConnection {
     func connectError() -> String? {
         do {
             try socket.connectionResult()
-            guard address == nil else { return nil }
+            let isTunnel = address == nil
+            guard isTunnel else { return nil }
+            // A tunnel first sends one byte if it has connected, or else the reason as text.
             var report = [UInt8](repeating: 0, count: 256)
             guard case .bytes(let count) = try socket.receiveBytes(into: &report) else {
                 return "the connection could not be made"

@@ -143,6 +143,7 @@ package final class HTTPClient {
     }
 
     private var mayOpenTunnel: Bool {
+        // Count only the handshakes that began within the last `handshakeTime`.
         let stalledUntil = loop.now + (Self.tunnelTimeout - Self.handshakeTime)
         let opening = connections.count {
             if case .connecting(let until) = $0.phase { until > stalledUntil } else { false }
@@ -268,7 +269,8 @@ package final class HTTPClient {
     private func giveUp(_ connection: ClientConnection, reason: String) {
         close(connection)
         if let next = try? connect(to: connection.fallbackAddresses) {
-            return next.loan = connection.loan
+            next.loan = connection.loan
+            return
         }
         guard connections.isEmpty else { return }
         for trip in waiting.removeAll() { trip.fail(.notSent(reason: reason)) }
@@ -312,6 +314,7 @@ package final class HTTPClient {
             _ = try connection.output.flush(to: connection.socket)
             setInterest(connection)
         } catch {
+            // The request counts as not sent only if none of its bytes has left.
             guard connection.output.count == requestBytes else { return stopSending(connection) }
             close(connection)
             failLater(trip, .notSent(reason: "\(error)"))
@@ -412,6 +415,7 @@ package final class HTTPClient {
         dispatch()
     }
 
+    /// Handles a broken connection. Its request fails, unless `resendsOnStaleConnection` applies.
     private func lose(_ connection: ClientConnection, reason: String) {
         guard resendsOnStaleConnection, connection.hasBeenUsed, connection.firstBytes.isEmpty,
             case .exchanging(let trip) = connection.phase

@@ -52,7 +52,8 @@ package final class WebhookSender {
         guard receivers.count > 1 else { return }
         for (index, (url, client)) in receivers.enumerated() {
             client.silenceWatch = SilenceWatch(loop: loop, server: url) { [weak self] in
-                self?.receiver(after: index) ?? index != index
+                // Give up on this node only if another one isn't silent.
+                (self?.receiver(after: index) ?? index) != index
             }
         }
     }
@@ -93,7 +94,7 @@ package final class WebhookSender {
             preferred = next
         }
         guard let pause = message.retryDelay(result, failures) else { return }
-        guard pause > .zero else { return attempt(message, at: next, after: failures + 1) }
+        if pause <= .zero { return attempt(message, at: next, after: failures + 1) }
         loop.schedule(after: pause) { [weak self] in
             self?.attempt(message, at: next, after: failures + 1)
         }

@@ -114,6 +114,8 @@ struct NodeList {
     private var shortageByMembers: NodeShortage? {
         let known = Set(addresses.compactMap { member(at: $0)?.id })
         let lost = addresses.filter { member(at: $0) == nil }
+        // There is a shortage if an address leads to no member, and the others lead to fewer than
+        // two (or to none, if the cluster has only one). A load balancer may lead to any number.
         guard !lost.isEmpty, known.count < min(2, members.count),
             !addresses.contains(where: \.isBalancer)
         else { return nil }

@@ -51,7 +51,8 @@ package final class NodeListWatch {
         }
         for index in nodes.indices {
             ask(index, "/cluster/status") { watch, response in
-                guard response?.status != 401, response?.status != 403 else {
+                // If this program may not read the status, ask only whether the node is ready.
+                if response?.status == 401 || response?.status == 403 {
                     return watch.ask(index, "/readyz") {
                         $0.record(.undisclosed(isReady: $1?.status == 200), at: index)
                     }

@@ -5,8 +5,9 @@ import SystemIO
 /// Reads bytes, and turns them into requests for the service.
 extension HTTPServer {
     func handle(_ readiness: Readiness, _ connection: Connection) {
-        // This side hasn't been shut down, so a hang-up is a reset, and no response can be
-        // delivered.
+        // Close a failed connection, unless it is lingering (the server has shut down its side, and
+        // waits for the client's close). In any other phase, a hang-up is a reset, so no response
+        // can be delivered.
         if readiness.intersects(.failed), connection.pipeline.phase != .lingering {
             return close(connection)
         }
@@ -51,6 +52,8 @@ extension HTTPServer {
     /// ordinary, small request is served even at the limit.
     private func refuseInput(of connection: Connection) {
         guard connection.inputBytes > 2_048 else { return }
+        // If the connection isn't just waiting for the rest of a request, close it without a
+        // refusal.
         guard connection.wait == .forRestOfRequest else { return close(connection) }
         respondAndClose(
             service.errorResponse(to: .noSpace, head: connection.pendingHead), connection)
@@ -110,6 +113,8 @@ extension HTTPServer {
         guard let head = connection.pendingHead.take() else {
             invariantFailure("INV-52: a body without a head")
         }
+        // A draining server keeps the connection open only for requests that it had received
+        // before.
         let moreIsDue =
             connection.pipeline.hadUnreadRequestsAtDrain && !connection.pipeline.parser.isIdle
         let persistence: ConnectionPersistence =

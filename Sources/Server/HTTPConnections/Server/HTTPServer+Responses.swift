@@ -26,12 +26,13 @@ extension HTTPServer {
             guard connection.pipeline.phase != .closed else { continue }
             bytesLeft -= Self.bytesPerCall + send(connection)
         }
-        guard index < dirty.count else { return dirty.removeAll(keepingCapacity: true) }
+        if index >= dirty.count { return dirty.removeAll(keepingCapacity: true) }
         dirty.removeFirst(index)
         // Keeps the loop from blocking before its next iteration.
         loop.schedule(after: .zero) {}
     }
 
+    /// Makes the next `flush` visit the connection.
     func markDirty(_ connection: Connection) {
         guard !connection.isDirty else { return }
         connection.isDirty = true
@@ -49,7 +50,8 @@ extension HTTPServer {
             close(connection)
             return sent
         }
-        // Bytes moved now are sent in the next iteration, so that other connections go first.
+        // Refill the output from a streamed body, such as a backup. These bytes are sent in the
+        // next iteration, so that other connections go first.
         if connection.pipeline.receiveBody() == .failed {
             close(connection)
             return sent

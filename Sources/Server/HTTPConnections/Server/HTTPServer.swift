@@ -144,6 +144,8 @@ package final class HTTPServer<Service: HTTPService> {
         guard connection.wait == .forReader, let deadline = connection.deadline else {
             return false
         }
+        // The client last read at `deadline - readerTimeout`. Check that `lastReadTimeout` has
+        // passed since.
         return loop.now + limits.readerTimeout >= deadline + Self.lastReadTimeout
     }
 
@@ -312,6 +314,8 @@ package final class HTTPServer<Service: HTTPService> {
     private func longestWaiting(
         _ wait: Pipeline.Wait, for span: Milliseconds, of timeout: Milliseconds
     ) -> [Connection] {
+        // A connection stores its deadline, not when its wait began. It has waited for at least
+        // `span` if its deadline is no later than this one.
         let deadline = loop.now + max(.zero, timeout - span)
         var longest: [(deadline: MonotonicTime, connection: Connection)] = []
         for case .some(let connection) in connections where connection.wait == wait {
@@ -395,6 +399,9 @@ package final class HTTPServer<Service: HTTPService> {
         }
         closeSlowReaders()
         if allowance.isExhausted {
+            // If this server has had to stop accepting, it closes connections of its own, or else
+            // asks the other servers that share the limit. Otherwise it does so only if one of them
+            // has asked.
             if case .paused = acceptance {
                 makeSpace()
                 if allowance.isExhausted { allowance.askForSpace() }

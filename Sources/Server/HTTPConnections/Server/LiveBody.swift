@@ -55,6 +55,7 @@ extension Pipeline {
         guard let index = index(of: number), case .live(var response) = responses[index] else {
             return
         }
+        // Only the response that is first in line may write to the output.
         if index == 0 {
             output.append(piece.bytes(response.framing))
         } else {

@@ -162,7 +162,7 @@ struct Pipeline {
 
     /// Sends `100 Continue`, after the responses to earlier requests.
     mutating func sendContinue() {
-        guard !responses.isEmpty else {
+        if responses.isEmpty {
             return output.append { ResponseWriter.appendContinue(to: &$0) }
         }
         var interim: [UInt8] = []
@@ -188,10 +188,11 @@ struct Pipeline {
     mutating func respond(to number: UInt64, with response: HTTPResponse, date: HTTPDate) {
         let (index, writer) = awaited(number)
         let body = writer.body(of: response)
-        let isShared = body.count > Self.copiedBodyBytesMax
-        guard index > 0 else {
+        let isLargeBody = body.count > Self.copiedBodyBytesMax
+        // The response that is first in line goes straight to the output. Others wait, encoded.
+        if index == 0 {
             // The output limit only pauses the reading of requests. A response is never dropped.
-            if isShared {
+            if isLargeBody {
                 output.append { writer.appendHead(of: response, date: date, to: &$0) }
                 output.append(body)
             } else {
@@ -201,7 +202,7 @@ struct Pipeline {
             return sendReady()
         }
         var encoded = EncodedResponse(head: [], body: [])
-        if isShared {
+        if isLargeBody {
             writer.appendHead(of: response, date: date, to: &encoded.head)
             encoded.body = body
         } else {

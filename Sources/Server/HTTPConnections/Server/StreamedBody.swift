@@ -80,7 +80,8 @@ extension Pipeline {
                 responses[0] = .streamed(response)
                 return progress
             case .end:
-                guard response.bytesLeft ?? 0 == 0 else { return .failed }
+                let isCutShort = (response.bytesLeft ?? 0) != 0
+                if isCutShort { return .failed }
                 output.append { response.framing.appendEnd(to: &$0) }
                 removeFirst(response.persistence)
                 sendReady()

@@ -103,7 +103,8 @@ package struct BackupFolder: Sendable {
         for name in names {
             let file = "\(path)/\(name)"
             guard let found = try add(name, at: file) else { continue }
-            guard found.cluster.hex == cluster ?? found.cluster.hex else {
+            // If another cluster's files are wanted, take back the file that `add` has just added.
+            if let cluster, found.cluster.hex != cluster {
                 if logs.last?.path == file { logs.removeLast() } else { snapshots.removeLast() }
                 continue
             }
@@ -111,6 +112,7 @@ package struct BackupFolder: Sendable {
             if found != source { foreignFile = foreignFile ?? file }
         }
         guard let foreignFile else { return }
+        // The folder mixes several logs. Offer each cluster as a choice, with its newest snapshot.
         var named: Set<ClusterID> = []
         let choices = snapshots.reversed().filter { named.insert($0.manifest.cluster).inserted }
             .map { "--cluster \($0.manifest.cluster.hex)   # has a snapshot of \($0.moment)" }
@@ -125,6 +127,7 @@ package struct BackupFolder: Sendable {
             return nil
         }
         if rest == ".log" || rest == Self.openSuffix, number > 0 {
+            // Ignore the open file of a log file that is also there under its final name.
             guard logs.last?.first != LogIndex(number) else { return nil }
             let head = try read(log: (file, LogIndex(number)), count: LogFile.headBytes)
             // A copy of the folder may have only the first bytes of the newest file.
@@ -190,16 +193,22 @@ package struct BackupFolder: Sendable {
     /// The entries from `index` to the end of their file. None if the folder ends before `index`.
     /// Throws if the folder goes on, but lacks that entry.
     package func entries(from index: LogIndex) throws(BackupError) -> [Entry] {
+        // Find the last file that begins at or before `index`. Its entries count only up to where
+        // the next file begins.
         let following = logs.indices.partitionIndex { logs[$0].first > index }
         let later = logs[following...].first?.first
         if let fileIndex = logs[..<following].indices.last {
             let file = try log(at: fileIndex)
-            let entries = file.entries.filter { $0.index >= index && $0.index < later ?? file.next }
-            guard entries.isEmpty else { return entries }
+            let entries = file.entries.filter {
+                $0.index >= index && $0.index < (later ?? file.next)
+            }
+            if !entries.isEmpty { return entries }
             if file.ending == .damaged {
                 throw .damagedLog(file: logs[fileIndex].path, at: file.next)
             }
         }
+        // No file has the entry. That is a gap if a snapshot or a log file shows that the log went
+        // on.
         let snapshotIndexes = snapshots.map(\.moment.index) + unreadable.map(\.index)
         let laterStarts =
             snapshotIndexes.filter { $0 >= index }.map(\.next) + [later].compactMap(\.self)
@@ -257,6 +266,8 @@ package struct BackupFolder: Sendable {
         do throws(BackupError) {
             try walk(from: snapshot, to: point, end: &end)
         } catch {
+            // The log breaks off. Restore what was reached only if the operator named no exact
+            // entry, an interrupted copy explains the error, and there is no newer snapshot.
             if case .before = point { throw error }
             guard error.mayBeFromCopying, snapshot.path == snapshots.last?.path else { throw error }
             return (snapshot, end, error)
@@ -279,6 +290,7 @@ package struct BackupFolder: Sendable {
             do throws(BackupError) {
                 try walk(from: snapshot, to: .end, end: &end)
             } catch {
+                // A gap before the newest snapshot only ends this span.
                 guard case .gap = error, end.index < newest.index else { throw error }
             }
             spans.append((snapshot.moment, end))

@@ -97,6 +97,7 @@ package struct LogFile {
     }
 
     private func entry(in bytes: [UInt8], at offset: Int) -> (entry: Entry, end: Int)? {
+        // Five bytes follow the data: its checksum and a line feed.
         guard case (var entry, let data)? = head(in: bytes, at: offset),
             data.upperBound + 5 <= bytes.count
         else { return nil }
@@ -113,6 +114,8 @@ package struct LogFile {
     private func isTorn(_ bytes: [UInt8], at offset: Int) -> Bool {
         let written = (bytes.lastIndex { $0 != 0 } ?? 0) + 1
         if let (_, data) = head(in: bytes, at: offset) { return written < data.upperBound + 5 }
+        // The head itself is unreadable. That is a torn write only if at most a sector follows,
+        // with no valid head in it.
         return written - offset <= Self.sectorBytes
             && !(offset..<max(offset, written)).contains { head(in: bytes, at: $0) != nil }
     }

@@ -20,6 +20,7 @@ struct TarHeader: Hashable {
             block.replaceSubrange(offset..<offset + text.utf8.count, with: text.utf8)
         }
         put(name, at: 0)
+        // The mode, the user id, the group id, the size, and then the time of modification.
         put("0000640", at: 100)
         put("0000000", at: 108)
         put("0000000", at: 116)

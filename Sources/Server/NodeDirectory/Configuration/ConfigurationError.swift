@@ -34,6 +34,8 @@ package struct ConfigurationError: Error, Hashable, Sendable, CustomStringConver
         if !key.isEmpty { text += ": \(key)" }
         if let value {
             text += " is \(value)"
+            // Name a character that is hard to see, such as a no-break space or a typographic
+            // quote.
             let suspiciousPosition = TextPosition(
                 in: Array(value.utf8),
                 ofFirst: { character in

@@ -57,6 +57,8 @@ extension NodeConfiguration {
                 throw object.error(key, .badForm(expected: "1 to 128 bytes of printable text"))
             }
             let audience = try object.optionalText("audience")
+            // A file with white space around the secret has several `readings`, and each is
+            // accepted.
             api.tokenSecrets += try object.secretFile("secret_file").saved.readings.map {
                 TokenSecret(id: id, secret: $0, organization: organization, audience: audience)
             }

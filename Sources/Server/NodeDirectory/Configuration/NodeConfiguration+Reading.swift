@@ -125,6 +125,8 @@ extension NodeConfiguration {
             "seller_payment_seconds", 60...2_592_000, .seconds, into: &core.sellerPaymentTimeout)
         try root.read("changes_days", 1...365, .days, into: &core.feedAge)
         switch payments.provider {
+        // With `own`, a payment program is optional. Reading a key keeps it from being rejected as
+        // unknown.
         case .own where try provider.optionalText("url") == nil:
             _ = try provider.optionalText("webhook_secret_file")
         case .simulated, .stripe, .razorpay, .own:
@@ -202,6 +204,7 @@ extension NodeConfiguration {
         core.paymentProvider = payments.provider.rawValue
         api.paymentProvider = payments.provider.rawValue
         core.hasPaymentProgram = payments.url != nil
+        // Razorpay's buyers pay in the provider's own window.
         core.paysInWindow = payments.provider == .razorpay
         core.writeBehindRowsEarly = min(core.writeBehindRowsEarly, core.writeBehindRowsMax / 2)
         core.freshnessInterval = min(
@@ -272,7 +275,9 @@ extension ConfigurationObject {
         name = name.drop(while: \.isBlank)
         let needsNoTrimming = name.isEmpty || name.count == text.unicodeScalars.count
         let identity = "\(untrimmedPath)/\(NodeConfiguration.identityFileName)"
-        guard !needsNoTrimming, (try? file.contents(identity)) == nil else { return untrimmedPath }
+        if needsNoTrimming { return untrimmedPath }
+        let untrimmedPathHasNode = (try? file.contents(identity)) != nil
+        if untrimmedPathHasNode { return untrimmedPath }
         return file.resolve(String(name))
     }
 

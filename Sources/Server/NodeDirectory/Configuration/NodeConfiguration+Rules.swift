@@ -20,6 +20,7 @@ extension NodeConfiguration {
         guard group.rawValue < api.groupCount else {
             throw root.error("groups", .inconsistent("must be greater than group"))
         }
+        // With port 0, the kernel gives each listener its own port.
         guard httpListen != raftListen || httpListen.hasSuffix(":0") else {
             throw root.error("raft_listen", .inconsistent("must differ from http_listen"))
         }

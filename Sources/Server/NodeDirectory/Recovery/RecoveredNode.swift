@@ -63,6 +63,7 @@ package struct RecoveredNode<D: Disk> {
             (log, restored) = try open(nil)
             removedSegment = nil
         } catch {
+            // Try again without the damaged log files, if the shards no longer need them.
             guard let old = Self.dispensableFiles(of: error, files), let opened = try? open(old)
             else { throw .log(directory: directory.logDirectory, error) }
             (log, restored) = opened
@@ -126,6 +127,7 @@ package struct RecoveredNode<D: Disk> {
     /// cluster hasn't recorded its members yet, checks the configuration's list instead.
     private func checkMembers(_ directory: DataDirectory) throws(StartError) {
         let newer = "the list of members was written by a newer version"
+        // `members` is the stored list, and `membership` is nil if that can't be decoded.
         if inventory.members != nil, inventory.membership == nil {
             throw .unreadableEntry(inventory.largestAppliedIndex, reason: newer)
         }
@@ -135,6 +137,7 @@ package struct RecoveredNode<D: Disk> {
         for entry in memberships where ClusterMembership(decoding: entry.data) == nil {
             throw .unreadableEntry(entry.index, reason: newer)
         }
+        // After a restore, members up to `bootstrapIndex` are the old cluster's, and don't count.
         let isBootstrapped =
             inventory.members != nil && inventory.largestAppliedIndex > identity.bootstrapIndex
         if !isBootstrapped, memberships.isEmpty { try directory.checkBootstrap(identity) }

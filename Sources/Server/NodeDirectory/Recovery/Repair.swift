@@ -44,9 +44,8 @@ extension DataDirectory {
             return try openWithRetries(identity, logger)
         } catch {
             guard error.isDamage else { throw error }
-            guard hadOtherVoters(than: identity.node.node) ?? identity.hasPeers else {
-                throw .lost(error)
-            }
+            let othersMayHaveData = hadOtherVoters(than: identity.node.node) ?? identity.hasPeers
+            guard othersMayHaveData else { throw .lost(error) }
             logger.error(
                 "files are damaged; this node sets them aside and gets all data from the others",
                 ["reason": "\(error)", "kept_in": "\(damagedDirectory)"])
@@ -142,6 +141,8 @@ extension DataDirectory {
         let hasEarlier =
             (try? disk.list(directory: damagedDirectory))?
             .contains(DirectoryLayout.identityName) ?? false
+        // `hadOtherVoters` is nil if the node hasn't learned the voters since the earlier repair,
+        // so it has never rejoined.
         if hasEarlier, hadOtherVoters(than: identity.node.node) == nil {
             let incarnation = Hex.encode(identity.node.incarnation.rawValue)
             try disk.rename(damagedDirectory, to: "\(damagedDirectory).before.\(incarnation)")
@@ -179,7 +180,8 @@ extension DataDirectory {
             let names = try disk.list(directory: path)
             for folder in [incomingDirectory, snapshotDirectory]
             where (try? disk.list(directory: folder)) != nil {
-                // No later snapshot may be installed by an old plan.
+                // Remove the plan of an unfinished installation first, so that it can't install a
+                // later snapshot.
                 try disk.empty(folder, first: [DirectoryLayout.installationPlanName])
             }
             for name in names

@@ -76,6 +76,7 @@ extension DataDirectory {
         } catch {
             // The first error is more useful than any from the cleanup.
             try? removeRemains(&disk)
+            // If the backup is from another group, report that as an error in the configuration.
             guard case .store(.wrongFile(let file)) = error, file.key == "group_no" else {
                 throw error
             }
@@ -170,6 +171,7 @@ extension DataDirectory {
             return identity.bootstrap.state == source && repairKey == nil
         }
         if record == Self.text(of: source, sales, repairKey) { return true }
+        // The source is the same, but the options differ. Find out which, for the message.
         let other: SalesAfterRestoration = sales == .paused ? .unchanged : .paused
         let difference =
             record == Self.text(of: source, other, repairKey)
@@ -204,8 +206,12 @@ extension DataDirectory {
             summary: manifest.summary, index: position.index, time: manifest.clock)
         if manifest.clock - now > LogClock.leadMax { restoration.clockLead = manifest.clock - now }
         if sales == .paused { try checkLevelForPausing() }
+        // With `--before` or `--until`, keep an unamended copy, on which the caller can replay the
+        // entries that were left out.
         let stopsEarly = point != nil && point != .end
         if stopsEarly { try copyShards(from: shardDirectory, to: unamendedShards, &disk) }
+        // The source counts as complete only if it is a folder or directory that is restored to its
+        // end, and the operator has passed `--open`.
         let mayLackEntries = sales == .paused || point != .end
         if mayLackEntries || restoration.clockLead != nil || repairKey != nil {
             var hasRepairKey = true
@@ -218,9 +224,11 @@ extension DataDirectory {
                 }
                 if sales == .paused { restoration.pausedEvents = inventory.pauseSales() }
                 if let repairKey { hasRepairKey = inventory.beginRepair(withKey: repairKey) }
-                // The margin is for a leader whose clock is behind this machine's.
-                guard restoration.clockLead != nil else { return }
-                inventory.setClockBack(to: now + (.zero - LogClock.leadMax))
+                // Set the log's clock back to a little before now, in case the leader's clock is
+                // behind this machine's.
+                if restoration.clockLead != nil {
+                    inventory.setClockBack(to: now + (.zero - LogClock.leadMax))
+                }
             }
             guard let amended else { return nil }
             guard hasRepairKey else {

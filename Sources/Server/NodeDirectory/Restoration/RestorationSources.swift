@@ -92,6 +92,8 @@ extension DataDirectory {
             let replayed = try copyState(from: layout, source, replay, &disk)
             let end = LogMoment(position: replayed.position, time: replayed.clock)
             do throws(BackupError) { try replay.point.require(end) } catch { throw .backup(error) }
+            // Say how far the node's data reaches, unless an undamaged replay stopped at the
+            // restore point.
             if !replay.hasStopped || replayed.reach.isDamaged { caveat = "\n\(replayed.reach)" }
             return replayed.manifest(of: source.node.cluster)
         }
@@ -149,6 +151,7 @@ extension DataDirectory {
         let applied = files.shards.map(\.appliedIndex).min() ?? .zero
         let found = try stopped.log(of: source.node, after: applied)
         return try failing(as: StartError.store) { () throws(StoreError) -> ReplayedState in
+            // Without a readable log, the result is what the shards' files have.
             guard var log = found else {
                 var none: [Entry] = []
                 return try files.replayUnconfirmed(
@@ -181,6 +184,8 @@ extension DirectoryLayout {
         } catch {
             damage = error
         }
+        // Read again from after the damaged or missing file. Use that part if it has all entries
+        // after `index`, and otherwise keep the part before the damage.
         if case .damaged(let segment, _, let reason)? = damage {
             let isMissing = reason == .previousSegmentMissing
             let last = isMissing ? SegmentNumber(segment.rawValue - 1) : segment

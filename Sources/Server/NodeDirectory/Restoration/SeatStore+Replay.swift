@@ -46,6 +46,8 @@ extension SeatStore {
     ) throws(StoreError) -> ReplayedState {
         var inventory = try restoredInventory()
         let committed = inventory.largestAppliedIndex
+        // Each round applies up to `replayedBytesMax` of entries, and saves the rows. A round that
+        // ends below that limit is the last.
         for round in 1... {
             var bytes = 0
             do throws(CatchUpError) {
@@ -65,6 +67,8 @@ extension SeatStore {
             if round % Self.savesPerCheckpoint == 0 { try emptyWALs() }
         }
         let complete = inventory.smallestAppliedIndex
+        // If the log broke off before some shards' files do, move the other shards to the same
+        // index, without the entries between.
         if complete < committed { inventory.passEntry(committed) }
         guard inventory.knowsAllVenues else {
             throw .damaged(

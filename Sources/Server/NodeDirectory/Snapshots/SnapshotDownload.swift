@@ -82,11 +82,17 @@ package struct SnapshotDownload<D: Disk> {
             let manifest = SnapshotManifest(
                 try disk.readFile("\(folder)/\(SnapshotManifest.fileName)"))
         else { return try disk.empty(folder) }
-        guard !names.contains(Self.wholeName) else { return stage = .whole(manifest) }
+        if names.contains(Self.wholeName) {
+            stage = .whole(manifest)
+            return
+        }
         // Files arrive in order, so only the last one present may be partial. A file is checked
         // when its last piece arrives.
         let present = manifest.files.prefix { names.contains($0.name) }.count
-        guard present > 0 else { return stage = .fetching(manifest, filesDone: 0, offset: 0) }
+        if present == 0 {
+            stage = .fetching(manifest, filesDone: 0, offset: 0)
+            return
+        }
         let path = "\(folder)/\(manifest.files[present - 1].name)"
         let file = try disk.open(path, mode: .existing)
         let size = try disk.size(file)
@@ -103,6 +109,7 @@ package struct SnapshotDownload<D: Disk> {
         guard piece.part == nextPart else { return .ignored }
         switch (stage, piece.content) {
         case (_, .notReady): return .later
+        // The source has removed this snapshot, so start over with its next one.
         case (_, .gone):
             try discard()
             return .more
@@ -140,7 +147,7 @@ package struct SnapshotDownload<D: Disk> {
         defer { disk.close(file) }
         try disk.write(file, at: offset, bytes)
         let end = offset + bytes.count
-        guard end == expected.bytes else {
+        if end < expected.bytes {
             stage = .fetching(manifest, filesDone: filesDone, offset: end)
             return .more
         }
@@ -158,7 +165,8 @@ package struct SnapshotDownload<D: Disk> {
             try discard()
             return .more
         }
-        guard filesDone + 1 == manifest.files.count else {
+        let isLastFile = filesDone + 1 == manifest.files.count
+        if !isLastFile {
             stage = .fetching(manifest, filesDone: filesDone + 1, offset: 0)
             return .more
         }

@@ -73,11 +73,13 @@ struct SnapshotInstallation {
         }
         let isRepair =
             logContinuesSnapshot && FileSystem.exists("\(folder)/\(DirectoryLayout.repairName)")
+        // `beginning` is nil if the log needn't be replaced.
         guard beginning != nil || isRepair else { return nil }
         try failing(as: StartError.store) { () throws(StoreError) in
             try SeatStore.adopt(directory: folder, by: identity.store)
         }
         guard let beginning else {
+            // This is a repair, which keeps the log. Mark the download as used, and move its files.
             // If the process dies halfway, the node finds the remaining damage again.
             try failing(as: StartError.disk) { () throws(DiskError) in
                 for name in [SnapshotDownload<PosixDisk>.wholeName, SnapshotManifest.fileName] {

@@ -75,6 +75,7 @@ package struct SnapshotManifest: Hashable, Sendable {
             let shard = isLast ? ShardID.system : ShardID(UInt8(fileIndex))
             files.append(File(shard: shard, bytes: bytes, checksum: checksum))
         }
+        // Encoding the value again must give the same bytes, which also verifies the checksum.
         guard text == bytes else { return nil }
     }
 

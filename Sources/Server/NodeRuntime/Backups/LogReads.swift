@@ -54,8 +54,10 @@ struct BackupLag {
     /// - Returns: the time up to which the folder is now known to be complete, if that has changed.
     mutating func record(_ saved: LogIndex, present: (index: LogIndex, time: WallTime)) -> WallTime?
     {
-        // The first request counts too, or a program that never catches up would raise no alert.
-        let reached = saved >= present.index ? present : goal ?? present
+        // The first request has no goal yet, so it returns the present time whatever was saved.
+        // Without a time to age from, a program that never catches up would raise no alert.
+        let hasCaughtUp = saved >= present.index
+        let reached = hasCaughtUp ? present : goal ?? present
         guard goal == nil || saved >= reached.index else { return nil }
         goal = present
         return reached.time
@@ -66,17 +68,19 @@ extension Node {
     /// Passes the request to the log's thread. Call it after the iteration's writes, because until
     /// then the log on disk may have another leader's entry at an index that has just been applied.
     func readLog(_ query: LogQuery, for backup: BackupRequest) {
-        // Until a leader has confirmed this node's state, the history may be a backup's.
+        // `staleness` is nil until a leader has confirmed this node's state. Until then, its
+        // history (the id of the cluster's life since it was founded or restored) may still be that
+        // of the backup it was restored from.
         guard core.staleness != nil else { return backup.refuse(.nothingYet) }
         let (applied, history) = (core.appliedIndex, core.inventory.history)
         let after = query.after ?? applied
-        // A leader has every committed entry, unless its disk was rolled back.
+        // Refuse a backup that is ahead of the leader's log. A leader has every committed entry, so
+        // its disk must have been rolled back.
         if query.history == history.rawValue, core.isLeading, after > core.raft.lastPosition.index {
             return backup.refuse(.diverged)
         }
-        let mayMatch =
-            query.history ?? history.rawValue == history.rawValue && after <= applied
-            && query.saved ?? .zero <= after
+        let mayBeSameHistory = (query.history ?? history.rawValue) == history.rawValue
+        let mayMatch = mayBeSameHistory && after <= applied && (query.saved ?? .zero) <= after
         let read = LogRead(
             backup: backup, source: LogSource(cluster: cluster, history: history), after: after,
             applied: applied, claim: mayMatch ? query : nil)
@@ -87,11 +91,12 @@ extension Node {
     /// restore this log up to `saved`.
     func recordBackup(upTo saved: LogIndex) {
         guard let staleness = core.staleness else { return }
-        let (now, isConfirmed) = (loop.instant, backupLag.hasBegun)
+        let (now, isFirstRequest) = (loop.instant, !backupLag.hasBegun)
         let present = (core.appliedIndex, now.wall + (.zero - staleness))
         guard let time = backupLag.record(saved, present: present) else { return }
         metrics.storage.backupCompleteAt.set(time.rawValue)
-        guard isConfirmed else { return }
+        // The first request only starts the measurement, and proves nothing about the backup.
+        guard !isFirstRequest else { return }
         let age = max(.zero, now.wall - time)
         let report = HealthReport(from: HealthBoard.matchedBackup, age: age, [])
         health.use { $0.post(report, isFirstHand: true, at: now) }

@@ -59,6 +59,7 @@ struct WaitingBackups {
     mutating func begin(
         _ manifest: SnapshotManifest, in folder: String, reaching reach: LogReach? = nil
     ) {
+        // `reach.committed` is where the snapshot was before the unconfirmed entries were applied.
         let snapshotIndex = reach?.committed ?? manifest.position.index
         let ready = requests.filter { $0.appliedIndex <= snapshotIndex }
         requests.removeAll { $0.appliedIndex <= snapshotIndex }

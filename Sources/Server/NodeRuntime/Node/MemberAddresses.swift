@@ -83,6 +83,7 @@ extension Node {
     /// name server can't delay the node's heartbeats.
     func connect(_ membership: ClusterMembership) {
         self.membership = membership
+        // The storage thread records the voters in the data directory, for the next startup.
         if !membership.members.isEmpty {
             post(.voters(membership.voterSets.voters, isFromLog: membership.isBootstrapped))
         }
@@ -112,6 +113,8 @@ extension Node {
     }
 
     /// Resolves names again while a member is unreachable, because it may have moved.
+    /// - Parameter number: the `membershipNumber` that the check is for. A later change of members
+    /// cancels the check.
     private func scheduleAddressCheck(_ number: Int) {
         loop.schedule(after: Self.nameRetry) { [weak self] in
             guard let self, number == membershipNumber else { return }

@@ -47,9 +47,12 @@ extension Node {
     /// cluster already existed.
     func considerBootstrap(against others: LogOrigin) {
         guard isOnlyMember, let mesh else { return }
+        // If this node hasn't begun its log yet, it only exits. If it has, it may have sold seats
+        // already, so it ends as `disowned`, which keeps it from starting with these files again.
         if !membership.isBootstrapped {
             // A node that has yet to join a cluster, perhaps this one, proves nothing.
-            guard others.bootstrapNode != nil || others.members != .none else { return }
+            let peerHasCluster = others.bootstrapNode != nil || others.members != .none
+            guard peerHasCluster else { return }
             logger.error(
                 "this cluster exists; delete wal, shards, identity and run `holdfast init --join`",
                 ["others": "\(others)"])

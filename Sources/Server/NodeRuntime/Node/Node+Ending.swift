@@ -64,6 +64,8 @@ extension Node {
             handlersToDrain == 0 && core.requestsInFlight == 0 && (isAlone || !core.isLeading)
         guard isDone || loop.now >= until else { return }
         switch ending {
+        // After an oversell, the node stays up for a while to serve its metrics, so that the alert
+        // can fire. Every other ending takes effect at once.
         case .stopped, .failed, .distrusted, .repair, .restart, .disowned, .onlyCopy: end(ending)
         case .oversold:
             phase = .quarantined(until: loop.now + Self.quarantine)
@@ -95,6 +97,7 @@ extension Node {
         guard let trapped = TrappedEntry(in: directory) else { return }
         if core.appliedIndex < trapped.index {
             let entry = tail.first { $0.index == trapped.index }
+            // `trapped.command` is the command's index within the entry's batch.
             let batch = entry.flatMap { try? CommandBatch(decoding: $0.data) }
             logger.error(
                 "the last run trapped while it applied this entry; see the runbook",

@@ -87,6 +87,8 @@ extension Node {
     private var lacksLeader: Bool {
         guard core.raft.leader != nil else { return true }
         guard let last = checks.leaderlessAt else { return false }
+        // There is a leader now. It doesn't count if there was none within the last `span`, and no
+        // leader has confirmed this node's data within that time (`staleness`).
         let span = HealthChecks.reconnectionMax
         return loop.now < last + span && (core.staleness ?? span) >= span
     }
@@ -122,6 +124,8 @@ extension Node {
                     code: Impairment.writesStalled.code, detail: detail,
                     gracePeriod: Finding.shortGracePeriod))
         }
+        // After `holdfast restore --repair`, the cluster has a repair key until the lost sales have
+        // been repeated.
         if core.inventory.keyring.repairKey != nil {
             let detail =
                 "Nothing is sold until the repair after the restore is finished. Run `holdfast "
@@ -129,6 +133,7 @@ extension Node {
             findings.append(Finding(code: HealthCode.underRepair.rawValue, detail: detail))
         }
         if let detail = checks.paymentIncident {
+            // A program that doesn't answer may only be restarting, so it gets a grace period.
             let silences = [WatchedProgram.payments.silence, HealthChecks.formerProgramSilence]
             findings.append(
                 Finding(
@@ -148,6 +153,9 @@ extension Node {
     }
 
     private func findingsOfRefunds() -> [Finding] {
+        // These refunds need a person: `sellersCount` are for money that a seller took, `bounced`
+        // were sent back by the provider or a bank, and `unexplained` were refused because of a
+        // dispute that the provider hasn't reported.
         let byHand = core.inventory.refundsByHand
         metrics.attention.refundsDueByHand.set(Int64(byHand.sellersCount + byHand.bounced.count))
         return findings(

@@ -27,6 +27,7 @@ extension Node {
         }
     }
 
+    /// The memory that isn't in use yet but will be needed, such as for the orders of open holds.
     /// Takes the core `inout`, because Swift would otherwise copy it for the read.
     private static func reservedBytes(_ core: inout NodeCore) -> Int {
         core.inventory.reservedBytes
@@ -66,7 +67,8 @@ extension Node {
         metrics.memory.orders.set(Int64(count))
         metrics.storage.coldOrders.set(Int64(core.inventory.coldOrderCount))
         ordersAtLastTrim = max(ordersAtLastTrim, count)
-        guard ordersAtLastTrim - count > max(1_000, count / 8) else { return }
+        let ordersFreed = ordersAtLastTrim - count
+        guard ordersFreed > max(1_000, count / 8) else { return }
         ordersAtLastTrim = count
         _ = coldOrderInbox.offer(.trimMemory)
     }

@@ -57,6 +57,7 @@ extension Node: PeerReceiver {
         case .forwardRequest(let request):
             // A node that is ending handles the request on its own thread, because it may be gone
             // before another thread has answered.
+            // Otherwise an HTTP thread gets the request, if `forwards` picks one.
             let link: (any HandlerInterface)? = isRunning ? forwards.link(for: request) : nil
             (link ?? handler)?.receiveForward(request, from: peer.node, at: loop.now)
         case .forwardResponse(let response):
@@ -89,9 +90,12 @@ extension Node: PeerReceiver {
     func peerRejected(
         _ error: PeerConnectionError, from address: SocketAddress?, suppressed: Int
     ) {
+        // The peer has this cluster's id, but its log began differently. This node may have founded
+        // the cluster a second time.
         if case .handshake(.otherOrigin(let others)) = error {
             considerBootstrap(against: others)
         }
+        // The peer is a node of the cluster that this one was restored from, and still runs.
         if case .handshake(.wrongCluster(_, _, let founder?)) = error, let address,
             core.inventory.continuesCluster(foundedBy: founder)
         {

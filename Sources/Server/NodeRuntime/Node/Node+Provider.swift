@@ -53,6 +53,7 @@ extension Node {
         }
     }
 
+    /// Passes the result of a lookup to the payment client, for its later calls.
     func callProvider(at addresses: Result<[SocketAddress], AddressError>) {
         switch addresses {
         case .success(let addresses): post([.useAddresses(addresses)])
@@ -93,9 +94,8 @@ extension Node {
         // refunds are reported as a separate incident, because a person can pay them.
         if core.takesOwnPayments {
             let work = core.inventory.workOfProvider
-            guard work.payments > 0 || work.refunds > 0 && provider != nil else {
-                return recordPaymentIncident(nil)
-            }
+            let needsCheck = work.payments > 0 || (work.refunds > 0 && provider != nil)
+            guard needsCheck else { return recordPaymentIncident(nil) }
             guard provider != nil else {
                 return recordPaymentIncident(
                     "Payments are still open at the former provider, and their seats stay locked. "
@@ -105,8 +105,12 @@ extension Node {
         if let provider { post([.askForForm(provider: provider.kind)]) }
     }
 
+    /// Handles the payment program's answer to `pollPaymentForm`. `form` is nil if there was no
+    /// usable answer, and `incident` is the program's own report of trouble with its provider.
     func receive(_ form: PaymentForm?, incident: String?) {
-        guard !core.takesOwnPayments else {
+        // If the shop takes the money itself, pages need no form. The call has only checked that
+        // the former provider's program still works.
+        if core.takesOwnPayments {
             return recordPaymentIncident(
                 incident.map { "The former provider's payments and refunds fail: \($0)" }
                     ?? (form == nil ? HealthChecks.formerProgramSilence : nil))

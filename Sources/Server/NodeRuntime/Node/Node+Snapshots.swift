@@ -33,6 +33,7 @@ extension Node {
             send(.snapshotRequest(part), to: peer)
         case .answer(let piece, let peer): send(.snapshotPiece(piece), to: peer)
         case .received(let bytes): metrics.storage.snapshotBytesReceived.add(UInt64(bytes))
+        // This node isn't behind. It has downloaded the snapshot because its own files are damaged.
         case .arrived(let position) where core.needsFiles(of: position):
             logger.info("restarting to replace damaged files with another member's")
             leave(.repair, within: Self.handOverTimeout)
@@ -75,6 +76,7 @@ extension Node {
 
     private func backUp(_ backup: BackupRequest, askedAt: MonotonicTime) {
         guard backups.hasSpace else { return backup.refuse(.busy) }
+        // This node has everything that was acknowledged before `freshAsOf`.
         let isConfirmed = core.freshAsOf.map { $0 >= askedAt } ?? false
         // Wait for a leader's confirmation, but not for long, because a leader that has just died
         // still counts as the leader for a moment.
@@ -87,9 +89,10 @@ extension Node {
             return
         }
         let (applied, last) = (core.appliedIndex, core.raft.lastPosition.index)
-        guard applied > .zero || !isConfirmed && last > .zero else {
-            return backup.refuse(.nothingYet)
-        }
+        // Without a leader's confirmation, the backup also takes the entries that aren't applied
+        // yet.
+        let hasContent = applied > .zero || (!isConfirmed && last > .zero)
+        guard hasContent else { return backup.refuse(.nothingYet) }
         let request = WaitingBackups.Request(
             backup: backup, appliedIndex: applied,
             tail: isConfirmed ? nil : Array(core.raft.entries(from: applied.next, through: last)),

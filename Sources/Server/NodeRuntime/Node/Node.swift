@@ -181,12 +181,13 @@ final class Node {
 
     func iterate() {
         let hasWork =
-            isMember && (hasNewInput || Self.hasWorkLeft(&core))
+            (isMember && (hasNewInput || Self.hasWorkLeft(&core)))
             || !arrivals.isEmpty || requests.count > 0 || !replies.isEmpty
         loop.iterate(waitingAtMost: hasWork ? .zero : NodeCoreConfiguration.tick)
         inbox.drain(into: &messages)
         for message in messages { take(message) }
-        // After the messages, so that everything a loop sent before it drained has arrived.
+        // Take the requests after the messages. If an HTTP thread has just reported that it is
+        // drained, all of its requests are then in the mailbox.
         if arrivals.isEmpty { requests.drain(into: &arrivals) }
         drain(&arrivals) { $0.take($1) }
         handle(.iteration)
@@ -313,7 +314,8 @@ final class Node {
     private func performEffects() {
         countRows()
         sendMessages()
-        // This comes last, because the messages were addressed to the previous members.
+        // Change the connections only after sending, because the messages were addressed to the
+        // previous members.
         if let membership = effects.membership { connect(membership) }
         learnBootstrapNode()
         for write in effects.writes { post(.write(write)) }
@@ -328,12 +330,14 @@ final class Node {
             isMakingSnapshot = true
             post(.copy(position))
         }
+        // This node needs a snapshot, and the core has chosen the member to download it from.
         if let leader = effects.snapshotSource, isRunning {
             _ = snapshotInbox.offer(.download(core.raft.commitIndex, from: leader))
         }
         if !effects.providerCalls.isEmpty { callProvider(effects.providerCalls) }
         log(effects.events)
         if let halt = effects.halt { self.halt(halt) }
+        // Swapping the arrays saves a copy. Replies are left over only if a time slice ran out.
         if replies.isEmpty {
             swap(&replies, &effects.replies)
         } else {
@@ -364,6 +368,9 @@ final class Node {
 
     private func sendMessages() {
         for outbound in effects.messages {
+            // Drop a message that was meant for another incarnation of the peer, as when the peer
+            // was wiped and has reconnected. The message may assume entries that the peer no longer
+            // has.
             if let instance = mesh?.instance(of: outbound.to),
                 !membership.allows(outbound.message, to: instance)
             {

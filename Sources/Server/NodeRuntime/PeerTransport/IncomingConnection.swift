@@ -34,7 +34,7 @@ final class IncomingConnection {
         }
     }
 
-    /// Closes the connection without calling `lost`.
+    /// Closes the connection without calling `onLoss`.
     func close() {
         silenceTimer.take()?.cancel()
         socket.close()
@@ -100,9 +100,10 @@ final class IncomingConnection {
     }
 
     private func end(_ loss: PeerLoss) {
-        // A proxy may not pass the close on. So an older peer, which expects no receipts, is sent
-        // one, because an unexpected byte makes it reconnect.
-        if loss == .silent, nextReceiptAt == nil { try? socket.send([PeerSession.receipt]) }
+        // Send a receipt to a silent peer whose older protocol has none, because the unexpected
+        // byte makes it reconnect. Closing isn't enough, because a proxy may not pass the close on.
+        let expectsReceipts = nextReceiptAt != nil
+        if loss == .silent, !expectsReceipts { try? socket.send([PeerSession.receipt]) }
         close()
         onLoss(self, loss)
     }

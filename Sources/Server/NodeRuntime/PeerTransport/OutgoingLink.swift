@@ -104,7 +104,8 @@ final class OutgoingLink {
     /// is the only sign that this one may hang too.
     func peerDisconnected(_ loss: PeerLoss) {
         inbound = nil
-        if loss == .silent, receiptTimer == nil { lose(.silent) }
+        let getsReceipts = receiptTimer != nil
+        if loss == .silent, !getsReceipts { lose(.silent) }
     }
 
     /// Sets the peer's addresses. An open connection is kept.
@@ -211,7 +212,8 @@ final class OutgoingLink {
         close()
         context.counters.dialsFailed += 1
         failures.append(FailedDial(address: untried.removeFirst(), error: error))
-        guard untried.isEmpty else { return wait(.zero) }
+        if !untried.isEmpty { return wait(.zero) }
+        // Every address has failed. Back off, and report the failures that are new.
         wait(backoff.nextDelay(&context.random))
         for failure in failures where !reportedFailures.contains(failure) {
             context.receiver.dialFailed(peer.node, at: failure.address, failure.error)
@@ -230,6 +232,7 @@ final class OutgoingLink {
     }
 
     func flush() {
+        // The queue is taken out of its property while it is flushed, so that it isn't copied.
         guard case .open(let socket, _, _) = phase, isWritable, queue?.isEmpty == false,
             var queue = self.queue.take()
         else { return }

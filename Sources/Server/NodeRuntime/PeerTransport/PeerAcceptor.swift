@@ -166,6 +166,8 @@ final class PeerAcceptor {
         }
         connections.append(connection)
         context.receiver.peerConnected(session, .receiving)
+        // The peer listens at the host that it connects from, and at the port that its handshake
+        // names. Port 0 means that it names none.
         let address = try? unauthenticated.socket.stream.peerAddress()
         outgoing.peerConnected(
             InboundPeer(

@@ -72,7 +72,8 @@ struct SendQueue {
             if version < ProtocolVersionRange.withLogReports { gossip.log = nil }
             return appendUrgent { [encoder] in encoder.encode(gossip, sentAt: sentAt, into: &$0) }
         case .health(let report):
-            // An older peer would close the connection at a frame that it doesn't know.
+            // Skip the report for an older peer, which would close the connection at a frame that
+            // it doesn't know. That doesn't count as a dropped frame.
             guard version >= ProtocolVersionRange.withHealthReports else { return .queued }
             return appendBulk { [encoder] _, buffer in
                 encoder.encode(report, sentAt: sentAt, into: &buffer)
@@ -114,6 +115,8 @@ struct SendQueue {
     ) -> SendOutcome {
         guard bulkBytes < bulkBytesMax else { return .dropped(.queueFull) }
         let isLarge = frameBytes >= Self.gatherBytesMax
+        // Small frames share the last array. Begin a new one for a large frame, if no array is
+        // waiting, or if the last one is full.
         if isLarge || bulkHead == bulk.count || bulk[bulk.count - 1].count >= Self.gatherBytesMax {
             bulk.append([])
             // Reserved at once, or the array would grow by doubling.

@@ -67,7 +67,8 @@ package final class DevClock {
     /// - Returns: the refusal, or nil if `drive` will answer the request.
     func begin(advancingBy span: Milliseconds, for request: PendingRequest) -> HTTPResponse? {
         let call = request.attempt?.call
-        if !recentCalls.contains(where: { $0 == call }) {
+        let isRetry = recentCalls.contains { $0 == call }
+        if !isRetry {
             guard lead + span <= Self.leadMax else {
                 let seconds = (Self.leadMax.rawValue - lead.rawValue) / 1_000
                 return request.incoming.clockRefusal(secondsLeft: seconds)
@@ -97,6 +98,8 @@ package final class DevClock {
                 let response = request.incoming.clockResponse(now: node.loop.instant.wall)
                 handler.finish(response, request.incoming, request.origin, since: request.startedAt)
             } else {
+                // The request has timed out. Move the clock anyway, because its lead has been
+                // saved.
                 jump(to: advance.lead, node)
                 handler.respond(to: request, with: .outcomeUnknown)
             }
@@ -118,12 +121,16 @@ package final class DevClock {
         let loop = node.loop
         let start = advance.reached ?? loop.instant.wall
         advance.reached = start
+        // First finish what was due before the clock moves. Each `return false` below means that
+        // work is in flight, and a later iteration continues here.
         guard node.catchUp(to: start) else { return false }
         if !advance.hasJumped, loop.wallLead != advance.lead {
             // Refunds that are due already must begin before the jump, or they would end after it.
             guard settleProvider(&advance, node) else { return false }
             (advance.hasJumped, advance.hasPolledProvider) = (true, false)
         }
+        // Jump from stop to stop. There is only one, unless a waiting room has buyers to admit on
+        // the way.
         while loop.wallLead != advance.lead {
             let (now, real) = (loop.instant.wall, loop.realWall)
             let stop = node.core.nextClockStop(from: now, to: real + advance.lead)
@@ -137,7 +144,8 @@ package final class DevClock {
     /// - Returns: whether the log has the provider's current answer about each payment and refund.
     private func settleProvider(_ advance: inout Advance, _ node: Node) -> Bool {
         host.runDueProviderWork()
-        // An answer to an earlier call may be out of date, so each payment is polled after it.
+        // Once no call is in flight, poll the provider one more time, because its earlier answers
+        // may be out of date.
         if node.core.isProviderIdle, !advance.hasPolledProvider {
             node.core.pollProvider()
             advance.hasPolledProvider = true

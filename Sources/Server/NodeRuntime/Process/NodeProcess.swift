@@ -160,6 +160,8 @@ package final class NodeProcess {
             return .exit(0)
         case .restart:
             return .restartProcess
+        // In the next two cases, this node's log differs from the cluster's. A marker file keeps
+        // the node from starting again, so that an operator can look for sales that only it has.
         case .disowned:
             let reason = DataDirectory(of: configuration).disown()
             logger.error("ended", ["reason": "\(reason)"])
@@ -175,6 +177,7 @@ package final class NodeProcess {
                 logger.error("the repair can't begin", ["reason": "\(error)"])
             }
             return .restartProcess
+        // The node's files have the wrong contents, so the next startup treats them as damaged.
         case .distrusted:
             do {
                 try DataDirectory(of: configuration).distrust()

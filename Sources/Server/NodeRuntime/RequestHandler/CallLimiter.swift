@@ -100,9 +100,14 @@ extension RequestHandler {
     /// Whether the call is within the quotas that depend on its body. If not, sends the refusal.
     func isWithinQuota(_ decision: Decision, _ incoming: Incoming, _ origin: Origin) -> Bool {
         guard let limiter else { return true }
+        // A call that doesn't go to the core changes nothing. It counts only if it reports a
+        // payment or refund, as an idle report.
         guard case .submit(let operation) = decision else {
             return !incoming.endpoint.reportsMoney || isWithinQuota(idleReport: incoming, origin)
         }
+        // Only one node may charge the call to its sender's address. The leader does it for holds
+        // and payments, whose charge a later call can give back. For other calls, it is the node
+        // that the client is connected to.
         let isDirect = if case .client = origin { true } else { false }
         let isCounted =
             incoming.isLimitedAfterDecoding && (incoming.isCountedByLeader ? mayLead : isDirect)

@@ -106,6 +106,8 @@ struct ForwardRouter {
     /// Nil if the request stays on the node's thread.
     mutating func link(for request: ForwardRequest) -> HandlerLink? {
         guard !links.isEmpty, request.payloadBytes <= Self.requestBytesMax else { return nil }
+        // Round robin: with two threads, counts 0 to 15 go to the first, and 16 to 31 to the
+        // second.
         count = (count + 1) % (Self.runLength * links.count)
         let link = links[count / Self.runLength]
         return link.waitingCount < Self.waitingMessagesMax ? link : nil

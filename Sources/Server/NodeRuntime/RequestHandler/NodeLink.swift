@@ -61,6 +61,8 @@ final class NodeLink: NodeInterface, ForwardingPeers {
         {
             outgoing.removeAll(keepingCapacity: true)
         } else {
+            // The whole batch doesn't fit, so offer each request by itself. A request of lower
+            // priority may fill less of the mailbox, and so is refused first.
             let batch = outgoing
             outgoing = []
             for request in batch {

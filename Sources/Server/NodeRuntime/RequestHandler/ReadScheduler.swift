@@ -16,6 +16,7 @@ struct ReadScheduler<Read> {
         var pausedUntil = MonotonicTime.zero
 
         func hasSpace(at now: MonotonicTime) -> Bool {
+            // The number of reads that fit into one time slice, at their recent cost.
             let fitting = Int(ReadScheduler.sliceNanoseconds / max(1, nanoseconds))
             return inFlight < max(1, min(fitting, inFlightMax)) && now >= pausedUntil
         }

@@ -48,6 +48,8 @@ extension RequestHandler {
         let term = stamp(for: incoming, from: origin)?.term ?? .zero
         let callInTerm = CallID(high: call.high ^ term.rawValue, low: call.low)
         let source = keySecrets.source(for: callInTerm, at: loop.now)
+        // Give the decoder repeatable "random" numbers: the HMACs of 1, 2, 3… under the call's
+        // seed.
         var count: UInt8 = 0
         return decoder.decode(&incoming, body: body, at: wallTime) {
             count += 1

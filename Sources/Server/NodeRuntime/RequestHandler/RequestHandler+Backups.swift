@@ -11,8 +11,11 @@ extension RequestHandler {
     func backUp(_ query: LogQuery?, _ incoming: Incoming, _ origin: Origin) {
         let request = PendingRequest(
             incoming: incoming, origin: origin, body: [], startedAt: loop.now)
-        // Peers forward only what needs a leader, so this request isn't valid from them.
+        // Only a client can get a backup, because peers forward only what needs a leader. A request
+        // that doesn't return from this block is refused below.
         if case .client = origin {
+            // Answer a HEAD request for a backup without creating one. `query` is set only for
+            // pages of the log.
             if query == nil, incoming.head.method == .head, let pipe = backups.pipe() {
                 return begin(nil, pipe, request)
             }

@@ -21,6 +21,8 @@ extension RequestHandler {
     func continuesRequest(_ request: PendingRequest, after answer: Answer) -> Bool {
         if continuesList(request, after: answer) { return true }
         if continuesWithKeys(request, after: answer) { return true }
+        // Some answers decide whether a field of the body is ignored. They have changed nothing, so
+        // the request starts over.
         if let incoming = request.incoming.requestToDecodeAgain(after: answer) {
             take(
                 incoming, request.body, from: request.origin, since: request.startedAt,
@@ -28,6 +30,8 @@ extension RequestHandler {
             return true
         }
         switch answer {
+        // If a seller reports the same payment with another reference, add a warning to the answer,
+        // because the buyer may have paid twice.
         case .outcome(.order(let order, .replayed)):
             guard
                 let warned = request.incoming.warningOfSecondCharge(for: order, body: request.body)
@@ -47,6 +51,7 @@ extension RequestHandler {
                 rows, to: request,
                 next: page.following.map { .read(.feature(.ledger($0)), consistency) })
             return true
+        // A long poll that has found no changes asks again after a pause, until its wait is over.
         case .changes(let page):
             let waited = loop.now.milliseconds(since: request.startedAt)
             guard page.changes.isEmpty, waited < request.incoming.changesWait,
@@ -60,6 +65,7 @@ extension RequestHandler {
                 ask(request.incoming.operation(after: page), for: request)
             }
             return true
+        // The core has done only a part of a long read, and has returned the rest.
         case .unfinished(let read):
             ask(.read(read, request.incoming.consistency), for: request)
             return true
@@ -89,9 +95,9 @@ extension RequestHandler {
         guard incoming.endpoint == .followEvent, case .client = request.origin,
             let event = incoming.event, let subscribers
         else { return false }
-        let hasChance = subscribers.mayAdmit(to: event)
-        if hasChance, streams.hasSpaceForStream(at: loop.now) { return false }
-        guard hasChance, loop.now < request.startedAt + Self.streamWaitMax else {
+        let isAdmissible = subscribers.mayAdmit(to: event)
+        if isAdmissible, streams.hasSpaceForStream(at: loop.now) { return false }
+        guard isAdmissible, loop.now < request.startedAt + Self.streamWaitMax else {
             finish(incoming.streamRefusal, incoming, request.origin, since: request.startedAt)
             return true
         }
@@ -127,6 +133,7 @@ extension RequestHandler {
                 since: request.startedAt)
             subscribers.add(slot, request.incoming, event, view)
             watchKey(ofStream: slot, request.incoming)
+        // There is no space for this client, or a peer has forwarded the request.
         case .client, .peer:
             finish(
                 request.incoming.streamRefusal, request.incoming, request.origin,

@@ -27,6 +27,7 @@ extension RequestHandler {
         var forward = ForwardRequest(
             request.incoming.head, body: request.body, id: id.rawValue,
             tag: request.incoming.requestID)
+        // Pass the client's address on if the leader is the one that charges this call to a quota.
         if limiter != nil, request.incoming.isCountedByLeader || request.incoming.mayTakeSeats {
             forward.add(sender: sender(of: request.incoming, request.origin))
         }
@@ -84,10 +85,12 @@ extension RequestHandler {
         guard let answer = response.response else {
             return respond(to: request, with: .outcomeUnknown)
         }
+        // If the peer no longer leads and knows no leader, keep the request until there is one.
         if answer.lacksLeader, case .forLeader(let former, _) = request.waiting,
             leaderless.keep(request, leaderSeenAt: loop.now, at: loop.now)
         {
-            // The former leader's successor may already be known.
+            // If this node knows the successor already, resubmit now, because no further notice
+            // will come.
             if let leader, leader != former { leaderDidChange(leader) }
             return
         }

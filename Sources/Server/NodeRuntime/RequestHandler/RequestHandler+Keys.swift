@@ -42,6 +42,7 @@ extension RequestHandler {
 
     package func learn(_ keyring: Keyring) {
         keys.keyring = keyring
+        // Check all streams now, because a key may have been revoked.
         keys.checkAt = .zero
         endStreamsOfInvalidKeys()
     }
@@ -101,6 +102,7 @@ extension RequestHandler {
     func watchKey(ofStream responseSlot: ResponseSlot, _ incoming: Incoming) {
         guard let key = incoming.issued?.issuedKey else { return }
         keys.streams[responseSlot.connection.slot] = (responseSlot, key)
+        // Check when the key expires, or at once if it is unknown.
         let end = keys.keyring[key].map { $0.content.expiresAt ?? WallTime(.max) } ?? .zero
         keys.checkAt = min(keys.checkAt, end)
     }

@@ -16,6 +16,7 @@ struct LongRead {
 }
 
 extension ReadScheduler {
+    /// A scheduler with two lanes for each endpoint. See `PendingRequest.lane`.
     static var forEndpoints: ReadScheduler {
         ReadScheduler(limits: Endpoint.allCases.flatMap { [$0.readsAtOnceMax, $0.readsAtOnceMax] })
     }
@@ -71,6 +72,7 @@ extension RequestHandler {
         let (begun, refused) = scheduler.next(at: loop.now)
         for read in refused { refuse(read) }
         for read in begun { begin(read) }
+        // Set a timer that only ends the loop's next wait, so that this function soon runs again.
         guard !isWakeupScheduled else { return }
         isWakeupScheduled = true
         loop.schedule(after: begun.isEmpty ? Milliseconds(1) : .zero) { [weak self] in
@@ -98,6 +100,7 @@ extension RequestHandler {
 
     private func begin(_ read: LongRead) {
         var request = read.request
+        // A read without an operation is for metrics, which this thread answers by itself.
         guard let operation = read.operation else { return releaseSlot(of: request, sendMetrics) }
         if holdsBackStream(request) { return scheduler.end(in: request.lane) }
         request.hasSlot = true

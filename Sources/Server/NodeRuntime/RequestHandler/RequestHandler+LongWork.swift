@@ -17,7 +17,8 @@ extension RequestHandler {
 
     /// Decodes a large body on another thread. That includes every venue, because even a short body
     /// may name a million seats.
-    /// - Returns: false if the body should be decoded at once.
+    /// - Returns: false if the body should be decoded at once. True if another thread decodes it,
+    /// or if the request was refused for lack of memory.
     func decodesInBackground(
         _ incoming: Incoming, _ body: [UInt8], from origin: Origin, at now: WallTime,
         isRepeated: Bool
@@ -37,6 +38,7 @@ extension RequestHandler {
             finish(refusal, incoming, origin, since: loop.now)
             return true
         }
+        // A body of medium size only needed the check of memory, and is decoded on this thread.
         guard isVenue || body.count >= Self.bodyBytesMin else { return false }
         let decoder = decoder
         incoming.enter(.decode, at: loop.now)
@@ -67,7 +69,8 @@ extension RequestHandler {
         }
         request.incoming.enter(.respond, at: loop.now)
         documentWaiters[document.key, default: []].append((request, reply))
-        guard documentWaiters[document.key]?.count == 1 else { return }
+        let isFirstWaiter = documentWaiters[document.key]?.count == 1
+        guard isFirstWaiter else { return }
         documents.start(document.write) { [weak self] bytes in
             guard let self else { return }
             renderer.keep(bytes, document.key)

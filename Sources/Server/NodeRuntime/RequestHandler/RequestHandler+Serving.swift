@@ -103,7 +103,10 @@ struct HoldGate {
     mutating func recordPurchase(at now: MonotonicTime) { hasBuyersUntil = now + .seconds(5) }
 
     mutating func recordHoldAnswered(after delay: Milliseconds, at now: MonotonicTime) {
-        guard delay > Self.delayMax else { return lateAnswers = nil }
+        guard delay > Self.delayMax else {
+            lateAnswers = nil
+            return
+        }
         // A long pause without any answer begins a new run.
         let first = lateAnswers.flatMap {
             now < $0.last + Self.delayMax + Self.delayMax ? $0.first : nil
@@ -115,6 +118,7 @@ struct HoldGate {
         guard let late = lateAnswers, now < hasBuyersUntil, requests >= Self.requestsMin else {
             return false
         }
+        // Holds have been late for long enough, and the latest of them was answered just now.
         return late.last >= late.first + Self.toleratedSpan && now < late.last + Self.delayMax
     }
 }

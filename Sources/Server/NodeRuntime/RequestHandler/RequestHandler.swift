@@ -82,6 +82,7 @@ package final class RequestHandler {
     var leaderless: LeaderlessRequests
     /// The leader at the start of the latest term.
     private(set) var leader: NodeID?
+    /// Whether this node leads, or no leader is known yet.
     var mayLead: Bool { leader == nil || leader == decoder.configuration.node }
     private(set) var state = State.serving
 
@@ -173,10 +174,13 @@ package final class RequestHandler {
         _ incoming: consuming Incoming, _ body: [UInt8], from origin: Origin,
         since start: MonotonicTime, isRepeated: Bool = false
     ) {
+        // Only a key that was issued through the API can have been revoked since the head arrived.
         if incoming.issued != nil, refusesRevokedKey(incoming, from: origin, since: start) {
             return
         }
         if incoming.endpoint == .purchase { gate.recordPurchase(at: loop.now) }
+        // The two times differ only in `holdfast dev`. A new key's expiry follows its clock's
+        // jumps, but tokens and signatures don't.
         let now = incoming.endpoint == .issueKey ? wallTime : realTime
         guard !decodesInBackground(incoming, body, from: origin, at: now, isRepeated: isRepeated)
         else {
@@ -205,6 +209,8 @@ package final class RequestHandler {
         on decision: Decision, _ incoming: Incoming, _ body: [UInt8], _ origin: Origin,
         since start: MonotonicTime, keeping memory: [MemoryBudget.Grant] = []
     ) {
+        // If the client has given the call an id, it may retry it. The stamp records that the
+        // client still waits for this attempt, and is nil if it has hung up.
         var attempt: Attempt?
         if let call = incoming.callID(body: body) {
             guard let stamp = stamp(for: incoming, from: origin) else {
@@ -223,6 +229,8 @@ package final class RequestHandler {
             finish(description.value.response(to: incoming), incoming, origin, since: start)
         case .page:
             finish(pages.response(to: incoming), incoming, origin, since: start)
+        // Another program, such as the backup, posts its health. Without a report, the caller reads
+        // it.
         case .health(let report?):
             health.use { $0.post(report, isFirstHand: true, at: loop.instant) }
             finish(incoming.reportAcceptedResponse, incoming, origin, since: start)
@@ -366,12 +374,15 @@ extension RequestHandler: HandlerInterface {
         if let refusal = limiter?.settleSeats(of: &request, with: reply.answer) {
             return finish(refusal, request.incoming, request.origin, since: request.startedAt)
         }
+        // A report of a payment or refund that has changed nothing counts towards a quota of its
+        // own. Beyond that quota, `isWithinQuota` sends the refusal.
         if request.incoming.endpoint.reportsMoney, reply.answer.isForReportWithoutEffect,
             !isWithinQuota(idleReport: request.incoming, request.origin)
         {
             return
         }
-        guard request.hasSlot else { return receive(reply, for: request) }
+        // Only long reads have a slot in the scheduler.
+        if !request.hasSlot { return receive(reply, for: request) }
         releaseSlot(of: request) { receiveIfSpace(reply, for: $0) }
         answerGroup(of: request, with: reply)
     }

@@ -127,6 +127,8 @@ extension RequestHandler {
         let now = loop.exactNow
         var line = RequestLine(response: response, method: head?.method, timing: timing)
         line.endpoint = incoming?.endpoint ?? head.flatMap { decoder.endpoint(of: $0) }
+        // The first call ends the current phase at the start of this iteration. The second counts
+        // the time since then as responding.
         line.timing.enter(.respond, at: loop.now)
         line.timing.enter(.respond, at: now)
         line.nanoseconds = now.nanoseconds - min(now, timing.arrivedAt).nanoseconds

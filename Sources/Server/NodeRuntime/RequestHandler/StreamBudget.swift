@@ -94,6 +94,7 @@ final class StreamBudget: Sendable {
         let idleSeconds = now.milliseconds(since: state.reviewedAt).rawValue / 1_000 - 1
         state.reviewedAt = now
         state.hotUntil = state.hotUntil.filter { $0.value > now }
+        // Halve once more for each second in which there was no review.
         var demands = state.demands.mapValues { $0 >> idleSeconds }
         for event in state.hotUntil.keys { demands[event] = nil }
         // Demands cover two seconds, so half of `bytesPerSecond` is a quarter of the budget.
@@ -102,8 +103,9 @@ final class StreamBudget: Sendable {
         if excess > 0 {
             let ranked = demands.sorted { ($0.value, $0.key) > ($1.value, $1.key) }
             for (event, bytes) in ranked where excess > 0 {
-                // One large change, such as a block of many seats, doesn't make an event hot.
-                if let rest = suspects[event], bytes > rest + rest / 4 {
+                // A suspect becomes hot only if it has had new demand since the last review. So one
+                // large change, such as a block of many seats, doesn't make an event hot.
+                if let carriedOver = suspects[event], bytes > carriedOver + carriedOver / 4 {
                     state.hotUntil[event] = now + Self.hotTime
                 }
                 state.suspects[event] = bytes / 2

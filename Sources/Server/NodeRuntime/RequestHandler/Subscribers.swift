@@ -145,6 +145,7 @@ final class Subscribers {
         let isSilent = audience.sentAt + Self.silenceMax <= loop.now
         let changes = audience.stream.advance(to: view)
         if changes != nil { audience.beginning = nil }
+        // Without changes, send only a keep-alive, if one is due.
         guard let piece = changes ?? (isSilent ? EventStream.comment : nil) else {
             audience.round = .idle
             return
@@ -184,12 +185,15 @@ final class Subscribers {
     private func continueRound(_ audience: Audience) {
         guard case .sending(let piece, let sentCount) = audience.round else { return }
         let due = min(Self.notifiedAtOnceMax, audience.clients.count - sentCount)
+        // End the streams if the event has become too expensive (`grant` returns nil), or if the
+        // round has lacked budget for too long.
         guard
             let granted = budget.grant(
                 piece.byteCount, times: due, for: audience.event, at: loop.now),
             granted == due || loop.now < audience.sentAt + Self.budgetWaitMax
         else { return self.end(audience.event) }
         let end = sentCount + granted
+        // Move the clients that took the piece to the front of this range, and remove the others.
         var kept = sentCount
         for client in audience.clients[sentCount..<end] where send(piece, to: client) {
             audience.clients[kept] = client
@@ -222,6 +226,7 @@ final class Subscribers {
         for _ in 0..<min(due, order.count) {
             if next >= order.count { next = 0 }
             let audience = order[next]
+            // Drop an audience from `order` if it has ended, or has lost its last client.
             guard audiences[audience.event] === audience, !audience.isEmpty else {
                 if audiences[audience.event] === audience { _ = remove(audience.event) }
                 order.swapAt(next, order.count - 1)

@@ -44,7 +44,8 @@ struct PieceRequests {
         if !requests.isEmpty, requests[0].part != next { removeAll() }
         let span = max(Milliseconds(1), now.milliseconds(since: request.askedAt))
         roundTripMin = request.inFlightCount == 1 ? span : min(roundTripMin, span)
-        if span - roundTripMin > Self.waitMax {
+        let queueingDelay = span - roundTripMin
+        if queueingDelay > Self.waitMax {
             countMax = max(
                 1, request.inFlightCount * Int(roundTripMin.rawValue) / Int(span.rawValue))
         } else if request.inFlightCount == countMax {

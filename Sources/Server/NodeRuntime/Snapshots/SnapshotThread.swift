@@ -174,7 +174,7 @@ private struct SnapshotWorker {
         } catch {
             pausedUntil = SystemClock.monotonicNow() + Self.pauseAfterFailure
             leaveSource()
-            // Half a snapshot would keep a full disk full.
+            // Discard an incomplete download, because it would keep a full disk full.
             if error.isFullDisk, download.whole == nil { try? download.discard() }
             report(.failed(error))
         }
@@ -206,7 +206,8 @@ private struct SnapshotWorker {
         case .make(let position, let copies):
             guard let copies = copies.take() else { return }
             try make(position, copies)
-            // This snapshot began before the remaining backups were requested.
+            // Ask for another snapshot if backups are left. They were requested after this one
+            // began.
             if !backups.isEmpty { report(.snapshotNeeded) }
         case .serve(let part, let peer):
             let content = try store.content(of: part, at: SystemClock.monotonicNow())
@@ -253,19 +254,24 @@ private struct SnapshotWorker {
                 return inbox.isClosed ? .end : .proceed
             }
             report(.made(position, bytes: made.manifest.bytes))
-            guard let tail = backups.tail(behind: position) else {
+            if let tail = backups.tail(behind: position) {
+                // No leader has confirmed this node's state, so the backup also gets the log's
+                // entries after the snapshot. They are applied to a second copy of the state, which
+                // is read in pieces.
+                try requireMemory(copies.reduce(0) { $0 + $1.loadingBytes } / 2)
+                defer { store.clear(made.folder) }
+                if let (manifest, reach) = try store.applyUnconfirmed(tail, from: made.folder) {
+                    backups.begin(manifest, in: made.folder, reaching: reach)
+                }
+            } else {
                 let isOnlyForBackups = !backups.isEmpty && !isAwaited
                 isAwaited = false
                 backups.begin(made.manifest, in: made.folder)
-                guard isOnlyForBackups else { return }
-                store.withdrawNewest()
-                return store.clear(made.folder)
-            }
-            // The entries are applied to a second copy of the state, which is read in pieces.
-            try requireMemory(copies.reduce(0) { $0 + $1.loadingBytes } / 2)
-            defer { store.clear(made.folder) }
-            if let (manifest, reach) = try store.applyUnconfirmed(tail, from: made.folder) {
-                backups.begin(manifest, in: made.folder, reaching: reach)
+                // If no member wants the snapshot, remove it. The backups have its files open.
+                if isOnlyForBackups {
+                    store.withdrawNewest()
+                    store.clear(made.folder)
+                }
             }
         } catch {
             backups.refuseAll(because: error)
@@ -284,8 +290,8 @@ private struct SnapshotWorker {
 
     private mutating func beginDownload(_ index: LogIndex, from peer: NodeID) throws(SnapshotError)
     {
-        if let whole = download.whole {
-            guard whole.index <= index else { return report(.arrived(whole)) }
+        if let completed = download.whole {
+            if completed.index > index { return report(.arrived(completed)) }
             // The snapshot arrived too late, because the node now needs a newer one.
             do { try download.discard() } catch { throw .disk(error) }
         }
@@ -307,6 +313,7 @@ private struct SnapshotWorker {
     }
 
     private mutating func take(_ piece: SnapshotPiece) throws(SnapshotError) {
+        // Before a download begins, check that the whole snapshot fits on the disk.
         if piece.part == .manifest, download.nextPart == .manifest,
             case .bytes(let bytes) = piece.content
         {

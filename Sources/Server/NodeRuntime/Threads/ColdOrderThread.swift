@@ -71,6 +71,8 @@ struct ColdOrderThread {
         for query in queries where orderCount < ColdOrderQuery.ordersMax {
             do throws(StoreError) {
                 let answer = try files.answer(query)
+                // A list of an event's orders has only their numbers. 64 of these count as one
+                // order.
                 orderCount += answer.orders.count + answer.numbers.count / 64
                 answers.append(answer)
             } catch {
@@ -90,6 +92,7 @@ struct ColdOrderThread {
         } catch {
             _ = mailboxes.node.offer(.coldOrdersUnreadable(error))
         }
+        // Go on to the next shard. After the last one, wait for the next pass.
         if !hasMore { check = ((check.shard + 1) % shardCount, ColdOrderCheck()) }
         if !hasMore, check.shard == 0 { return Self.checkInterval }
         let spent = SystemClock.monotonicNow().milliseconds(since: began)

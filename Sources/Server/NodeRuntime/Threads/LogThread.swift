@@ -96,6 +96,7 @@ struct LogThread {
 
     private mutating func run() throws(WALError) {
         var tasks: [LogTask] = []
+        // The idle time before the next background work. Nil if there is none until the next write.
         var timeout: Milliseconds? = Self.idleAfter
         metrics.show(log)
         while true {
@@ -148,6 +149,7 @@ struct LogThread {
     /// - Returns: the time until which the thread should pause. After a large batch, that is three
     ///   times as long as the sync took, within `syncIntervalMax`. Otherwise it is in the past.
     private mutating func writeLogTasks(_ tasks: [LogTask]) throws(WALError) -> MonotonicTime {
+        // This stays nil if there is no write. A write without entries still needs a sync.
         var bytes: Int?
         for case .write(let write) in tasks {
             log.append(write)
@@ -211,13 +213,15 @@ struct LogThread {
     /// Answers the backup program's reads. Only one is answered between two syncs, and the others
     /// are refused, so that readers can't hold up the sale.
     private mutating func answerReads(_ tasks: [LogTask]) throws(WALError) {
-        var isBusy = false
+        var hasServedRead = false
         for case .read(let request) in tasks {
-            guard !isBusy else {
+            if hasServedRead {
                 request.backup.refuse(.unavailable)
                 continue
             }
-            isBusy = true
+            hasServedRead = true
+            // The backup program has said what its last entries are. Check that they are this
+            // log's.
             if let claim = request.claim {
                 guard try matches(claim, upTo: request.after) else {
                     request.backup.refuse(.diverged)
@@ -225,8 +229,7 @@ struct LogThread {
                 }
                 if let saved = claim.saved { post(.backupMatched(saved)) }
             }
-            let hasNewEntries =
-                log.base.index..<max(log.base.index, request.applied) ~= request.after
+            let hasNewEntries = request.after >= log.base.index && request.after < request.applied
             let entries =
                 hasNewEntries ? try read(from: request.after.next, bytesMax: LogRead.bytesMax) : []
             request.answer(with: entries, base: log.base.index)

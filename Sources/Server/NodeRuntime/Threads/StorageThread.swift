@@ -142,11 +142,11 @@ struct StorageThread {
     }
 
     private mutating func carryOut(_ tasks: [StorageTask]) throws(StoreError) {
-        var marks: [RequestID] = []
+        var flushRequests: [RequestID] = []
         for task in tasks {
             switch task {
             case .write(let delta): take(delta)
-            case .flush(let request): marks.append(request)
+            case .flush(let request): flushRequests.append(request)
             case .copy(let position):
                 try writeDeltas()
                 beginCopies(position)
@@ -159,7 +159,7 @@ struct StorageThread {
         try writeDeltas()
         // If rows are left, the disk is full, and the node has already refused the flush requests.
         guard unwritten.isEmpty else { return }
-        for mark in marks { _ = mailboxes.node.offer(.flushed(mark)) }
+        for request in flushRequests { _ = mailboxes.node.offer(.flushed(request)) }
     }
 
     private mutating func take(_ delta: ShardDelta) {
@@ -215,6 +215,7 @@ struct StorageThread {
     private func beginCopies(_ position: LogPosition) {
         var copies: [ShardCopy] = []
         do throws(StoreError) {
+            // If rows couldn't be written, the files haven't reached `position`.
             if !unwritten.isEmpty, let writeError { throw writeError }
             for shard in store.shards { copies.append(try shard.beginCopy()) }
         } catch {

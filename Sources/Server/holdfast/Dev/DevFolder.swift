@@ -83,7 +83,8 @@ final class DevFolder {
     /// Throws if the folder may belong to a real node, whose files `holdfast dev` would overwrite.
     private static func requireNoNode(in path: String) throws(CommandError) {
         let names = FileSystem.names(in: path)
-        guard !names.contains(clockName) else { return }
+        let wasMadeByDev = names.contains(clockName)
+        if wasMadeByDev { return }
         let name = names.first { name in
             reservedNames.contains(name) || FileSystem.exists("\(path)/\(name)/identity")
         }

@@ -73,9 +73,11 @@ struct CatchUp {
             let own = try? retry.client.status(of: node.url)
             if let cluster, let member {
                 let isGone = replaced.map { cluster.member($0) == nil } ?? true
-                // A node can have an entry in its log, and still exit when it applies the entry.
+                // Also require the node's own answer, because it may have the entry that promotes
+                // it in its log, and still exit when it applies an entry.
                 if member.votes, isGone, own?.leader != nil { return cluster }
-                // Only the leader knows the match index, and its status may need a key.
+                // Only the leader knows the last entry that the node has (`match`), and its status
+                // may need a key. Without it, use the node's own commit index.
                 if reportProgress(member.match ?? own?.commit ?? 0, of: cluster.commit) {
                     progressAt = SystemClock.monotonicNow()
                 }
@@ -83,6 +85,8 @@ struct CatchUp {
             let now = SystemClock.monotonicNow()
             if own != nil { (answeredAt, wasConnected) = (now, wasConnected || isConnected) }
             let seconds = retry.seconds * (wasConnected ? Self.connectedFactor : 1)
+            // A node that doesn't answer is timed from its last answer, and any other from its last
+            // progress.
             let deadline =
                 own == nil
                 ? answeredAt + .seconds(retry.seconds) : progressAt + .seconds(seconds)

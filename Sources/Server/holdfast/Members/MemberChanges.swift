@@ -39,7 +39,8 @@ struct MemberChanges {
                 clusterStatus(fallingBackTo: node)
             }
         } catch {
-            // A member that has lost its data is a learner too, and must stay a member.
+            // Only a new node is removed again. An existing member that has lost its data is a
+            // learner too, and must stay.
             let isNew = cluster.member(node.id) == nil || replaced != nil
             let members = withdraw(node, isNew: isNew, replacing: replaced)
             throw CommandError("\(error.reason). \(members)")
@@ -171,6 +172,7 @@ struct MemberChanges {
         _ = try retry.status(of: url)
         let cluster = try client.clusterStatus(at: url)
         let wasMember = cluster.member(id) != nil
+        // A wrong folder must be refused before anything changes.
         _ = try siteMembers(of: cluster, removing: id)
         do throws(CommandError) {
             let call = ClusterClient.Call(
@@ -182,7 +184,8 @@ struct MemberChanges {
                 return writeToStandardError("holdfast cluster: \(answer.detail)\n")
             }
         } catch {
-            // A leader that has since died may have begun the removal.
+            // Ignore the error if the member is gone anyway. A leader that has since died may have
+            // begun the removal.
             guard wasMember, let status = try? client.clusterStatus(at: url),
                 status.leader != nil, status.member(id) == nil
             else { throw error }

@@ -15,7 +15,8 @@ struct Newcomer {
             var status = try retry.status(of: url)
             // Until its first tick, a node reports level 1 instead of its own.
             retry.wait(for: "\(url) to start") {
-                guard status.members.isEmpty, status.featureLevel == 1 else { return true }
+                let isStarting = status.members.isEmpty && status.featureLevel == 1
+                if !isStarting { return true }
                 status = (try? retry.client.status(of: url)) ?? status
                 return false
             }
@@ -61,10 +62,12 @@ struct Newcomer {
     /// Throws if the node has bootstrapped its own cluster, or is about to. It has a different log
     /// under the same cluster id, so it would never accept this cluster's entries.
     private func checkHistory(against cluster: ClusterStatus) throws(CommandError) {
+        // The bootstrap node is the member that began a log.
         let isElsewhere =
             status.bootstrapNode != nil && cluster.bootstrapNode != nil
             && status.bootstrapNode != cluster.bootstrapNode
-        guard isElsewhere || status.awaitsBootstrap && cluster.member(id) == nil else { return }
+        let isAboutToFound = status.awaitsBootstrap && cluster.member(id) == nil
+        guard isElsewhere || isAboutToFound else { return }
         let state = isElsewhere ? "is in a cluster of its own" : "is about to found a cluster"
         throw CommandError(
             "the node at \(url) \(state) because it was initialised without --join. "
@@ -76,6 +79,7 @@ struct Newcomer {
     /// the first entry that it can't read, and by then it may have replaced a voter.
     private func checkLevel(against cluster: ClusterStatus) throws(CommandError) {
         guard let needed = cluster.featureLevel else { return }
+        // `commands` is the highest feature level that the node's program supports.
         let commands = status.document?["program"]?["commands"]?.integer
         // A node that knows no members reports the highest level that it accepts.
         let accepted = status.members.isEmpty ? status.featureLevel : nil

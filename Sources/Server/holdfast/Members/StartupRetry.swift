@@ -26,6 +26,8 @@ struct StartupRetry {
             } catch {
                 failure = error
             }
+            // Stop waiting after an answer, or after an error that waiting can't fix, such as an
+            // invalid URL.
             return failure?.isMisuse ?? true
         }
         if let failure { throw failure }

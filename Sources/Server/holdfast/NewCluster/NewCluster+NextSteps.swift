@@ -5,11 +5,12 @@ extension NewCluster {
             \(directory) has the new cluster's files and the only copy of its keys, so keep it safe.
 
             """
-        guard !nodes.isEmpty else { return head + kubernetesSteps(in: directory) }
+        let isForKubernetes = nodes.isEmpty
+        if isForKubernetes { return head + kubernetesSteps(in: directory) }
         if let shop { return head + shop.nextSteps(in: directory, payments: payments) }
         let byHand = startingSteps(in: directory) + (site?.nextSteps(in: directory) ?? "")
         let steps = head + (isInstallable ? installerSteps(directory) : byHand)
-        guard payments != .own else {
+        if payments == .own {
             return steps + (site == nil ? "" : "Then run: holdfast check-shop \(directory)\n")
         }
         return steps + """
@@ -28,13 +29,13 @@ extension NewCluster {
               holdfast-install \(directory) --certificate FILE --certificate-key FILE
 
             """
-        return start + (payments.isRealProvider ? companySteps : "")
+        return start + (payments.isRealProvider ? realProviderSteps : "")
             + (webhooks == nil ? "" : "Give your shop the file hook-secret.\n")
     }
 
     private func webhookSteps(_ directory: String) -> String {
         guard webhooks != nil else { return "" }
-        guard !isLocal else {
+        if isLocal {
             return """
                   . webhooks/holdfast-webhooks/settings
                   holdfast webhooks $ARGUMENTS 2> webhooks.log &
@@ -88,7 +89,7 @@ extension NewCluster {
             guard hasProvider else { break }
             text += "And on \(nodes[0].host): systemctl enable --now holdfast-payments\n"
         case .stripe, .razorpay:
-            text += companySteps
+            text += realProviderSteps
         }
         return text + """
             To keep a backup, install the package on another machine, BACKUP_HOST, and run
@@ -98,7 +99,7 @@ extension NewCluster {
             """
     }
 
-    private var companySteps: String {
+    private var realProviderSteps: String {
         var text = ""
         if payments == .stripe, returnURL == nil {
             text += """

@@ -145,12 +145,14 @@ extension NewCluster {
             guard let node = Node(text, id: nodes.count + 1) else {
                 throw .misused("--node must be HOST or HOST:PORT, not \(text)")
             }
+            // Each node also uses its port + 1000, for Raft.
             let isTaken = nodes.contains { other in
                 other.host == node.host && [0, 1_000].contains(abs(other.port - node.port))
             }
             guard !isTaken else { throw .misused("\(text) uses a port of another node") }
             nodes.append(node)
         }
+        // Exactly one of `--kubernetes` and a list of nodes is required.
         guard arguments.has("--kubernetes") == nodes.isEmpty, nodes.count <= Self.nodesMax * groups
         else { throw .misused("--node is required, 1 to \(Self.nodesMax) times, or else --shop") }
         let provider = model?.payments?.rawValue ?? arguments.value("--payments") ?? "simulated"

@@ -39,6 +39,8 @@ struct NewGroups {
             guard !taken.contains(node.address) else {
                 throw .misused("\(node.address) is a node of a group that already runs")
             }
+            // A node that shares a machine with a running node keeps its data beside its
+            // configuration.
             if taken.contains(where: { $0.hasPrefix(node.host + ":") }) { allNodes.isLocal = true }
         }
         let size = allNodes.nodes.count / count
@@ -67,6 +69,7 @@ struct NewGroups {
             groups.append(try RunningGroup(configuration: path, watchesWebhooks: hasWebhooks))
         }
         groups.sort { $0.number < $1.number }
+        // The numbers must be 0, 1, 2…, and no file may know of more groups than were given.
         guard groups.map(\.number) == Array(groups.indices),
             groups.allSatisfy({ $0.groupCount <= groups.count })
         else {
@@ -81,7 +84,8 @@ struct NewGroups {
 
     var files: [File] {
         let first = groups[0]
-        if first.nodes.isEmpty { return first.kubernetesFiles }
+        let isForKubernetes = first.nodes.isEmpty
+        if isForKubernetes { return first.kubernetesFiles }
         if let shop = first.shop { return shop.files(for: first) }
         let site = (first.site?.files(for: first) ?? []).map {
             File(path: "edge/\($0.path)", text: $0.text)
@@ -98,7 +102,8 @@ struct NewGroups {
 
     func nextSteps(in directory: String) -> String {
         if count == 1 { return groups[0].nextSteps(in: directory) }
-        if groups[0].nodes.isEmpty {
+        let isForKubernetes = groups[0].nodes.isEmpty
+        if isForKubernetes {
             return "Apply \(directory)/kubernetes.yaml in the new group's namespace.\n"
         }
         var text =

@@ -90,7 +90,7 @@ struct NewNode {
 
     // MARK: files
 
-    private var modelFolder: String {
+    private var templateFolder: String {
         template.file.lastIndex(of: "/").map { String(template.file[..<$0]) } ?? "."
     }
 
@@ -129,7 +129,7 @@ struct NewNode {
         case .array(let elements): return .array(elements.map { copyingSecrets(of: $0) })
         case .string(let path) where key.hasSuffix("_file"):
             // The template has been validated, so a file that is missing is one that no node reads.
-            let source = path.hasPrefix("/") ? path : "\(modelFolder)/\(path)"
+            let source = path.hasPrefix("/") ? path : "\(templateFolder)/\(path)"
             return (try? readFile(source)).map { .string(addSecret($0, from: path)) } ?? value
         case .string, .integer, .number, .boolean, .null: return value
         }
@@ -140,8 +140,8 @@ struct NewNode {
     private mutating func addSecret(_ bytes: [UInt8], from path: String) -> String {
         // `scp holdfast/*` would leave out a hidden file.
         var name = String(path.split(separator: "/").last?.drop { $0 == "." } ?? "")
-        // `writeFile` uses names that end in `.new` for its drafts.
         if name.isEmpty || name.hasPrefix("node.json") { name = "secret" }
+        // `writeFile` uses names that end in `.new` for its drafts.
         if name.hasSuffix(".new") { name += "-secret" }
         while let other = files.first(where: { $0.path == "holdfast/\(name)" }) {
             if other.bytes == bytes { return name }
@@ -154,7 +154,7 @@ struct NewNode {
     /// Copies the payment program's files. Their folder is beside the node's, both in `/etc` and in
     /// the folder that `new-cluster` writes.
     private mutating func copyPaymentProgram() throws {
-        let folder = "\(modelFolder)/../holdfast-payments"
+        let folder = "\(templateFolder)/../holdfast-payments"
         guard FileSystem.isFile("\(folder)/settings") else { return }
         var disk = PosixDisk(for: .reading)
         for name in try disk.list(directory: folder).sorted()

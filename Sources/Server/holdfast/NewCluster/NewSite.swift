@@ -55,7 +55,7 @@ struct NewSite {
 
     private func upstream(for cluster: NewCluster) -> String {
         let addresses = cluster.nodes.map(\.address)
-        guard cluster.shop != nil else {
+        if cluster.shop == nil {
             return """
                 # The edge, written by `holdfast new-cluster`. See GoLive.md in the manual.
                 # Every node twice: the second time for when all have just failed a request.

@@ -45,6 +45,8 @@ struct RunningGroup {
         origins = file.list("cors_origins").compactMap(\.text)
         sharedSettings = "    // The same as in group \(number).\n"
         for setting in settings where !Self.ownSettings.contains(setting.key) {
+            // The new group writes this setting itself, with the address of its own payment
+            // program.
             if setting.key == "payment_provider", payments != nil { continue }
             var value = setting.value
             if setting.key == "watch", !watchesWebhooks {

@@ -79,6 +79,7 @@ final class LeftOut {
 
     private func process(_ entry: Entry) throws {
         let batch = entry.kind == .commands ? try CommandBatch(decoding: entry.data) : nil
+        // Remember the keys from before the entry, to name one that it revokes.
         let keys = inventory.keyring
         currentIndex = entry.index
         defer { currentIndex = nil }
@@ -143,7 +144,7 @@ final class LeftOut {
         writeToStandardOutput(line.joined(separator: "  ").lineForTerminal + "\n")
     }
 
-    /// Prints the summary.
+    /// Prints the summary. If `commandCounts` is empty, no command was left out.
     /// - Parameter users: user ids by their digests, because the log names an erased user only by
     ///   digest.
     private func finish(_ users: [UInt128: String], _ caveat: String?) {

@@ -31,11 +31,12 @@ struct LeftOutMoney {
             guard let changes = inventory.takeDelta(of: shard, idle: .skip)?.changes else {
                 continue
             }
-            // Skip payments that began before the restore point, because the new cluster asks the
-            // provider about them. It can't ask about those that the shop took itself (`external`).
+            // List the payments that began after the restore point. The new cluster asks the
+            // provider about earlier ones. It can't ask about those that the shop took itself
+            // (`external`), so these are also listed if they only ended after that point.
             for row in changes.payments
             where row.createdAt >= since
-                || row.provider == PaymentRow.external && row.settledAt ?? .zero >= since
+                || (row.provider == PaymentRow.external && (row.settledAt ?? .zero) >= since)
             {
                 unsettled[row.id] = Self.unsettledLabel(of: row, since: since).flatMap {
                     line($0, row.amount, row.id.text, of: row.id, in: entry, inventory)
@@ -45,7 +46,8 @@ struct LeftOutMoney {
                     $0.paid += $1
                 }
             }
-            // A refund that is due may have reached the provider, whatever the log says later.
+            // List every new refund as paid out, even if the log shows it only as due, because it
+            // may have reached the provider.
             for row in changes.refunds where row.createdAt >= since {
                 refunds[shard, default: []].insert(row.number)
                 // After a dispute is won, a new refund repeats the part that the dispute had
@@ -74,7 +76,8 @@ struct LeftOutMoney {
         _ inventory: borrowing Inventory,
         add: (inout (paid: Int64, refunded: Int64), Int64) -> Void
     ) {
-        // Money that pays for an exchange between events stays where it is.
+        // Skip a `moved` payment. It records that a buyer has exchanged seats for another event's,
+        // and pays with the money of the old order, so nothing was charged.
         guard amount > 0, let payment = inventory.payment(paymentID),
             payment.provider != PaymentRow.moved, listed.insert(id).inserted
         else { return }

@@ -35,6 +35,7 @@ struct NewestCopy {
         for path in paths {
             do throws(BackupError) {
                 let folder = try BackupFolder(path, of: cluster)
+                // Skip a copy that has no files of the cluster that `--cluster` names.
                 guard folder.source != nil || cluster == nil else { continue }
                 let (_, end, flaw) = try folder.restorePlan(to: point)
                 Self.report("\(path) reaches \(end)\(flaw.map { ", because \($0)" } ?? "")")
@@ -49,7 +50,8 @@ struct NewestCopy {
         guard let best = candidates.max(by: { $0.rank < $1.rank }) else {
             throw CommandError("none of the copies in \(source) can be restored")
         }
-        // After a restore to an earlier time, the old cluster's copy still has the longer log.
+        // Refuse to choose between copies of different clusters. After a restore to an earlier
+        // time, the old cluster's copy still has the longer log, and would win.
         guard candidates.allSatisfy({ $0.folder.source == best.folder.source }) else {
             let choices = candidates.map {
                 "\n  --cluster \($0.folder.source?.cluster.hex ?? "")   # \($0.folder.path)"

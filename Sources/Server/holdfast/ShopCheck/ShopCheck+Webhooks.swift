@@ -28,7 +28,8 @@ extension ShopCheck {
         }
         let (receiver, cursorFile) = (try value(of: "--to"), try value(of: "--cursor-file"))
         try callReceiver(receiver, secretFile: try value(of: "--secret-file"))
-        // In a quiet cluster, a program that reaches no node also has the latest cursor.
+        // Check that the program's own URLs and key work. Its cursor can't show that, because in a
+        // quiet cluster a program that reaches no node also has the latest cursor.
         let urls = zip(arguments, arguments.dropFirst()).filter { $0.0 == "--url" }.map(\.1)
         let daemon = try ClusterClient(keyFile: try value(of: "--key-file"))
         guard
@@ -42,7 +43,8 @@ extension ShopCheck {
             )
         }
         let isStandby = arguments.contains("--standby")
-        // During a sale, a saved cursor is never the latest, so it has to move instead.
+        // The cursor must be the latest, or must have moved since the first look. During a sale, a
+        // saved cursor is never the latest.
         var first: String?
         return try retrying(for: isStandby ? Self.takeoverTime : Self.retryTime) {
             guard isLocked(cursorFile + ".lock") else {

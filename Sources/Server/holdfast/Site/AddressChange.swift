@@ -26,6 +26,8 @@ struct AddressChange {
                     tokens.append(String(token))
                     continue
                 }
+                // This token names a node. Replace the first such token with the whole new list,
+                // and drop the others, each with its option.
                 let option = ["--url", "--node"].contains(tokens.last) ? tokens.popLast() : nil
                 guard !isListed else { continue }
                 isListed = true
@@ -50,6 +52,8 @@ struct AddressChange {
                 listed = nil
                 continue
             }
+            // `listed` has the parameters of the list that was just written. Drop that list's other
+            // old lines.
             guard listed != tokens.dropFirst(2) else { continue }
             listed = tokens.dropFirst(2)
             lines += urls.map { url in

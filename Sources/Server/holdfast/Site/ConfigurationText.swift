@@ -30,6 +30,7 @@ struct ConfigurationText {
         }
         // Only white space and comments follow a trailing comma.
         let end = elements.last.flatMap(value) == nil ? elements.suffix(1) : []
+        // Keep the elements that parse and aren't to be removed.
         elements = elements.filter { value($0).map(isRemoved) == false }
         elements += additions.map { Array($0.utf8) } + end
         bytes.replaceSubrange((first + 1)..<last, with: Array(elements.joined(separator: ",".utf8)))
@@ -41,6 +42,7 @@ struct ConfigurationText {
         var lastString: ArraySlice<UInt8> = []
         while offset < bytes.count {
             switch Unicode.Scalar(bytes[offset]) {
+            // Skip a comment, up to the end of its line.
             case "/": offset = bytes[offset...].firstIndex(of: UInt8(ascii: "\n")) ?? bytes.count
             case "\"":
                 let start = offset + 1

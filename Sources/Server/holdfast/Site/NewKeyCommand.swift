@@ -90,7 +90,8 @@ private struct SiteKey {
         for file in files {
             // Hide a person's key. A program's key stays readable by its Unix group, which needs
             // that once the file is in /etc.
-            if !file.hasSuffix("/key") { FileSystem.hideNewFiles() }
+            let isProgramKey = file.hasSuffix("/key")
+            if !isProgramKey { FileSystem.hideNewFiles() }
             if !FileSystem.exists(oldFile), let old = try? readFile(file) {
                 try SiteFolder.write(old, to: oldFile)
             }
@@ -118,7 +119,8 @@ private struct SiteKey {
                 "api_keys", removing: { $0["name"]?.text == holder && !isCurrent($0) })
             try SiteFolder.write(configuration.bytes, to: configuration.path)
         }
-        // The nodes may not know the new key yet, so the old one can still be needed.
+        // Rename the old key's file instead of deleting it, because the nodes may not know the new
+        // key yet.
         var disk = PosixDisk()
         if FileSystem.exists(oldFile) { try disk.rename(oldFile, to: revokedFile) }
         return configurations.map(\.path)
