@@ -54,6 +54,7 @@ extension ClusterClient {
                 if wasSent { call.attempts?.recordLoss() }
                 wasAnySent = wasAnySent || wasSent
                 if !reasons.contains(failure.reason) { reasons.append(failure.reason) }
+                // Remember the first machine whose request was cut short because it was silent.
                 if silentCount > silentBefore { firstSilent = firstSilent ?? address }
             }
             // If no machine answers in time, the network may only be slow. So the first silent

@@ -39,7 +39,7 @@ extension ClusterClient {
     /// still answers many calls, but what it is told never reaches the members.
     package func isUnready(_ node: String, query: String = "") -> Bool {
         let answer = try? send(Call(method: .get, url: "\(node)/readyz\(query)"), with: .none)
-        return answer?.status ?? 503 == 503
+        return answer == nil || answer?.status == 503
     }
 
     /// Starts a watch that warns if the configured `nodes` are ceasing to be the cluster's members.
@@ -126,6 +126,7 @@ extension ClusterClient {
         guard let answer = ask("")?.document, let own = answer["group"]?.integer.map(Int.init)
         else { return ReachedGroups() }
         let all = answer.list("groups").compactMap(\.integer).map(Int.init)
+        // Ask for another group. A node answers 421, and the edge passes the request on.
         let isNode = all.first { $0 != own }.map { ask("?group=\($0)")?.status == 421 } ?? true
         return ReachedGroups(numbers: isNode ? [own] : all, count: all.count)
     }

@@ -243,7 +243,7 @@ package final class ClusterClient {
     func answerOfLeader(to call: Call) throws(CommandError) -> Answer {
         var (target, redirects) = (call.url, 0)
         var end = loop.exactNow + Self.leaderTimeout
-        var hasPrintedRetry = false
+        var isRetrying = false
         while true {
             let answer: Answer
             var attempt = call
@@ -257,6 +257,8 @@ package final class ClusterClient {
                 call.attempts?.record(answer)
             case .silence(let failure, let wasSent):
                 if wasSent { call.attempts?.recordLoss() }
+                // After a redirect, start again at the first node if that is safe. Retry the first
+                // node itself only if no other node is left to ask.
                 let triesAgain =
                     target == call.url
                     ? wasSent && call.retryPolicy == .always && !hasAlternative(to: target)
@@ -290,7 +292,7 @@ package final class ClusterClient {
                 throw refusal(answer, of: call)
             default:
                 (target, redirects) = (call.url, 0)
-                if !hasPrintedRetry {
+                if !isRetrying {
                     try requireMember(at: call.url)
                     if hasAlternative(to: call.url) {
                         end = loop.now + Self.electionTimeMax
@@ -298,7 +300,7 @@ package final class ClusterClient {
                         let seconds = Self.leaderTimeout.rawValue / 1_000
                         writeToStandardError("\(answer.detail) Retrying for up to \(seconds) s.\n")
                     }
-                    hasPrintedRetry = true
+                    isRetrying = true
                 }
                 wait(Milliseconds(300))
             }
@@ -326,14 +328,15 @@ package final class ClusterClient {
     }
 
     /// Whether the refusal is temporary: there is no leader yet, or another change is in progress.
-    private static func isTransient(_ answer: Answer, _ repetition: Call.RetryPolicy) -> Bool {
+    private static func isTransient(_ answer: Answer, _ retryPolicy: Call.RetryPolicy) -> Bool {
         answer.status == 503 || answer.status == 307 || answer.isInProgress
-            || answer.status == 504 && repetition == .always
+            || answer.status == 504 && retryPolicy == .always
     }
 
     func refusal(_ answer: Answer, of call: Call) -> CommandError {
         let needsKey = answer.status == 401 || answer.status == 403
-        // A node that was removed doesn't get the keys that the members get.
+        // Try another node if this one has no leader. It may have been removed, and lack newer
+        // keys.
         if needsKey, hasAlternative(to: call.url), let node = HTTPURL(call.url)?.origin,
             isUnready(node)
         {
@@ -396,12 +399,14 @@ package final class ClusterClient {
         if !call.body.isEmpty { headers.add("Prefer", "handling=strict") }
         let request = HTTPRequest(
             call.method, url.target, host: url.authority, headers: headers, body: call.body)
-        // Timeouts count from the loop's last iteration, which may be long ago.
+        // Refresh the loop's clock, because timeouts count from its last iteration.
         loop.iterate(waitingAtMost: .zero)
         let client = client(for: call, at: url, destination.address)
         // Only reads are resent automatically. A write must first be counted as a lost attempt.
         client.resendsOnStaleConnection = call.method == .get
         let server = ServerURL(url, at: destination.address)
+        // A watch ends the request early if the machine is silent, so that another can be asked. A
+        // request that isn't idempotent may end early only while nothing has been sent.
         if !destination.hasSpare, !mayGiveUp(call, at: text) {
             client.silenceWatch = nil
         } else if call.isIdempotent {
@@ -415,7 +420,8 @@ package final class ClusterClient {
     }
 
     private func client(for call: Call, at url: HTTPURL, _ address: SocketAddress?) -> HTTPClient {
-        // A kept connection may turn out to be closed, and then the request must be sent again.
+        // Reuse a connection only for an idempotent call, because it may turn out to be closed, and
+        // the request must then be sent again.
         if call.isIdempotent, let kept, kept.origin == url.origin, kept.address == address,
             kept.bodyBytesMax == call.bodyBytesMax
         {

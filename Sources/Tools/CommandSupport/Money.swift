@@ -34,6 +34,7 @@ package struct Currency {
 
     /// Parses an amount from a table, which may have thousands separators: `1,090.00`, `1.090,00`.
     package func minorUnits(inTable text: String) throws(CommandError) -> Int64 {
+        // A single mark is the decimal mark, unless the currency has no decimals.
         let marks = text.filter { $0 == "." || $0 == "," }
         guard marks.count > 1 || decimals == 0, let first = marks.first, let last = marks.last
         else { return try minorUnits(of: text) }

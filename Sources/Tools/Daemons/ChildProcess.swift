@@ -20,7 +20,7 @@ final class ChildProcess {
 
     let beganAt = SystemClock.monotonicNow()
     private var pid: pid_t = 0
-    private let kept: UnsafeMutablePointer<FILE>
+    private let captureFile: UnsafeMutablePointer<FILE>
     private let timeout: Milliseconds
     private let hasOwnGroup: Bool
 
@@ -42,14 +42,14 @@ final class ChildProcess {
         guard let input = tmpfile() else { throw Self.failure("a temporary file", errno) }
         defer { fclose(input) }
         guard fwrite(bytes, 1, bytes.count, input) == bytes.count, fflush(input) == 0,
-            lseek(fileno(input), 0, SEEK_SET) == 0, let kept = tmpfile()
+            lseek(fileno(input), 0, SEEK_SET) == 0, let captureFile = tmpfile()
         else { throw Self.failure("a temporary file", errno) }
-        (self.kept, self.timeout, self.hasOwnGroup) = (kept, timeout, hasOwnGroup)
+        (self.captureFile, self.timeout, self.hasOwnGroup) = (captureFile, timeout, hasOwnGroup)
         let code = start([program] + arguments, reading: fileno(input), keeping: stream)
         guard code == 0 else { throw Self.failure(program, code) }
     }
 
-    deinit { fclose(kept) }
+    deinit { fclose(captureFile) }
 
     /// Waits for the program, and kills it once its timeout has passed. Returns nil if it is still
     /// running after `span`.
@@ -65,9 +65,9 @@ final class ChildProcess {
         }
         // wait(2): the low seven bits are the signal, the next byte the exit code.
         guard status & 0x7f == 0 else { return .killed }
-        let size = max(0, lseek(fileno(kept), 0, SEEK_END))
+        let size = max(0, lseek(fileno(captureFile), 0, SEEK_END))
         var bytes = [UInt8](repeating: 0, count: min(size, bytesMax))
-        let count = max(0, pread(fileno(kept), &bytes, bytes.count, 0))
+        let count = max(0, pread(fileno(captureFile), &bytes, bytes.count, 0))
         return .exited(status >> 8, Array(bytes[..<count]))
     }
 
@@ -82,7 +82,7 @@ final class ChildProcess {
         posix_spawn_file_actions_init(&actions)
         defer { posix_spawn_file_actions_destroy(&actions) }
         posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO)
-        posix_spawn_file_actions_adddup2(&actions, fileno(kept), stream.rawValue)
+        posix_spawn_file_actions_adddup2(&actions, fileno(captureFile), stream.rawValue)
         posix_spawnattr_init(&attributes)
         defer { posix_spawnattr_destroy(&attributes) }
         var (none, all) = (sigset_t(), sigset_t())

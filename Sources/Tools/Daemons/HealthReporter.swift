@@ -84,11 +84,12 @@ final class HealthReporter: Sendable {
         while true {
             client.wait(Milliseconds(500))
             let now = SystemClock.monotonicNow()
-            guard case (var state, let oldestChange, let notedAt)? = latest.withLock({ $0 }) else {
+            guard case (var state, let oldestChange, let recordedAt)? = latest.withLock({ $0 })
+            else {
                 continue
             }
             if state == .well, let incident = list?.incident { state = .failing(incident) }
-            if state == .well, now > notedAt + Self.iterationMax {
+            if state == .well, now > recordedAt + Self.iterationMax {
                 state = .failing("`holdfast \(program.rawValue)` makes no progress. See its log.")
             }
             guard state != sent.state || now >= sent.at + Self.interval else { continue }

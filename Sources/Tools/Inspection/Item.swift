@@ -60,6 +60,7 @@ struct Item: Hashable, Sendable {
         return name
     }
 
+    /// Moves the field with this name to the front.
     func beginning(with name: String) -> Item {
         var item = self
         item.fields = fields.filter { $0.name == name } + fields.filter { $0.name != name }

@@ -12,7 +12,7 @@ struct ItemVisitor: CommandVisitor {
     private let names: SeatNames
     /// Names seats by the first event, hold or order that the record mentions. Later ids may refer
     /// to things that the files don't have, such as a new hold.
-    private var name: (([SeatIndex]) -> [String])?
+    private var seatNamer: (([SeatIndex]) -> [String])?
 
     init(_ what: String, _ names: SeatNames) {
         item = Item(what)
@@ -48,7 +48,7 @@ struct ItemVisitor: CommandVisitor {
 
     mutating func id<Kind>(_ name: StaticString, _ value: inout ResourceID<Kind>) {
         guard name.utf8CodeUnitCount > 0 else { return }
-        if self.name == nil { self.name = naming(by: value) }
+        if seatNamer == nil { seatNamer = naming(by: value) }
         item = item.with("\(name)", value.text)
     }
 
@@ -61,7 +61,7 @@ struct ItemVisitor: CommandVisitor {
     }
 
     mutating func seats(_ name: StaticString, _ value: inout [SeatIndex]) {
-        item = item.with("\(name)", self.name?(value) ?? value.map { "#\($0.rawValue)" })
+        item = item.with("\(name)", seatNamer?(value) ?? value.map { "#\($0.rawValue)" })
     }
 
     mutating func enumCase<Word: RawRepresentable<UInt8>>(_ name: StaticString, _ value: inout Word)

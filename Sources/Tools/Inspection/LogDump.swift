@@ -113,6 +113,7 @@ extension BackupFolder {
                 writeToStandardError("holdfast log: \(error)\n")
                 next = missing.upperBound.next
             }
+            // If the range ends before the log begins, read on to find the log's end for the error.
         } while next < indexes.upperBound || indexes.upperBound <= first
         return LogEnd(first: first, last: next.previous, tornBytes: 0)
     }

@@ -32,6 +32,7 @@ struct SeatClaims {
             $0.eventNumber == number && $0.requestedSeats.contains(seat)
         }
         let all = image.orders.filter { $0.eventNumber == number }
+        // Find the exchanges within this event, and then those to another event (*moves*).
         exchanges =
             all.compactMap { row in
                 guard let time = row.confirmedAt,
@@ -45,7 +46,8 @@ struct SeatClaims {
                 row.terms?.moves.first { $0.seats.contains(seat) }?.movedAt.map { ($0, row) }
             }
         let exchanged = exchanges.map(\.order.number)
-        // Not matched by hold, because the order lacks a seat that was dropped before the payment.
+        // Match orders by their seats and not by their holds, because a hold may have dropped the
+        // seat before it was paid.
         let orders = all.filter {
             $0.seats.contains(seat) || $0.cancelledSeats.contains(seat)
                 || exchanged.contains($0.number)

@@ -23,7 +23,7 @@ struct SeatTrail {
     private var orders: Set<OrderID>
     private var refunds: Set<RefundID>
     private var moments: [SeatHistory.Moment] = []
-    /// The names of all items in `moments`.
+    /// The kind and the id of each item in `moments`, such as `hold hold_id=…`.
     private var seen: Set<Item> = []
     /// The log entry with each timestamp, or nil if several entries share the timestamp.
     private var entries: [WallTime: LogIndex?] = [:]
@@ -70,6 +70,7 @@ struct SeatTrail {
         moments.append(SeatHistory.Moment(time: time, index: entry.index, item: item))
     }
 
+    /// Whether the command concerns the seat. Also tracks which holds and payments have the seat.
     private mutating func concerns(_ command: ShardCommand) -> Bool {
         switch command {
         case .createEvent(let event): return event.event == claims.event

@@ -153,7 +153,7 @@ package enum EventCommand {
     private static func show(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let answer = try client.read(path("/events", arguments.positionals[0]))
-        // A cached map may not show what the organizer has just done.
+        // Read linearizably, because a cached map may not show what the organizer has just done.
         let seats = "/seatmap?include=availability&consistency=linearizable"
         // An event that is long past no longer has a map.
         let map =
@@ -174,8 +174,8 @@ package enum EventCommand {
     }
 
     private static func resume(_ arguments: ParsedArguments) throws {
-        let doubts = DateWarnings(arguments, try OrganizerClient(arguments))
-        try confirm(despite: try doubts.ofResuming(arguments.positionals[0]), arguments)
+        let warnings = DateWarnings(arguments, try OrganizerClient(arguments))
+        try confirm(despite: try warnings.ofResuming(arguments.positionals[0]), arguments)
         try setStatus(.onSale, arguments)
     }
 

@@ -95,10 +95,10 @@ package enum OrderCommand {
         let status = arguments.value("--status")
         if arguments.has("--csv") || arguments.has("--excel") {
             let query = status.map { "?status=\(percentEncoded($0))" } ?? ""
-            var mark = arguments.has("--excel") ? Array("\u{FEFF}".utf8) : []
+            var byteOrderMark = arguments.has("--excel") ? Array("\u{FEFF}".utf8) : []
             return try client.readTable(orders + query) { piece in
-                writeToStandardOutput(file: mark + piece)
-                mark = []
+                writeToStandardOutput(file: byteOrderMark + piece)
+                byteOrderMark = []
             }
         }
         let list = try client.list(orders, status.map { [("status", $0)] } ?? [])
@@ -139,11 +139,13 @@ package enum OrderCommand {
         let client = try OrganizerClient(arguments)
         let order = try client.pathOfOrder(arguments.positionals[0])
         let seats = arguments.positionals.dropFirst()
-        let (asks, given) = (seats.isEmpty && !arguments.has("--yes"), arguments.value("--refund"))
-        let found = asks || given != nil ? try client.read(order).document : nil
+        let (needsConfirmation, refundText) = (
+            seats.isEmpty && !arguments.has("--yes"), arguments.value("--refund")
+        )
+        let found = needsConfirmation || refundText != nil ? try client.read(order).document : nil
         let currency = (found ?? .null).currency
-        let refund = try given.map { try currency.minorUnits(of: $0) }
-        if asks {
+        let refund = try refundText.map { try currency.minorUnits(of: $0) }
+        if needsConfirmation {
             let amount = currency.text(refund ?? found?["amount"]?.integer ?? 0)
             try confirm(
                 "Cancel the order of \(found?["user_id"]?.text ?? "") and refund \(amount) "

@@ -184,7 +184,7 @@ extension OrganizerClient {
         do throws(CommandError) {
             _ = try read("/events?limit=1&listed=any")
         } catch {
-            // A seller's key sees only the listed events.
+            // Drop `listed=any` for a seller's key, which may see only the listed events.
             if error.problem == .forbidden { query.removeLast() }
         }
         let events = try listInAllGroups("/events", query)
@@ -195,7 +195,8 @@ extension OrganizerClient {
                 $0["reference"]?.text == typed || number != nil && $0["number"]?.text == number
             }
         }
-        // An order passes its reference on to the order that replaces it.
+        // Prefer orders that weren't exchanged, because an order's replacement has its reference
+        // too.
         let current = found.filter { !$0.wasExchanged }
         if !current.isEmpty { found = current }
         if found.count == 1 { return path("/orders", found[0]["order_id"]?.text ?? "") }

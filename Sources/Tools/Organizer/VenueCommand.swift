@@ -97,7 +97,7 @@ package enum VenueCommand {
         writeToStandardError(file.explanation)
         let client = try OrganizerClient(arguments)
         let group: UInt8? = try arguments.integer("--group")
-        // A cluster without groups would ignore the parameter.
+        // Check the group here, because a cluster without groups would ignore the parameter.
         if let group, !client.groups.numbers.contains(Int(group)) {
             throw CommandError("\(arguments.url) doesn't lead to group \(group)")
         }
@@ -114,7 +114,8 @@ package enum VenueCommand {
         guard file.hasDrawing else { return }
         let retry = "holdfast venue draw \(id) FILE"
         do throws(CommandError) {
-            // Somebody may have corrected the drawing since the command was first run.
+            // Keep an existing drawing. Somebody may have corrected it since this command first
+            // ran.
             let isNew = try client.putIfAbsent(
                 path("/venues", id, "/drawing"), file.drawing(for: answer.bytes))
             writeToStandardError(

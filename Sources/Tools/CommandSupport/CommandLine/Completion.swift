@@ -19,7 +19,8 @@ extension CommandTree {
         }
         guard let command = commands.first(where: { $0.name == first }) else { return [] }
         let (verb, rest) = command.verb(in: Array(path.dropFirst()))
-        guard path == typed else {
+        let isAfterHelp = path != typed
+        if isAfterHelp {
             return (verb ?? command).verbs.map(\.candidate).filter { $0.hasPrefix(word) }
         }
         return (verb ?? command).completions(of: word, after: rest)
@@ -38,6 +39,7 @@ extension Subcommand {
         let valued = (options + parameters + verbs.flatMap(\.parameters)).filter {
             $0.placeholder != nil
         }
+        // Count the positional arguments. `pending` is an option whose value comes next.
         var (pending, wordCount, areOptionsOver) = (Parameter?.none, 0, false)
         for argument in typed where pending.take() == nil {
             if areOptionsOver || !argument.hasPrefix("-") || argument == "-" {

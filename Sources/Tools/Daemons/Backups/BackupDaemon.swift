@@ -84,9 +84,10 @@ struct BackupDaemon: ~Copyable {
 
     /// The query of `GET /cluster/log`. It says where the folder ends, with a checksum of its last
     /// entries, so that the node can verify that the folder has the same log.
-    private var position: String {
+    private var logQuery: String {
         guard let last = folder.next?.previous, let source = folder.source else { return "saved=0" }
         let history = "history=\(source.history.rawValue)"
+        // If the folder's last entries are unknown, begin one entry earlier to get the last one.
         guard let tail = folder.tail else { return "\(history)&after=\(max(last.rawValue, 1) - 1)" }
         let saved = survey.hasPassed ? folder.saved : .zero
         let proof = "&entries=\(tail.count)&checksum=\(LogFile.checksum(of: tail))"
@@ -96,15 +97,17 @@ struct BackupDaemon: ~Copyable {
 
     /// - Returns: the size of the entries that were added. Nil if the node has failed.
     private mutating func copyPage() throws -> Int? {
-        guard let (page, url) = try nodes.page(position, of: folder.source) else { return nil }
+        guard let (page, url) = try nodes.page(logQuery, of: folder.source) else { return nil }
         if let next = folder.next, folder.tail == nil {
+            // The folder doesn't know its last entry, so take it from this page. If the node
+            // doesn't have it yet, ask again later.
             let entry = page.entries.first { $0.index.next == next }
             let isBehind = entry == nil && page.first < next
             guard isBehind || folder.adopt(tail: entry) else { throw LogNodes.divergence(of: url) }
             return 0
         }
         if let next = folder.next, page.first != next {
-            // Another node may still have the entry, so each one is asked first.
+            // This node has compacted the next entry away. Ask every other node before skipping it.
             goneCount += 1
             guard goneCount >= nodes.count else { return 0 }
             report(
@@ -147,8 +150,8 @@ struct BackupDaemon: ~Copyable {
         downloadBeganAt = SystemClock.monotonicNow()
         let (file, keyFile, rate) = (folder.snapshotDraft(downloadCount), keyFile, bytesPerSecond)
         let cluster = folder.source?.cluster
-        // With spare nodes, a download ends early if its node is silent. Later attempts get no
-        // spares and wait, in case it is the copying that makes the node silent.
+        // On the first attempt, tell the client about the other nodes, so that it gives up early on
+        // a silent node. Later attempts wait, because the node may be busy copying its files.
         let spares = failedDownloads == 0 ? nodes.answering : []
         let thread = try Thread.start(name: "holdfast-snap") {
             do throws(CommandError) {
@@ -185,10 +188,11 @@ struct BackupDaemon: ~Copyable {
         case .failure(let failure):
             // Each attempt makes a node copy all its files, so long attempts are repeated rarely.
             let now = SystemClock.monotonicNow()
-            // Four times the attempt's duration, in seconds.
-            let effort = min(now.milliseconds(since: downloadBeganAt).rawValue / 250, 256)
+            // Wait at least four times as long as the attempt took, up to 256 seconds.
+            let backoffSecondsMin = min(
+                now.milliseconds(since: downloadBeganAt).rawValue / 250, 256)
             let hasSpare = failure.isNodeUnavailable && failedDownloads == 0 && nodes.count > 1
-            let seconds = hasSpare ? 0 : max(Int64(1) << min(failedDownloads, 5), effort)
+            let seconds = hasSpare ? 0 : max(Int64(1) << min(failedDownloads, 5), backoffSecondsMin)
             report("the snapshot failed: \(failure.reason); retrying in \(seconds) s", as: .error)
             mayDownloadAt = now + .seconds(seconds)
             failedDownloads += 1
@@ -246,6 +250,7 @@ struct Retention {
         }
         // A cluster's first snapshot may have no time.
         let times = snapshots.filter { $0 > .zero && $0 < now.wall } + [now.wall]
+        // Add up the untrusted time: the part of each gap between snapshots that exceeds `stepMax`.
         let doubted = zip(times, times.dropFirst()).reduce(Milliseconds.zero) { sum, step in
             sum + max(.zero, step.1 - max(step.0, trustedUntil) - Self.stepMax)
         }

@@ -24,9 +24,9 @@ final class BackupDownload {
     private(set) var committed: LogIndex?
 
     /// How long the node may stay silent. It copies its files before it sends the first byte.
-    private static let silence = Milliseconds.seconds(1_800)
+    private static let silenceTimeout = Milliseconds.seconds(1_800)
     private static let progressInterval = Milliseconds.seconds(2)
-    private static let stalenessMax = 5_000
+    private static let stalenessMillisecondsMax = 5_000
 
     init(
         from url: String, to file: String, mayReplace: Bool, bytesPerSecond: Int?
@@ -51,7 +51,7 @@ final class BackupDownload {
         }
         do throws(CommandError) {
             say("the node is copying its data")
-            try client.stream("\(url)/cluster/backup", silence: Self.silence) {
+            try client.stream("\(url)/cluster/backup", silence: Self.silenceTimeout) {
                 self.take($1, of: $0)
             }
             return try finish()
@@ -65,9 +65,10 @@ final class BackupDownload {
 
     private func take(_ piece: [UInt8], of head: ResponseHead) -> ClusterClient.Demand {
         guard let target else { return .enough }
-        if received == 0 { warnOfStaleness(head) }
+        let isFirstPiece = received == 0
+        if isFirstPiece { warnOfStaleness(head) }
         do throws(DiskError) {
-            if received == 0 { try requireSpace(head) }
+            if isFirstPiece { try requireSpace(head) }
             try disk.write(target, at: received, piece)
         } catch {
             failure = error
@@ -125,7 +126,7 @@ final class BackupDownload {
         guard let text = head.fields.text("holdfast-staleness-ms"), let age = Int(text) else {
             return say("this node has not heard from a leader yet; recent sales may be missing")
         }
-        guard age > Self.stalenessMax else { return }
+        guard age > Self.stalenessMillisecondsMax else { return }
         say("this node lost its leader \(age / 1_000) s ago; sales since then are missing")
     }
 

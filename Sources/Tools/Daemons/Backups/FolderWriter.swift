@@ -71,6 +71,7 @@ struct FolderWriter: ~Copyable {
         next =
             folder.logs.indices.last.map { (try? folder.log(at: $0).next) ?? folder.logs[$0].first }
             ?? afterSnapshot
+        // Rebuild the tail by reading backwards, up to the last entry with commands.
         tail = nil
         while tail?.first?.kind != .commands, tail?.count != LogQuery.tailEntriesMax,
             let index = tail?.first?.index ?? next,
@@ -81,7 +82,7 @@ struct FolderWriter: ~Copyable {
     }
 
     /// The last entry that the folder can restore. Zero while it waits for a snapshot.
-    var saved: LogIndex { drafts == nil ? next?.previous ?? .zero : .zero }
+    var saved: LogIndex { needsSnapshot ? .zero : next?.previous ?? .zero }
     var needsSnapshot: Bool { drafts != nil }
     /// The first entry after the newest snapshot. The folder's log may end before it.
     private var afterSnapshot: LogIndex? { newestSnapshot?.moment.index.next }
@@ -109,6 +110,7 @@ struct FolderWriter: ~Copyable {
 
     /// Makes the page's entries durable. The page must begin at `next`, if that is set.
     mutating func append(_ page: LogFile) throws(DiskError) {
+        // The log begins anew here, so its files are drafts until a snapshot has arrived.
         if next == nil { (source, drafts) = (page.source, []) }
         next = page.first
         guard !page.entries.isEmpty else { return }
@@ -125,8 +127,9 @@ struct FolderWriter: ~Copyable {
     private mutating func beginFile(for page: LogFile) throws(DiskError) -> OpenFile {
         let final = BackupFolder.name(ofLogFrom: page.first)
         let name =
-            drafts == nil ? BackupFolder.name(ofOpenLogFrom: page.first) : final + Self.draftSuffix
-        // A file with this name has no entry that can be read, and would hide the new one.
+            needsSnapshot ? final + Self.draftSuffix : BackupFolder.name(ofOpenLogFrom: page.first)
+        // Remove an existing file with the final name. It has no readable entry, and would hide the
+        // new file.
         if FileSystem.exists("\(path)/\(final)") { try disk.remove("\(path)/\(final)") }
         try disk.writeFile(
             name, in: path, LogFile.head(of: page.source, first: page.first, needsClosing: true))
@@ -144,7 +147,7 @@ struct FolderWriter: ~Copyable {
         try disk.write(open.handle, at: open.bytes, LogFile.closing)
         try disk.sync(open.handle)
         disk.close(open.handle)
-        if drafts == nil { try publish(open) } else { drafts?.append(open) }
+        if needsSnapshot { drafts?.append(open) } else { try publish(open) }
     }
 
     private mutating func publish(_ closed: OpenFile) throws(DiskError) {
@@ -157,7 +160,8 @@ struct FolderWriter: ~Copyable {
     mutating func skipAhead() throws(DiskError) {
         try closeFile()
         for draft in drafts ?? [] { try disk.remove(draft.path) }
-        (drafts, tail) = (drafts.map { _ in [] }, nil)
+        if needsSnapshot { drafts = [] }
+        tail = nil
         if let afterSnapshot, let gone = next, gone < afterSnapshot {
             next = afterSnapshot
         } else {

@@ -79,13 +79,14 @@ final class LogNodes {
         _ query: String, of source: LogSource?
     ) throws(CommandError) -> (page: LogFile, url: String)? {
         let start = SystemClock.monotonicNow()
+        // Take the first node that isn't resting, and put it at the back afterwards.
         var node = nodes.remove(at: nodes.firstIndex { $0.restsUntil <= start } ?? 0)
         defer { nodes.append(node) }
         node.client.nodes = answering
         var elapsed: Int64 { SystemClock.monotonicNow().milliseconds(since: start).rawValue }
         do throws(CommandError) {
             let page = try fetch(query, from: node)
-            guard page.source == source ?? page.source else { throw Self.divergence(of: node.url) }
+            if let source, page.source != source { throw Self.divergence(of: node.url) }
             node.isForeign = false
             if node.failure.take() != nil { report("\(node.url) answers again") }
             silenceTimeout = min(
@@ -98,6 +99,8 @@ final class LogNodes {
             if node.failure == nil { report(error.reason, as: .warning) }
             node.failure = error.reason
             guard nodes.contains(where: { $0.failure == nil }) else {
+                // Every node has failed. The network may be slow, so double the timeout and try
+                // them all.
                 silenceTimeout = min(silenceTimeout + silenceTimeout, Self.silenceTimeoutMax)
                 for other in nodes.indices { nodes[other].restsUntil = .zero }
                 return nil

@@ -53,7 +53,8 @@ extension ChangePage.Change {
         // change stays the same. The time and the subject are needed because a restored cluster
         // reuses positions. The rest of a change is unsuitable, because it shows the current state.
         var position = Base32.decode(cursor.utf8) ?? Array(cursor.utf8)
-        if position.count >= 18, position[0] == 4 { position.removeSubrange(1...4) }
+        let hasKnownFormat = position.count >= 18 && position[0] == 4
+        if hasKnownFormat { position.removeSubrange(1...4) }
         let subject = (change["order"]?["order_id"] ?? change["event"]?["event_id"])?.text ?? ""
         let digest = SHA256.digest(position + " \(at) \(type) \(subject)".utf8).bytes
         self.init(

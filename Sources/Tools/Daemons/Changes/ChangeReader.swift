@@ -58,6 +58,7 @@ final class ChangeReader {
                 ["after=\(percentEncoded(end))", "wait_seconds=\(waits ? 5 : 0)"]
             }
         let page = try page(query + (limit.map { ["limit=\($0)"] } ?? []))
+        // If the feed now begins with another change, the cluster has dropped an undelivered one.
         if case .first(let id) = cursor, page?.changes.first?.id != id { return nil }
         return page
     }
@@ -79,7 +80,10 @@ final class ChangeReader {
         try read(
             "\(path)\(path.contains("?") ? "&" : "?")consistency=linearizable", "a document",
             unless: ["not_found", "event_archived"]
-        ) { $0?["code"] == nil ? $0 : nil }
+        ) { answer in
+            let isProblem = answer?["code"] != nil
+            return isProblem ? nil : answer
+        }
     }
 
     /// Tries until a node answers.
@@ -106,10 +110,11 @@ final class ChangeReader {
                 reason = error.reason
             }
             client.switchToNextNode()
-            // It pauses only after each node has been asked.
+            // Pause only after a full round, in which every node has failed.
             let (rounds, tried) = (failures + 1).quotientAndRemainder(dividingBy: nodes.count)
-            let span = tried > 0 ? .zero : WebhookReply.pause(after: rounds - 1)
-            let time = tried > 0 ? "" : " in \(span.rawValue / 1_000) s"
+            let isMidRound = tried > 0
+            let span = isMidRound ? .zero : WebhookReply.pause(after: rounds - 1)
+            let time = isMidRound ? "" : " in \(span.rawValue / 1_000) s"
             report("\(reason); trying \(nodes[0])\(time)", as: .warning)
             pause(span)
             failures += 1

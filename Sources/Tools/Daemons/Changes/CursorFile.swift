@@ -45,6 +45,8 @@ enum ChangeCursor: Equatable {
         let fields = line.split(separator: " ").map(String.init)
         guard fields.count >= 3 else { return nil }
         let (value, start) = (fields[1], fields[fields.count - 2])
+        // Encode each possible cursor and compare it with the line, which also verifies the
+        // checksum.
         let forms = [Self.first(value), .after(value), .between(start, value)]
         guard let cursor = forms.first(where: { $0.line == line }) else { return nil }
         self = cursor

@@ -45,8 +45,9 @@ final class FactsReader {
             facts.offerEnd = wish.time("expires_at").map { LocalTime($0, in: show.zone) }
             return facts
         }
-        var left = [job.subject, job.otherOrder][...]
-        while let next = left.popFirst() {
+        // Read the job's orders, and follow their exchanges to all linked orders.
+        var unread = [job.subject, job.otherOrder][...]
+        while let next = unread.popFirst() {
             guard let id = next, facts[id] == nil else { continue }
             guard facts.orders.count < Self.linkedOrdersMax,
                 let order = try booking(read("/orders/\(id)?expand=history"))
@@ -61,16 +62,19 @@ final class FactsReader {
                 facts.knownStarts[id] = (start, LocalTime(start.time, in: start.zone))
             }
             facts.unsent += unsent(id)
-            left += [order.formerID, order.nextID] + order.removals.map(\.movedTo)
+            unread += [order.formerID, order.nextID] + order.removals.map(\.movedTo)
         }
         guard let order = facts[job.subject] else { return facts }
         if job.kind == .payer {
+            // The hold keeps the user who bought the order, so it shows whether the order changed
+            // hands.
             let hold = try read("/reservations/\(order.hold ?? "")")
             facts.isHandedOver = hold.map { Holder($0).user != order.holder.user } ?? false
         }
         if [.payLater, .release, .lostPayLater].contains(job.kind) {
             try addOtherDates(of: order, to: &facts)
         }
+        // If an order has ended, check whether its address has other tickets for the same show.
         let ended = job.kind == .tickets ? facts[order.formerID] : order
         if job.isAboutLostSeats, let ended, !ended.isValid, !ended.show.isCancelled,
             try !orders(at: ended.show.id, .confirmed, of: ended.holder).isEmpty
@@ -114,13 +118,14 @@ final class FactsReader {
         return try show(event).map { Booking(document, $0) }
     }
 
+    /// Adds the subscription's other dates that are reserved for the same address.
     private func addOtherDates(of order: Booking, to facts: inout Facts) throws {
-        var isLater = false
+        var isAfterOwnDate = false
         for id in order.subscription {
             if id.text == order.hold {
-                isLater = true
+                isAfterOwnDate = true
             } else if let hold = try read("/reservations/\(id.text)") {
-                if isLater, hold.holdStatus == .held { facts.awaitsDates = true }
+                if isAfterOwnDate, hold.holdStatus == .held { facts.awaitsDates = true }
                 guard let event = hold["event_id"]?.text else { continue }
                 let pending = try orders(at: event, .pending, of: order.holder)
                 guard let date = try booking(pending.first { $0["hold_id"]?.text == id.text }),

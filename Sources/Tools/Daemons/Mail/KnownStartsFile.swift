@@ -8,7 +8,8 @@ import SystemIO
 /// Each start is a line `KEY MILLISECONDS ZONE shown|announced`. The file is appended to, so a
 /// key's last line counts.
 ///
-/// The details follow in a line `KEY MILLISECONDS PLACE` of their own, which version 0.4.0 skips.
+/// The show's length and a digest of its venue follow in a second line, `KEY MILLISECONDS DIGEST`,
+/// which version 0.4.0 skips.
 struct KnownStartsFile {
     private(set) var starts: [String: KnownStart] = [:]
     private let path: String
@@ -31,7 +32,9 @@ struct KnownStartsFile {
             // A crash may have cut the last line short.
             guard fields.count >= 3, let time = Int64(fields[1]), 0..<(1 << 48) ~= time
             else { continue }
-            if fields.count == 3, fields[2].count == 32, fields[2].allSatisfy(\.isHexDigit) {
+            let isDetailsLine =
+                fields.count == 3 && fields[2].count == 32 && fields[2].allSatisfy(\.isHexDigit)
+            if isDetailsLine {
                 starts[fields[0]]?.details = .init(
                     length: Milliseconds(time), venueDigest: fields[2])
             }

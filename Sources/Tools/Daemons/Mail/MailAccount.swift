@@ -46,7 +46,9 @@ struct MailAccount {
     /// - Parameter running: the number of messages in flight.
     func isOpen(at now: MonotonicTime, running: Int) -> Bool {
         if attempts.count == perMinuteMax, now < attempts[0] + .seconds(60) { return false }
-        return outage.map { running == 0 && now >= $0.retryAt } ?? (running < Self.connectionsMax)
+        // During an outage, try only one message at a time.
+        if let outage { return running == 0 && now >= outage.retryAt }
+        return running < Self.connectionsMax
     }
 
     mutating func recordAttempt(at now: MonotonicTime) {
@@ -76,7 +78,7 @@ struct MailAccount {
             if refusals.count == Self.refusalsMax || !hasEverSent { return true }
         case .address: break
         }
-        // The server has answered, and the login has worked.
+        // End any outage, because the server has answered and the login has worked.
         outage = nil
         return false
     }

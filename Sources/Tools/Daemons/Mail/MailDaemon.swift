@@ -32,7 +32,8 @@ struct MailDaemon {
     private let shopURL: String
     /// The path of an empty file that exists once the mail server has accepted a message.
     private let sentMark: String
-    private var known: KnownStartsFile
+    /// The start time of its show that each buyer was last told.
+    private var knownStarts: KnownStartsFile
     private var sentMail = SentMailCache()
     private var pictures = QRPictures()
     private var calendarClock = CalendarClock()
@@ -63,13 +64,13 @@ struct MailDaemon {
         reader = try ChangeReader(arguments)
         lookup = FactsReader(sender, languages, read: reader.document)
         try Tunnel.requireLibrary(for: reader.nodes)
-        // The outbox has the ids of orders, and these are secrets.
+        // Hide new files from other users, because the outbox has order ids, which are secrets.
         FileSystem.hideNewFiles()
         file = try CursorFile(path, else: .latest) {
             "Delete \($0), and start again. Buyers can ask for tickets that they have missed."
         }
         outbox = try Outbox("\(file.path).outbox")
-        known = try KnownStartsFile("\(file.path).starts", at: SystemClock.wallNow())
+        knownStarts = try KnownStartsFile("\(file.path).starts", at: SystemClock.wallNow())
         sentMark = "\(file.path).sent"
         account = MailAccount(perMinuteMax: perMinuteMax, hasEverSent: FileSystem.exists(sentMark))
         health = reader.reporter(for: .mail, file.path)
@@ -127,13 +128,13 @@ struct MailDaemon {
         if job.isAboutShowChange, inFlight.keys.contains(where: { $0.subject == job.subject }) {
             return
         }
-        let facts = try lookup.facts(for: job, starts: known.starts, unsent: outbox.jobs)
+        let facts = try lookup.facts(for: job, starts: knownStarts.starts, unsent: outbox.jobs)
         do {
             let writer = LetterWriter(
                 job: job, facts: facts, sentMail: sentMail, shopURL: shopURL,
                 now: SystemClock.wallNow())
             guard let letter = try writer.letter() else {
-                try known.record(writer.knownStarts(after: nil), at: SystemClock.wallNow())
+                try knownStarts.record(writer.knownStarts(after: nil), at: SystemClock.wallNow())
                 let holder = facts[job.subject]?.holder ?? Holder(facts.wish?.document ?? .null)
                 if holder.hasUnfitAddress {
                     report("\(job.name) is dropped, because no server would take its address")
@@ -156,6 +157,7 @@ struct MailDaemon {
     private mutating func send(_ letter: Letter, for job: MailJob, as delivery: Delivery) throws {
         if job.kind == .offer {
             let key = [job.event, EmailAddress.key(of: letter.recipient.text)]
+            // A retry of an offer that was already counted is always allowed.
             guard offers[key]?[job.id] != nil || offers[key]?.count ?? 0 < Self.offersPerHourMax
             else {
                 report("\(job.name) is dropped, because its address gets too many")
@@ -167,7 +169,8 @@ struct MailDaemon {
             letter, for: job, from: sender, pictures: pictures.draw(letter.tickets.map(\.code)),
             revisedAt: calendarClock.next(
                 for: letter.recipient, at: max(job.at, SystemClock.wallNow())))
-        // A stop between sending and removing would repeat the message.
+        // Block stop signals, because an exit between sending and removing the job would repeat the
+        // message.
         StopSignal.block()
         defer { StopSignal.unblock() }
         var result: Result<Void, MailError>?
@@ -189,16 +192,24 @@ struct MailDaemon {
         guard let result, let delivery = inFlight.removeValue(forKey: job) else { return }
         let now = SystemClock.monotonicNow()
         let beganAt = delivery.run?.beganAt ?? now
-        guard case .failure(let refusal) = result else {
+        switch result {
+        case .success:
             if !FileSystem.exists(sentMark) {
                 var disk = PosixDisk()
                 disk.close(try disk.open(sentMark, mode: .create))
             }
-            try known.record(delivery.starts, at: SystemClock.wallNow())
+            try knownStarts.record(delivery.starts, at: SystemClock.wallNow())
             account.recordSuccess(after: now.milliseconds(since: beganAt), at: now)
             try outbox.remove(job)
-            return report("sent \(job.name)")
+            report("sent \(job.name)")
+        case .failure(let refusal):
+            try handleRefusal(refusal, of: job, delivery, at: now)
         }
+    }
+
+    private mutating func handleRefusal(
+        _ refusal: MailError, of job: MailJob, _ delivery: Delivery, at now: MonotonicTime
+    ) throws {
         let firstFailedAt = outbox.recordFailure(of: job, at: now)
         let failure = refusal.considering(delivery.recipient)
         let order = delivery.orderNumber.map { " for order \($0)" } ?? ""

@@ -122,15 +122,19 @@ extension MailJob {
             (job.kind, job.number) = (.newDate, former.rawValue)
         default: return []
         }
-        // A refund's creditor may have an address although the order has none.
+        // Skip an order without an address. A refund's job stays, because it may be owed to a
+        // former holder who has one.
         if job.kind == .refund { return [job] }
         return order != nil && order?["holder"]?["email"] == nil ? [] : [job]
     }
 
+    /// The jobs for a refund's change: one for the refunded order, and one for the paying order if
+    /// an exchange has made that another order.
     private func forRefund(in change: ChangePage.Change) -> [MailJob] {
         let (document, type) = (change.document, ChangeType(rawValue: change.type))
         let isDue = type == .refundDue
         let addresses = ["order", "creditor"].compactMap { document[$0]?["holder"]?["email"] }
+        // Skip the result of a refund that was settled at the moment when it became due.
         guard let refund = document["refund"], isDue || refund.time("created_at") != at,
             !addresses.isEmpty || document["order"]?["moved_to"] != nil
         else { return [] }
@@ -157,7 +161,8 @@ extension MailJob {
             return order.isPayLater || order.isLapsedPayLaterOrder ? copy(for: id) : nil
         }
         guard order.isPayLater || order.time("confirmed_at") != nil else { return nil }
-        // A pay-later order may have been changed or paid since, so its first payment counts.
+        // Write only to orders from before the show's change. An order's age is that of its first
+        // payment, because a pay-later order may have been changed or paid since.
         let bookedAt =
             order.list("payments").first?.time("created_at") ?? order.time("confirmed_at")
         return bookedAt.map { $0 <= at } == true ? copy(for: id) : nil
@@ -174,7 +179,8 @@ extension MailJob {
     /// The name of the job's empty file in the outbox. It encodes the whole job, so a crash can't
     /// leave half of it.
     var fileName: String {
-        let more = otherOrder ?? refund == nil ? [] : [otherOrder ?? "", refund ?? ""]
+        let hasOptionalFields = otherOrder != nil || refund != nil
+        let more = hasOptionalFields ? [otherOrder ?? "", refund ?? ""] : []
         return ([id, kind.rawValue, event, subject, "\(at.rawValue)", "\(number)"] + more)
             .joined(separator: ".")
     }

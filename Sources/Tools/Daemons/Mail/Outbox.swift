@@ -8,9 +8,9 @@ struct Outbox {
         var count = 0
         var nextAt = MonotonicTime(nanoseconds: 0)
         /// The failed attempts that the message itself was to blame for, and not the mail account.
-        var ownCount = 0
+        var messageFaultCount = 0
         /// How often its letter couldn't be written yet.
-        var earlyCount: Int64 = 0
+        var tooEarlyCount: Int64 = 0
         var firstFailedAt: MonotonicTime?
     }
 
@@ -42,7 +42,8 @@ struct Outbox {
     /// The jobs are durable when this returns.
     mutating func add(_ new: [MailJob]) throws(DiskError) {
         guard !new.isEmpty else { return }
-        // An earlier version may have saved the same change under another name.
+        // Compare only the ids, because an earlier version may have saved the same change under
+        // another file name.
         let known = Set(jobs.keys.map(\.id))
         for job in new where !known.contains(job.id) {
             jobs[job] = Attempts()
@@ -77,8 +78,8 @@ struct Outbox {
     /// - Parameter pause: nil for a pause that grows to about a minute.
     /// - Returns: true once, when the job has waited for long enough to be worth a log line.
     mutating func wait(with job: MailJob, for pause: Milliseconds?, at now: MonotonicTime) -> Bool {
-        let count = jobs[job]?.earlyCount ?? 0
-        jobs[job]?.earlyCount += 1
+        let count = jobs[job]?.tooEarlyCount ?? 0
+        jobs[job]?.tooEarlyCount += 1
         jobs[job]?.nextAt = now + (pause ?? Milliseconds(250 << min(count, 8)))
         return count == 4
     }
@@ -97,12 +98,15 @@ struct Outbox {
     mutating func postpone(
         _ job: MailJob, for cause: MailError.Cause, at now: MonotonicTime, _ wall: WallTime
     ) throws(DiskError) -> Milliseconds? {
-        let count = jobs[job]?.ownCount ?? 0
+        let count = jobs[job]?.messageFaultCount ?? 0
+        // The pause doubles from 8 s. Nil means that the job is given up.
         var seconds: Int64? = min(8 << min(Int64(count), 10), Self.pauseSecondsMax)
-        // After a long outage of this program, even an old job gets several attempts.
+        // Give an old job up only once it has reached the longest pause, so that it gets several
+        // attempts after a long outage of this program.
         if seconds == Self.pauseSecondsMax, wall >= job.at + Self.retryPeriod { seconds = nil }
         if [.address, .refused, .sender].contains(cause) {
-            // The refusal may be the account's, even if a quota lets other messages through.
+            // After `refusalPauseSeconds`, retry every 12 hours unless the address is unknown. The
+            // cause may be the account's quota, even if other messages get through.
             let mayWait = cause != .address && wall < job.at + Self.retryPeriod
             seconds = Self.refusalPauseSeconds.dropFirst(count).first ?? (mayWait ? 43_200 : nil)
         }
@@ -110,7 +114,7 @@ struct Outbox {
             try remove(job)
             return nil
         }
-        jobs[job]?.ownCount += 1
+        jobs[job]?.messageFaultCount += 1
         jobs[job]?.nextAt = now + .seconds(seconds)
         return .seconds(seconds)
     }

@@ -55,7 +55,8 @@ struct ForeignCopy {
                 })
             else { return [] }
             let earlier = paths.filter { $0 < base }
-            // The log after the snapshot may begin in this file.
+            // Keep the last log file before the snapshot, because it may continue past the
+            // snapshot.
             let spanning = earlier.last { !Originals.isSnapshot($0) }
             return earlier.filter { $0 != spanning }
         }

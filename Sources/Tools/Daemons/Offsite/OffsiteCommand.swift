@@ -91,7 +91,8 @@ package enum OffsiteCommand {
         var disk = PosixDisk()
         try disk.makeDirectory(folder)
         let file = open("\(folder)/lock", O_RDWR | O_CREAT, 0o600)
-        guard file < 0 || flock(file, LOCK_EX | LOCK_NB) != 0 else { return }
+        // The file is never closed, so the lock lasts as long as the process.
+        if file >= 0, flock(file, LOCK_EX | LOCK_NB) == 0 { return }
         let cause = errno == EWOULDBLOCK ? "another run has it" : String(cString: strerror(errno))
         throw CommandError("can't lock \(folder): \(cause)")
     }
@@ -100,7 +101,7 @@ package enum OffsiteCommand {
         _ copier: OffsiteCopier, every seconds: Int64, telling health: MachineReporter
     ) {
         var verdict = OffsiteVerdict(startedAt: SystemClock.monotonicNow())
-        func tell() {
+        func reportHealth() {
             let now = Instant(monotonic: SystemClock.monotonicNow(), wall: SystemClock.wallNow())
             verdict.reportState(at: now, health.record)
         }
@@ -109,7 +110,7 @@ package enum OffsiteCommand {
             do {
                 try copier.run {
                     verdict.completeAt = $0
-                    tell()
+                    reportHealth()
                 }
                 verdict.runEnded(failure: nil)
             } catch {
@@ -118,7 +119,7 @@ package enum OffsiteCommand {
                 if !verdict.isFailing { pause = min(seconds, pauseAfterFailureSeconds) }
             }
             for _ in 0..<pause {
-                tell()
+                reportHealth()
                 SystemClock.sleep(until: SystemClock.monotonicNow() + .seconds(1))
             }
         }

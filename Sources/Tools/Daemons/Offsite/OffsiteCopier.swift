@@ -100,6 +100,7 @@ final class OffsiteCopier {
         case .setAside(let names): try setAside(names)
         case .delete(let names, let remoteFolder):
             report("deleting \(names.count) old files from \(remoteFolder.rawValue)")
+            // Mark an erasure of hidden versions as due first, so that a crash can't skip it.
             memory.erasedAt = .zero
             try save()
             try remote.delete(names, in: remoteFolder)
@@ -111,6 +112,7 @@ final class OffsiteCopier {
                 }
             }
         case .erase(let horizon):
+            // A horizon of zero means that nothing may expire yet.
             if let machine, horizon > .zero {
                 let others = try site.machines().filter { $0 != machine }.map(site.folder(of:))
                 // A machine may have copied to the site's own `now` before it had a name.
@@ -125,6 +127,7 @@ final class OffsiteCopier {
         }
     }
 
+    /// Deletes another machine's expired files, if that machine has stopped copying.
     private func expire(_ other: Remote, before horizon: WallTime, _ originals: Originals) throws {
         func read(_ remoteFolder: Remote.Folder) throws -> ForeignCopy {
             var copy = ForeignCopy(paths: try other.sizes(in: remoteFolder).keys)
@@ -180,6 +183,7 @@ final class OffsiteCopier {
                 }
                 reportBadCopy(file.name)
             case .different:
+                // Replace the copy, unless the original is the damaged one.
                 let mayBeBetter = copy.mayBeBetter(than: file, checksum, of: originals.history)
                 if !mayBeBetter || folder.isWhole(file.name) {
                     if !trustsChecksums { reportBadCopy(file.name) }

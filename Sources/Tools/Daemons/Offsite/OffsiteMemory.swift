@@ -71,6 +71,7 @@ extension OffsiteMemory {
             erasedAt: time(head[5]) ?? .zero, completeAt: time(head[6]) ?? .zero,
             lastChecked: head[3])
         for row in rows.dropFirst() {
+            // A row with two fields is a file in `removed`, and one with six is a file in `now`.
             if row.count == 2 { removed[row[0]] = .some(time(row[1])) }
             guard row.count == 6, let bytes = Int(row[2]), let originalBytes = Int(row[3])
             else { continue }

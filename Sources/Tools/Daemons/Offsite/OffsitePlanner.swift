@@ -65,7 +65,8 @@ struct OffsitePlanner {
     private var hasProbed = false
     private var hasChecked = false
 
-    private static let restoreTimeMax = Milliseconds.seconds(7 * 86_400)
+    /// How long a backup folder counts as new, which is the time left for restoring a lost cluster.
+    private static let newFolderAgeMax = Milliseconds.seconds(7 * 86_400)
     private static let stepFilesMax = 500
     private static let checkedFilesMax = 2
     /// Downloads cost money. Of larger files, only the newest snapshot is read back, once a day.
@@ -93,12 +94,14 @@ struct OffsitePlanner {
         memory.completeAt = min(now, unsent.map(\.time).min() ?? now)
         if !unsent.isEmpty { return Self.sending(unsent, from: folder, memory) }
         let isErasing = isDue(memory.erasedAt)
+        // With an expiry of zero, nothing is deleted.
         let expiry = Self.mayBeNeeded(memory, beside: folder, horizon, at: now) ? .zero : horizon
         if let step = Self.removal(from: folder, memory, before: expiry, isErasing: isErasing) {
             return step
         }
         if !hasChecked {
             hasChecked = true
+            // Read a few small files back, continuing where the last run stopped.
             let small = folder.files.filter { $0.bytes <= Self.checkedBytesMax }
             let next = small.firstIndex { $0.name > memory.lastChecked } ?? 0
             var files = Array((small[next...] + small[..<next]).prefix(Self.checkedFilesMax))
@@ -122,6 +125,7 @@ struct OffsitePlanner {
         ]
         let groupIndex = groups.firstIndex { !$0.isEmpty } ?? 0
         let files = Array(groups[groupIndex].prefix(stepFilesMax))
+        // If the remote already has files with these names, compare them before sending any.
         let taken = files.filter { memory.current[$0.name] != nil }
         let isNewestSnapshotOrItsLog = groupIndex < 2
         return taken.isEmpty ? .send(files, isOrdered: isNewestSnapshotOrItsLog) : .compare(taken)
@@ -141,7 +145,7 @@ struct OffsitePlanner {
 
     private static func isNew(_ folder: Originals, _ horizon: WallTime, at now: WallTime) -> Bool {
         folder.files.filter { Originals.isSnapshot($0.name) }
-            .allSatisfy { $0.time > horizon && now - $0.time < restoreTimeMax }
+            .allSatisfy { $0.time > horizon && now - $0.time < newFolderAgeMax }
     }
 
     /// Chooses the next files to set aside or delete. A file that has left the backup folder stays
@@ -195,11 +199,14 @@ extension OffsiteMemory {
         let originals = Dictionary(uniqueKeysWithValues: folder.files.map { ($0.name, $0) })
         let snapshots = sizes.keys.filter(Originals.isSnapshot)
         let sharedCount = snapshots.count { originals[$0] != nil }
+        // If no snapshot is shared, any file may be from another history. If the remote has further
+        // snapshots, only the newest log may be.
         let doubted =
             sharedCount == 0 ? folder.files : sharedCount < snapshots.count ? folder.tail : []
         let doubtedNames = Set(doubted.map(\.name))
         let known = current
         current = [:]
+        // Holdfast's own files have names that begin with a 20-digit log index.
         for (name, bytes) in sizes where name.prefix(20).utf8.allSatisfy({ 0x30...0x39 ~= $0 }) {
             if let copy = known[name] {
                 current[name] = copy.bytes == bytes ? copy : Copy(bytes: bytes)

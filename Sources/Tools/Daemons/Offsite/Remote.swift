@@ -24,7 +24,7 @@ struct Remote {
     /// each would remove the other's files.
     private static let machinesFolder = "machines"
     /// rclone's exit code for a folder that doesn't exist.
-    private static let noFolder: Int32 = 3
+    private static let noFolderExitCode: Int32 = 3
     /// How a `crypt` remote says that a file is damaged. Damage in its last block shows as an EOF.
     private static let signsOfDamage = [
         "decrypted block", "not an encrypted file", "too short to be encrypted", "truncated block",
@@ -67,9 +67,9 @@ struct Remote {
         let arguments =
             ["copy", source, path(.now), "--size-only", "--multi-thread-streams=0"] + order
         let outcome = try rclone.run(arguments, names)
-        guard outcome.code != 0 else { return }
+        if outcome.code == 0 { return }
         guard outcome.mentions("NoSuchBucket") else { throw outcome.failure }
-        // Only now may rclone try to create the bucket.
+        // The bucket doesn't exist, so create it and send the files again.
         guard try rclone.run(["mkdir", path(.now)]).code == 0 else { throw outcome.failure }
         try rclone.require(arguments, names)
     }
@@ -84,6 +84,7 @@ struct Remote {
             let isDamaged = outcome.log.contains { entry in
                 entry.contains(name) && Self.signsOfDamage.contains { entry.contains($0) }
             }
+            // rclone's `--combined` report marks each file with its first character.
             if line.hasPrefix("=") { verdicts[name] = .same }
             if line.hasPrefix("+") { verdicts[name] = .missing }
             if line.hasPrefix("*") || isDamaged { verdicts[name] = .different }
@@ -146,7 +147,7 @@ struct Remote {
         let marker = "Creating backend with remote \""
         // At this level, rclone prints secrets from the environment before it opens its log.
         let outcome = try rclone.run(["lsf", path, "--log-level=DEBUG"], ["-"], keeping: .errors)
-        guard [0, Self.noFolder].contains(outcome.code) else { throw outcome.failure }
+        guard [0, Self.noFolderExitCode].contains(outcome.code) else { throw outcome.failure }
         guard let line = outcome.log.last(where: { $0.contains(marker) }),
             let start = line.firstRange(of: marker)?.upperBound
         else { throw CommandError("rclone doesn't say which storage is behind \(root)") }
@@ -159,7 +160,7 @@ struct Remote {
         let depth = folder == .removed ? ["--recursive"] : []
         let outcome = try rclone.run(
             ["lsf", path(folder), "--files-only", "--format=\(field)p"] + depth, names)
-        guard [0, Self.noFolder].contains(outcome.code) else { throw outcome.failure }
+        guard [0, Self.noFolderExitCode].contains(outcome.code) else { throw outcome.failure }
         let rows = outcome.lines.map { $0.split(separator: ";", maxSplits: 1).map(String.init) }
         return Dictionary(rows.filter { $0.count == 2 }.map { ($0[1], $0[0]) }) { $1 }
     }

@@ -67,12 +67,13 @@ final class StandbyBoard {
         case 204?: break
         case 400?, 404?, 422?: return .unsupported
         case 401?, 403?:
-            // This throws if the members refuse the key too.
+            // This node may have been removed, and lack the key. Read the feed, which throws if the
+            // cluster's members refuse the key too.
             _ = try reader.page(after: .latest)
             return .unavailable
         default: return .unavailable
         }
-        // A node that is cut from its peers doesn't hear of the other standbys.
+        // Skip a node that is cut off from its peers, because it doesn't hear of other standbys.
         guard reader.nodes.count == 1 || !client.isUnready(node, query: query) else {
             return .unavailable
         }

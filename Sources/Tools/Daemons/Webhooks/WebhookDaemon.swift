@@ -41,6 +41,7 @@ final class WebhookDaemon {
         (secretFile, self.shorten) = (options.secretFile, shorten)
         saveInterval = options.atOnce > 1 ? Milliseconds(100) : .zero
         reader = try ChangeReader(arguments)
+        // Read the secret once now, so that a bad file is reported at startup.
         _ = try WebhookSigner(try readFile(options.secretFile), path: options.secretFile)
         try Tunnel.requireLibrary(for: reader.nodes + [options.receiver])
         if options.atOnce > 1 { try Self.requireDescriptors(for: options.atOnce) }
@@ -62,7 +63,7 @@ final class WebhookDaemon {
                 try StandbyBoard(arguments).exchange
             }
         }
-        // The rest of the URL may contain a token.
+        // Log only the host, because the rest of the URL may contain a token.
         let host = options.url.authority.text
         let origin = file.cursor == options.start ? "the \(file.cursor) change" : "the saved cursor"
         let task = election.map { "standing by as \($0.name) for \(host)" }
@@ -154,7 +155,7 @@ final class WebhookDaemon {
     /// Whether the receiver has accepted every change so far, or has failed to accept one.
     func isCaughtUpOrFailing() -> Bool {
         guard dispatcher.isQueueEmpty else { return dispatcher.isFailing }
-        // The feed's long poll can't tell, because its answer may be on its way.
+        // Ask the cluster directly, because the answer to the running long poll may be on its way.
         let page = try? reader.page(after: dispatcher.cursor, waits: false, limit: 1)
         return page?.changes.isEmpty ?? true
     }
@@ -190,7 +191,7 @@ final class WebhookDaemon {
     private func save() throws {
         guard dispatcher.cursor != file.cursor else { return }
         try file.save(dispatcher.cursor)
-        // Timeouts count from the loop's last iteration, which may now be long ago.
+        // Refresh the loop's clock, because timeouts count from it and the save may have been slow.
         loop.iterate(waitingAtMost: .zero)
         nextSaveAt = loop.now + saveInterval
     }
@@ -211,7 +212,7 @@ final class WebhookDaemon {
                 ])
         } retryDelay: { [unowned self] result, _ in
             didEnd(attempt, with: result)
-            // The dispatcher repeats it, unless another standby has taken over by then.
+            // Never retry here. The dispatcher does, unless another standby has taken over by then.
             return nil
         }
         sender.deliver(message)

@@ -93,14 +93,14 @@ package enum LogCommand {
                 "holdfast log: \(found.tornBytes) bytes of an incomplete write follow entry "
                     + "\(found.last.rawValue); the next start removes them, and nothing is lost\n")
         }
-        guard let damage = found.damage else {
-            if isFound { return ExitCode.success }
-            writeToStandardError("holdfast log: no such entries: \(found.extent)\n")
+        if let damage = found.damage {
+            writeToStandardError(
+                "holdfast log: after entry \(found.last.rawValue) \(directory)/wal is damaged: "
+                    + "\(damage)\n")
             return ExitCode.failure
         }
-        writeToStandardError(
-            "holdfast log: after entry \(found.last.rawValue) \(directory)/wal is damaged: "
-                + "\(damage)\n")
+        if isFound { return ExitCode.success }
+        writeToStandardError("holdfast log: no such entries: \(found.extent)\n")
         return ExitCode.failure
     }
 }

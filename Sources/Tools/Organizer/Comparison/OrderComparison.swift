@@ -116,9 +116,11 @@ enum OrderComparison {
                 "\((arguments.positionals + paths).joined(separator: ", ")): no content")
         }
         let client = try OrganizerClient(arguments)
-        // Groups may share an account and a shop, and what another group has isn't lost.
+        // Skip the charges and changes of groups (clusters) that this key doesn't reach. Groups may
+        // share a provider's account and a shop, so those orders would look lost.
         let groups = client.groupsThatKnowKey
         func isCompared(_ id: String?) -> Bool {
+            // An id that names no existing group, such as a provider's id, is always compared.
             let group = Int(GroupID(ofID: (id ?? "").utf8)?.rawValue ?? .max)
             return group >= groups.count || groups.numbers.contains(group)
         }
@@ -160,15 +162,15 @@ enum OrderComparison {
         if !lines.isEmpty { writeToStandardOutput(textTable(head, lines.map(row))) }
         writeToStandardOutput("\(summary); \(lines.count) lines need your attention\n")
         let events = Set(comparison.bookings.map(\.order.event))
-        let needed = codes.filter { events.contains($0.key) }.map { "  \($0)  \($1)\n" }.sorted()
-        if !needed.isEmpty {
+        let codeLines = codes.filter { events.contains($0.key) }.map { "  \($0)  \($1)\n" }.sorted()
+        if !codeLines.isEmpty {
             writeToStandardOutput(
                 """
                 To honour the orders, resume their events and add --honour. To do it yourself, hold
                 the seats with the allotment and its code, and commit with `paid` and the first
                 column as its `reference`. Then send each buyer the new order's link. The codes:
 
-                """ + needed.joined())
+                """ + codeLines.joined())
         }
         guard !honoured.isEmpty else { return }
         let rows = honoured.map {

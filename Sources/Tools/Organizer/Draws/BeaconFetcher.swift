@@ -102,6 +102,7 @@ struct BeaconFetcher {
             let shown = found["draw"], let beacon = shown["beacon"],
             beacon["chain"]?.text == Drand.quicknet, let round = beacon["round"]?.integer
         else { return nil }
+        // A draw without entries needs no value. A draw's secret is published once it is drawn.
         let isEmpty = shown["entries"]?.integer == 0
         return (round, beacon["value"]?.text != nil || isEmpty, shown["secret"] != nil)
     }

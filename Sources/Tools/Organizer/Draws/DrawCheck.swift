@@ -61,6 +61,7 @@ struct DrawCheck {
     private let closedAt: WallTime
     private let beacon: Beacon?
 
+    /// The hash of the ticket to look for, as the list spells it.
     private let entry: [UInt8]?
     private var list = SHA256()
     /// The number of lines so far.
@@ -171,7 +172,7 @@ struct DrawCheck {
             }
             return finding("\(name) was already public when the lobby closed", .wrong)
         }
-        guard evidence.value == nil else {
+        if evidence.value != nil {
             return finding("\(name) has this value, and appeared after the lobby closed", .sound)
         }
         guard publishedAt <= closedAt + EntryDraw.beaconTimeout else {

@@ -77,9 +77,9 @@ package enum DrawCommand {
     }
 
     private static func passBeacon(_ arguments: ParsedArguments) throws -> Int32 {
-        var courier = try BeaconFetcher(arguments)
-        guard let event = arguments.positionals.first else { try courier.run() }
-        return try courier.run(for: event)
+        var fetcher = try BeaconFetcher(arguments)
+        guard let event = arguments.positionals.first else { try fetcher.run() }
+        return try fetcher.run(for: event)
     }
 
     private static func check(_ arguments: ParsedArguments) throws -> Int32 {

@@ -35,7 +35,9 @@ struct DrawEvidence {
         for name in ["commitment", "entries", "entries_digest", "closed_at", "secret"] {
             if let old = before?[name], old != draw[name] { return "another value of \(name)" }
         }
-        let settled = before?["secret"] == nil ? [] : ["value"]
+        // The beacon's value is final only once the draw has taken place, which reveals the secret.
+        let wasDrawn = before?["secret"] != nil
+        let settled = wasDrawn ? ["value"] : []
         for name in ["chain", "round"] + settled
         where before?["beacon"]?[name] != draw["beacon"]?[name] {
             return "another value of beacon.\(name)"

@@ -46,17 +46,17 @@ struct DateWarnings {
         else { return pastTimes }
         let start = typed("--starts") ?? former
         let end = arguments.hasAny(["--ends"]) ? typed("--ends") : event.time("ends_at")
-        var doubts = pastTimes
+        var warnings = pastTimes
         for (option, field, warning) in [
             ("--ends", "ends_at", "the show still ends"),
             ("--off-sale", "off_sale_at", "sales still close"),
         ] where start != former && !arguments.hasAny([option]) {
             guard let time = event.time(field) else { continue }
-            doubts.append(
+            warnings.append(
                 "\(warning) at \(time.text). To move that, too, use "
                     + "\(option) \((time + (start - former)).text)")
         }
-        return doubts + otherShows(in: venue, from: start, to: end, than: id)
+        return warnings + otherShows(in: venue, from: start, to: end, than: id)
     }
 
     /// Warns if resuming a long-past show would get it archived. Recent shows cause no warning,

@@ -44,8 +44,8 @@ struct EventEdit {
         let end = fields.firstIndex { $0.key == "off_sale_at" }.map { fields.remove(at: $0) }
         let client = try OrganizerClient(arguments)
         let group = GroupID(ofID: (arguments.value("--venue") ?? "").utf8)
-        let doubts = DateWarnings(arguments, client)
-        if arguments.allowsQuestions { try confirm(despite: doubts.ofNewEvent(nil), arguments) }
+        let warnings = DateWarnings(arguments, client)
+        if arguments.allowsQuestions { try confirm(despite: warnings.ofNewEvent(nil), arguments) }
         var answer = try client.create(
             path("/events", in: group), jsonBody(fields), key: arguments.value("--key"))
         if let end, let id = answer.document?["event_id"]?.text {
@@ -53,7 +53,7 @@ struct EventEdit {
         }
         // A script is warned afterwards, so that a repeated command doesn't find its own show.
         if !arguments.allowsQuestions {
-            try confirm(despite: doubts.ofNewEvent(answer.document?["event_id"]?.text), arguments)
+            try confirm(despite: warnings.ofNewEvent(answer.document?["event_id"]?.text), arguments)
         }
         EventCommand.printEvent(answer, arguments)
     }
@@ -63,8 +63,8 @@ struct EventEdit {
         let fields = try edit.fields()
         let client = try OrganizerClient(arguments)
         let event = path("/events", arguments.positionals[0])
-        let doubts = try DateWarnings(arguments, client).ofChange(to: arguments.positionals[0])
-        try confirm(despite: doubts, arguments)
+        let warnings = try DateWarnings(arguments, client).ofChange(to: arguments.positionals[0])
+        try confirm(despite: warnings, arguments)
         guard arguments.value("--price") != nil else {
             guard !fields.isEmpty else {
                 throw CommandError.misused(
@@ -186,7 +186,8 @@ enum EventCancellation {
         let answer = try OrganizerClient(arguments).sendWrite(.patch, path("/events", id), body)
         let isCancelled = answer.document?.eventStatus == .cancelled
         let isScheduled = answer.document?["cancel_at"]?.text != nil
-        // A leader of an older version ignores the field, and answers 200.
+        // Check the result, because a leader of an older version ignores `cancel_at` and answers
+        // 200.
         if time == nil, isCancelled { throw CommandError("The event is permanently cancelled.") }
         if time != nil, !isScheduled, !isCancelled {
             throw CommandError(

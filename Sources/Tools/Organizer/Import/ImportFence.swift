@@ -113,6 +113,7 @@ struct ImportFence {
                         "closes_at": .null, "then": .null,
                     ])
             } else if terms(of: allotment.rawValue) != nil, takesOrders {
+                // This run doesn't need the allotment, but a new code stops an earlier run.
                 try put(allotment.rawValue, ["code": .string(code)])
             }
         }
@@ -159,6 +160,7 @@ struct ImportFence {
             try put(
                 allotment.rawValue,
                 [
+                    // Any time in the past closes the allotment at once.
                     "closes_at": .string(WallTime(1_000).text),
                     "then": allotment == .onSale ? .string("public") : nil,
                 ])
@@ -193,12 +195,12 @@ struct ImportFence {
     }
 
     /// The event's own `on_sale_at`, or `none`.
-    private var ownOpening: String {
+    private var originalOnSaleAt: String {
         (isLeftResumed ? terms(of: Self.pauseRecord)?.code : event.onSaleAt?.text) ?? "none"
     }
 
     /// The latest `on_sale_at` that the event accepts.
-    private var lastOpening: WallTime {
+    private var latestOnSaleAt: WallTime {
         event.offSaleAt.map { min(event.end, WallTime($0.rawValue - 1)) } ?? event.end
     }
 
@@ -214,10 +216,11 @@ struct ImportFence {
                 "the event is about to be cancelled; first run `holdfast event cancel \(id) --undo`"
             )
         }
+        // Resuming is a risk only if the event is paused and its sale hasn't ended.
         guard isPaused, event.offSaleAt.map({ now < $0 }) ?? true else { return }
         let soon = now + .seconds(3_600)
         let reason = "the import has to resume the paused event, and buyers could then buy"
-        guard soon < lastOpening else {
+        guard soon < latestOnSaleAt else {
             throw CommandError(
                 "\(reason), because its sale can't be postponed; first run "
                     + "`holdfast event set \(id) --on-sale none --off-sale \(now.text)`")
@@ -235,8 +238,8 @@ struct ImportFence {
     /// Lets the import hold seats of a paused event.
     func resume() throws {
         guard isPaused else { return }
-        let time = isLeftResumed ? event.document["on_sale_at"] : .string(lastOpening.text)
-        try put(Self.pauseRecord, ["code": .string(ownOpening), "closes_at": time])
+        let time = isLeftResumed ? event.document["on_sale_at"] : .string(latestOnSaleAt.text)
+        try put(Self.pauseRecord, ["code": .string(originalOnSaleAt), "closes_at": time])
         try patch(["status": .string("on_sale"), "on_sale_at": time])
     }
 
@@ -245,7 +248,7 @@ struct ImportFence {
         guard isLeftResumed || isPaused && hasResumed else { return }
         try patch([
             "status": .string("paused"),
-            "on_sale_at": ownOpening == "none" ? .null : .string(ownOpening),
+            "on_sale_at": originalOnSaleAt == "none" ? .null : .string(originalOnSaleAt),
         ])
         try put(Self.pauseRecord, ["code": .null, "closes_at": .null])
     }

@@ -34,6 +34,7 @@ struct ImportPlan {
     init(_ table: [SoldOrder], void: [SoldOrder], _ sale: Sale) {
         self.sale = sale
         let earlier = sale.orders.byImportReference
+        // The first line of the table that names each seat.
         var lines: [String: Int] = [:]
         for order in table {
             for ticket in order.tickets where !ticket.isAnyPlace {
@@ -48,6 +49,8 @@ struct ImportPlan {
                 orders.append(order)
             }
         }
+        // Warn about orders that an earlier run has imported, and that the table now shows as
+        // unpaid.
         let sold = Set(table.map(\.number))
         for order in void where !sold.contains(order.number) {
             guard let booked = earlier[order.paymentReference], booked.status == .confirmed
@@ -133,6 +136,8 @@ struct ImportPlan {
         }
     }
 
+    /// Picks a place for each ticket that names only a standing section. Places that an interrupted
+    /// import has kept are used first.
     private mutating func assignStandingPlaces(except named: Set<String>) {
         var free = sale.hall.standingPlaces.mapValues { places in
             let unnamed = places.filter { !named.contains($0) }

@@ -62,6 +62,8 @@ enum OrderColumn: String, CaseIterable {
             column.names.split(separator: " ").enumerated().map { (String($1), (column, $0)) }
         })
 
+    /// The column that a header names.
+    /// - Parameter letters: the header's `cell`, in lower case and without punctuation.
     static func meaning(_ letters: String, _ cell: String) -> Spreadsheet<Self>.Meaning? {
         byName[letters] ?? Spreadsheet.meaning(of: cell, section: .section, row: .row, seat: .seat)
     }

@@ -117,6 +117,7 @@ struct OrderImport {
         for exchange in sale.orders.filter(\.isBooked).compactMap(\.exchange) {
             sale.lostSeats[exchange.order, default: []] += exchange.seats
         }
+        // If an imported order has fewer seats than the table, read which seats were cancelled.
         let imported = sale.orders.byImportReference
         for order in table {
             guard let booked = imported[order.paymentReference],
@@ -137,10 +138,11 @@ struct OrderImport {
         let event = sale.event
         let allotments = try fence.keep(plan.orders, sale.hall)
         if options.sendsMail { try resendTickets(of: plan.imported) }
-        var counts: [String?: Int] = [:]
-        for order in table { counts[order.user, default: 0] += 1 }
+        var orderCountByUser: [String?: Int] = [:]
+        for order in table { orderCountByUser[order.user, default: 0] += 1 }
         let jobs = zip(plan.orders, allotments).map { order, allotment in
-            let user = counts[order.user, default: 0] > Self.ordersPerUserMax ? nil : order.user
+            let user =
+                orderCountByUser[order.user, default: 0] > Self.ordersPerUserMax ? nil : order.user
             let placeholder = SoldOrder.placeholderUser(
                 for: order.paymentReference, event: event.id)
             return job(for: order, user: user ?? placeholder, event, allotment, code: fence.code)
@@ -167,10 +169,11 @@ struct OrderImport {
                     + "unblock \(shellLine([event.id] + left))`, and repeat this import"
             ])
         }
-        let mayLackUser =
-            counts.contains { $0 != nil && $1 > Self.ordersPerUserMax }
+        // Orders have placeholder users if their user has too many, or after an interrupted run.
+        let mayHavePlaceholders =
+            orderCountByUser.contains { $0 != nil && $1 > Self.ordersPerUserMax }
             || plan.imported.contains { Self.hasPlaceholderUser($0, event: event.id) }
-        if mayLackUser, table.contains(where: { $0.user != nil }) {
+        if mayHavePlaceholders, table.contains(where: { $0.user != nil }) {
             try handOver(table, event: event.id)
         }
     }

@@ -92,8 +92,8 @@ struct OrderTable {
             && sheet.lines.contains { OrderID($0.cells[.order] ?? "") != nil }
         numberColumn = [.order, .reference].first(where: has)
         notes = [sheet.encodingNote].compactMap(\.self) + columnNotes
-        // Skip a line of totals. If it names seats, it is an order, because "Sum" is also a
-        // surname.
+        // Skip a line of totals, which begins with a word such as "Sum". If such a line names
+        // seats, it is an order after all, because "Sum" is also a surname.
         for line in sheet.lines where !line.beginsLikeTotal || (try? tickets(in: line)) != nil {
             do throws(PlanError) { if try isSold(line) { try read(line) } } catch {
                 errors.append(error)
@@ -188,9 +188,8 @@ struct OrderTable {
                     + "\"Order total\""
             )
         }
-        if [.total, .orderTotal].contains(moneyColumn),
-            totals.updateValue(money, forKey: number) ?? money != money
-        {
+        guard [.total, .orderTotal].contains(moneyColumn) else { return }
+        if let earlierTotal = totals.updateValue(money, forKey: number), earlierTotal != money {
             throw sheet.makeError(line, moneyColumn, "differs from line \(first) of the same order")
         }
     }
@@ -226,8 +225,9 @@ struct OrderTable {
     private mutating func checkUnit(_ event: JSONValue) {
         let highest = event["prices"]?.members.compactMap(\.value.integer).max() ?? 0
         let prices = orders.flatMap(\.tickets).map(\.price).filter { $0 > 0 }.sorted()
+        let isMedianFarTooHigh = !prices.isEmpty && prices[prices.count / 2] / 20 > highest
         guard !isExport, moneyColumn != .minorPrice, currency.decimals > 0, highest > 0,
-            !prices.isEmpty, prices[prices.count / 2] / 20 > highest,
+            isMedianFarTooHigh,
             !sheet.lines.contains(where: {
                 $0.cells[moneyColumn]?.contains(where: ".,".contains) == true
             })
@@ -254,7 +254,8 @@ extension OrderTable {
             throw sheet.makeError(
                 line, numberColumn, "is empty; repeat the order's number on each of its lines")
         }
-        // An order's id opens its tickets, so it must not get into the ledger.
+        // Replace a Holdfast order id with the order's short number. Anyone who knows the id can
+        // open the tickets, so it must not get into the ledger.
         return OrderID(number).map { OrderNumber($0).text } ?? number
     }
 
@@ -270,7 +271,8 @@ extension OrderTable {
                 ? hall.seats(labeled: label, section: nil, row: nil)
                 : hall.seats(labeled: label, section: section, row: row)
         }
-        if cell.map(matches)?.isEmpty != false,
+        let namesNoSeat = cell.map(matches)?.isEmpty ?? true
+        if namesNoSeat,
             let standing = (cell ?? section).flatMap(hall.standingSection)
         {
             guard let count = Int(try sheet.id(line, .quantity) ?? "1"),
@@ -294,7 +296,7 @@ extension OrderTable {
         guard !named.isEmpty else { throw sheet.makeError(line, column, "names no seat") }
         return try named.map { label throws(PlanError) in
             let seats = matches(label)
-            guard seats.count != 1 else { return SoldOrder.Ticket(seat: seats[0]) }
+            if seats.count == 1 { return SoldOrder.Ticket(seat: seats[0]) }
             let name = (column == .seatID ? [label] : [section, row, label].compactMap(\.self))
                 .joined(separator: " ")
             throw sheet.makeError(
@@ -386,7 +388,7 @@ extension OrderTable {
         guard isExport else { return buyer }
         buyer.reference = try text(line, .reference, bytesMax: 128)
         guard let text = line.cells[.metadata] else { return buyer }
-        // The import may add a key of its own.
+        // Metadata may have 20 keys. One is left free, because the import may add its own.
         guard case .object(let members)? = try? JSONValue(parsing: Array(text.utf8)),
             members.count < 20,
             members.allSatisfy({ $0.value.text != nil }), text.utf8.count <= 2_000

@@ -78,6 +78,8 @@ struct BallotCheck {
         guard let id = (shown?["wish_id"]?.text).flatMap({ WishID($0) }) else {
             return wrong("the cluster doesn't know it")
         }
+        // A wish's id ends with its position in the order of arrival. A wish from before the draw
+        // must be on that line of the list, and a later wish must not be listed.
         let arrival = UInt32(truncatingIfNeeded: id.bits)
         guard draw.entryIndex == (arrival < draw.count ? arrival : nil) else {
             return wrong("it was issued as entry \(Int(arrival) + 1), but the list disagrees")

@@ -62,6 +62,7 @@ extension Letter {
             pow((Double(seller.color >> shift & 0xFF) / 255 + 0.055) / 1.055, 2.4)
         }
         let isLight = 0.2126 * light(16) + 0.7152 * light(8) + 0.0722 * light(0) > 0.179
+        // Setting bit 24 pads the colour to six digits.
         let digits = String(seller.color | 1 << 24, radix: 16).suffix(6)
         return "background:#\(digits);color:#\(isLight ? "000000" : "ffffff")"
     }

@@ -18,9 +18,9 @@ struct MailSender {
         // `EmailAddress` requires a dot in the domain, but the sender may be at a host such as
         // localhost. So a suffix is added for the check, and removed afterwards.
         let ending = address.hasSuffix(".") ? "x" : ".x"
-        guard let fit = EmailAddress(address + ending) else { return nil }
+        guard let padded = EmailAddress(address + ending) else { return nil }
         self.name = name?.isEmpty == false ? name?.oneLine : nil
-        self.address = String(fit.inHeader.dropLast(ending.count))
+        self.address = String(padded.inHeader.dropLast(ending.count))
         domain = String(address.split(separator: "@").last ?? "")
     }
 

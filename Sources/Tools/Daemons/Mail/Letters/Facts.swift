@@ -21,7 +21,7 @@ struct Facts {
     var otherDates: [Booking] = []
     /// Whether a till has yet to reserve the subscription's later dates.
     var awaitsDates = false
-    /// Whether another user has bought the order, so the card that paid isn't its holder's.
+    /// Whether the order has been given to another user, so the card that paid isn't its holder's.
     var isHandedOver = false
     /// The jobs about these orders that are still to be sent.
     var unsent: [MailJob] = []
@@ -66,7 +66,7 @@ struct Facts {
     /// When the order took the former order's seats. Nil while an exchange between two shows is
     /// incomplete.
     func timeOfExchange(_ order: Booking, from former: Booking) -> WallTime? {
-        guard former.show.id != order.show.id else { return order.document.time("confirmed_at") }
+        if former.show.id == order.show.id { return order.document.time("confirmed_at") }
         return former.removals.first { $0.movedTo == order.id }?.at
     }
 

@@ -73,6 +73,7 @@ extension Letter {
     mutating func add(_ refunds: [Refund], of order: Booking) {
         var sums: [(sentence: KeyPath<Wording.Money, Wording.Sentence>, amount: Int64)] = []
         for refund in refunds {
+            // A part that was neither returned nor is owed has gone back through a lost dispute.
             let rest = refund.amount - refund.returned - refund.owed
             let parts: [(KeyPath<Wording.Money, Wording.Sentence>, Int64)] = [
                 (refund.sentenceIfReturned, refund.returned), (refund.sentenceIfOwed, refund.owed),

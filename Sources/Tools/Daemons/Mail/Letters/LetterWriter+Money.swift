@@ -22,7 +22,8 @@ extension LetterWriter {
         if job.kind == .debt,
             refunds.allSatisfy({ isCoveredByCauseLetter($0, of: order, to: payee) })
         {
-            // Until that letter is sent, the order may still change hands.
+            // The letter about the cause mentions the refund, so this job sends nothing. But wait
+            // until that letter is sent, because the order may change hands before then.
             guard facts.unsent.contains(where: \.isAboutLostSeats) else { return nil }
             throw TooEarly(awaited: "the letter about its cause")
         }
@@ -30,7 +31,8 @@ extension LetterWriter {
             try add(refunds, of: order, to: &letter)
         } else if refunds.isEmpty, !facts.isComplete {
             // The refund is for an order that can't be found, so only the job knows about it.
-            letter.add(letter.wording.money.due, job.number, order.show)
+            let amount = job.number
+            letter.add(letter.wording.money.due, amount, order.show)
         }
         return letter.paragraphs.isEmpty ? nil : finish(letter, to: payee)
     }
@@ -42,12 +44,15 @@ extension LetterWriter {
         let order = facts.order(withRefundsOf: job, likely: facts[job.otherOrder] ?? paid)
         guard let refund = order.refunds.first(where: job.concerns) else { return nil }
         let (payer, payee) = (facts.holder(of: paid), facts.payee(of: refund, in: order).holder)
-        let isOwn = payer.holder.isSame(as: payee)
+        let isPayerThePayee = payer.holder.isSame(as: payee)
         let isToCard = !paid.isPaidToSeller
         // A payee with the same user and no name may be the payer, with a corrected address.
-        let mayBeOwn = payee.user == payer.holder.user && payee.name == nil
-        let isBounced = refund.isByHand && !isOwn
-        guard isOwn ? payee.address == nil : isToCard && !mayBeOwn && !facts.isHandedOver,
+        let mayBePayer = payee.user == payer.holder.user && payee.name == nil
+        let isBounced = refund.isByHand && !isPayerThePayee
+        // A payer who is also the payee needs this letter only if the payee has no address.
+        let needsLetter =
+            isPayerThePayee ? payee.address == nil : isToCard && !mayBePayer && !facts.isHandedOver
+        guard needsLetter,
             !payee.has(payer.holder.address), !(isBounced && job.isAboutArrival),
             hasUnreportedChanges([refund]),
             var letter = Letter(\.refund, to: payer.holder, about: payer.order.show)
@@ -95,6 +100,8 @@ extension LetterWriter {
         if owed > refunds.owed { letter.add(letter.wording.money.owedInAll, owed, order.show) }
     }
 
+    /// Whether a refund's state differs from what the last letter said. A job about the money's
+    /// arrival ignores refunds that were paid at once, or that are still waiting.
     func hasUnreportedChanges(_ refunds: [Refund]) -> Bool {
         refunds.contains { refund in
             !(job.isAboutArrival && (refund.wasPrompt || refund.wait != nil))

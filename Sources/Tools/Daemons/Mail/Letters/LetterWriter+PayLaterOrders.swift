@@ -20,11 +20,12 @@ extension LetterWriter {
         return letter
     }
 
+    /// The letter about a reservation that has ended without a payment.
     func release(_ order: Booking) -> Letter? {
-        let isByShow = order.show.isCancelled
-        // It may have been paid after all, or reserved again.
+        let isShowCancelled = order.show.isCancelled
+        // Send nothing if the order was paid after all, or has been reserved again.
         guard order.document.time("confirmed_at") == nil, !order.isReserved,
-            var letter = Letter(isByShow ? \.showCancelled : \.released, to: order)
+            var letter = Letter(isShowCancelled ? \.showCancelled : \.released, to: order)
         else { return nil }
         letter.add(letter.wording.notReserved, seats: order.document.seatIDs, of: order.show)
         letter.add(order, link: nil)

@@ -15,6 +15,8 @@ extension LetterWriter {
     func showChange(_ order: Booking) throws(TooEarly) -> Letter? {
         guard isComing(order), var letter = Letter(\.newDetails, to: order) else { return nil }
         let (words, show, known) = (letter.wording, order.show, facts.knownStarts[order.id])
+        // The same instant with another local time means that the zone has changed. See
+        // `zoneDelay`.
         if let known, known.start.time == show.start, !known.local.readsLike(show.localStart),
             let changedAt = pending(.newDetails, about: order).map(\.at).max(),
             now < changedAt + Self.zoneDelay, now + Self.urgency < show.start
@@ -51,9 +53,12 @@ extension LetterWriter {
             let move = pending(.newDate, about: order).min(by: { $0.at < $1.at }),
             move.number != show.start.rawValue
         {
+            // No other former date is on record, so give only the new date. The job's `number` is
+            // the start before the move, so a move that was taken back doesn't get here.
             (heading, paragraphs) = (words.newDate, [words.movedTo(start)])
         }
         guard let former = known?.start.details else {
+            // The former length and venue are unknown, so just ask the reader to check them.
             if !pending(.newDetails, about: order).isEmpty { paragraphs.append(words.checkDetails) }
             return (heading, paragraphs)
         }
@@ -78,10 +83,14 @@ extension LetterWriter {
                 KnownStart.key(of: order, for: address), facts.knownStarts[order.id]
             )
             if announcesChanges(to: order), job.isAboutShowChange || starts[key] != nil {
-                // If a mistyped year has put the show into the past, its reader hasn't heard of it.
+                // A show in the past gets no letter, so the former start stays on record. That
+                // happens if its year was mistyped.
                 starts[key] = isComing(order) ? KnownStart(order.show) : known?.start
                 starts[key]?.isAnnounced = true
             } else if let known, let former = known.start.details {
+                // If the letter shows new details without announcing them, it is unclear which ones
+                // the reader believes. Forget them, so that the next letter asks the reader to
+                // check.
                 let hasOtherZone =
                     known.start.time == order.show.start
                     && !known.local.readsLike(order.show.localStart)
@@ -95,17 +104,18 @@ extension LetterWriter {
 
     /// Whether the job's letter has the `changes` since the latest letter about this order.
     private func announcesChanges(to order: Booking) -> Bool {
-        guard job.kind == .tickets, let new = facts[job.subject] else {
-            return job.isAboutShowChange && order.id == job.subject
+        if job.kind == .tickets, let new = facts[job.subject] {
+            // The letter about an exchange within one show has the changes since the old order.
+            return new.formerID == order.id && new.show.id == order.show.id
         }
-        return new.formerID == order.id && new.show.id == order.show.id
+        return job.isAboutShowChange && order.id == job.subject
     }
 
     private func isComing(_ order: Booking) -> Bool {
         (order.isValid || order.isReserved) && now < order.show.start + order.show.length
     }
 
-    /// Includes the job that is being dealt with.
+    /// The order's unsent jobs of this kind, including the current job.
     private func pending(_ kind: MailJob.Kind, about order: Booking) -> [MailJob] {
         facts.unsent.filter { $0.kind == kind && $0.subject == order.id }
     }

@@ -26,8 +26,11 @@ struct LetterWriter {
 
     /// Nil if there is no address, or nothing to say any more.
     func letter() throws(TooEarly) -> Letter? {
+        // If the subject isn't an order, it may be a wish (a place on the waiting list) with an
+        // offer.
         guard let order = facts[job.subject] else { return offer() }
         let isPurchase = job.kind == .tickets && order.document["exchange"] == nil
+        // Most letters need the order's refunds, which nodes of earlier versions don't send.
         guard order.hasHistory || isPurchase || job.kind == .copy || job.isAboutShowChange
         else {
             throw TooEarly(awaited: "the upgrade of the nodes")
@@ -77,6 +80,7 @@ struct LetterWriter {
             return nil
         }
         guard let former = facts[order.formerID], former.holder.has(letter.recipient) else {
+            // The old order has another address, so this letter describes only the new order.
             if order.isValid { letter.paragraphs = [letter.wording.issued] }
             if order.isValid, facts[order.formerID]?.holder.isSame(as: order.holder) != false {
                 letter.paragraphs[0] += " \(letter.wording.replaceEarlier)"
@@ -131,6 +135,7 @@ struct LetterWriter {
     private func change(_ order: Booking) throws(TooEarly) -> Letter? {
         let removal = order.removals.first { $0.at == job.at }
         let refunds = order.refunds(forSeatsAt: job.at)
+        // If no seats were lost, or the reader never had them, send only the tickets.
         guard removal != nil || !refunds.isEmpty, !hasNewReader(order) else {
             return unlessAlreadySent(tickets(order))
         }
@@ -148,8 +153,11 @@ struct LetterWriter {
         let isRefunded =
             !order.hasNoRefund(forSeatsAt: job.at)
             || order.document.money("refunded") >= order.document.money("amount")
-        let isByShow = order.show.isCancelled && isRefunded
-        guard var letter = Letter(isByShow ? \.showCancelled : \.orderCancelled, to: order) else {
+        let isDueToCancelledShow = order.show.isCancelled && isRefunded
+        guard
+            var letter = Letter(
+                isDueToCancelledShow ? \.showCancelled : \.orderCancelled, to: order)
+        else {
             return nil
         }
         letter.add(letter.wording.notValid, seats: order.lastSeats, of: order.show)
@@ -158,6 +166,7 @@ struct LetterWriter {
 
     // MARK: parts
 
+    /// Returns nil if an earlier letter has already made this letter's first statement.
     func unlessAlreadySent(_ letter: Letter?) -> Letter? {
         letter?.statements.first.map { sentMail.hasChanged($0, in: job) } == true ? letter : nil
     }
@@ -167,13 +176,14 @@ struct LetterWriter {
     private func hasNewReader(_ order: Booking) -> Bool {
         guard order.isValid else { return false }
         let refunds = order.refunds(forSeatsAt: job.at)
-        guard refunds.isEmpty else {
+        if !refunds.isEmpty {
             return refunds.allSatisfy { $0.formerHolder?.has(order.holder.address) == false }
         }
-        // An earlier late letter may have brought the new address its tickets.
+        // The address counts as new if it has had no letter, or only these same tickets.
         guard facts.knownStarts[order.id] == nil || unlessAlreadySent(tickets(order)) == nil else {
             return false
         }
+        // A later job for new tickets, at a time when no seats were lost, means a new address.
         return facts.unsent.contains { later in
             later.kind == .newTickets && later.subject == order.id && later.at > job.at
                 && !order.removals.contains { $0.at == later.at }

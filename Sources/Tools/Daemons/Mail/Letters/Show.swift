@@ -53,6 +53,7 @@ struct Show {
 
     /// Finds a seat in the venue. A seat's id joins its section, its row and its label with `-`.
     func seat(_ id: String) -> Seat? {
+        // Strips the id of a section or a row from the front. Nil if the seat is in another one.
         func rest(of id: String, after part: JSONValue) -> String? {
             guard let own = part["id"]?.text, !own.isEmpty else { return id }
             guard id.utf8.starts(with: "\(own)-".utf8) else { return nil }
@@ -94,6 +95,7 @@ struct Seller {
         name = shop.line("name") ?? sender.name ?? venue.name
         let lines = shop.lines("contact")
         contact = lines.isEmpty ? [sender.address] : lines
+        // Split the contact into words, skip URLs, and drop the punctuation after an address.
         replyAddress =
             lines.flatMap { $0.split { $0.isWhitespace || "<>()[],;:|\"“”„«»".contains($0) } }
             .filter { !$0.contains("/") }

@@ -69,6 +69,7 @@ struct DeliveryQueue {
         let (number, orders) = (numbers.upperBound, change.relatedOrders)
         var earlier = ([latestBarrier] + orders.map { latestByOrder[$0] }).compactMap(\.self)
         if orders.isEmpty {
+            // A barrier waits for every change since the previous barrier.
             earlier += max(latestBarrier ?? 0, numbers.lowerBound)..<number
             latestBarrier = number
         }
@@ -92,6 +93,7 @@ struct DeliveryQueue {
 
     /// The attempts to begin now. Each must end with `accept` or `pause`.
     mutating func beginAttempts(at now: MonotonicTime) -> [Attempt] {
+        // Wait while an attempt is in flight whose change `removeAll` has dropped.
         guard inFlight.allSatisfy(numbers.contains) else { return [] }
         let freeCount = min(atOnce - inFlight.count - paused.count, ready.count)
         let due = paused.filter { $0.until <= now }.map(\.number) + ready.prefix(freeCount)
@@ -125,6 +127,7 @@ struct DeliveryQueue {
             guard entries[follower]?.blockerCount == 0 else { continue }
             ready.insert(follower, at: ready.firstIndex { $0 > follower } ?? ready.count)
         }
+        // Remove the accepted changes from the front, and move the cursor past them.
         var cursor: String?
         while let first = entries[numbers.lowerBound], first.change == nil {
             cursor = first.cursor ?? cursor

@@ -101,6 +101,7 @@ struct Dispatcher {
         guard origin == readCursor, isSending || origin == .latest else { return }
         switch reading {
         case .page(let page):
+            // No cursor precedes the feed's first change, so remember that change by its id.
             if origin == .oldest, let first = page.changes.first { cursor = .first(first.id) }
             if origin == .latest, election != nil { cursor = .between(page.next, page.next) }
             for change in page.changes { queue.append(change, cursor: change.cursor) }
@@ -160,7 +161,8 @@ struct Dispatcher {
         let state: StandbyReport.State =
             switch isFinished ? ending : nil {
             case .refused?, .gap?: .stopped
-            // If this counted as another stop, senders that restart would stop each other for ever.
+            // A sender that was stopped by another reports `left`. If it reported `stopped` too,
+            // senders that restart would stop each other for ever.
             case .leaving?, .stopped?: .left
             case nil: isSending ? (isStalled(at: now) ? .stalled : .sending) : .waiting
             }

@@ -54,11 +54,17 @@ struct Election {
         let running = peers.filter { $0.age <= Self.reportLifetime }
         let senders = running.filter { $0.state == .sending }
         if isSending {
+            // Give way to another sender if this one is stalled, or if the other's name sorts
+            // first.
             isSending = !senders.contains { isStalled || $0.name < name }
             return
         }
-        guard senders.isEmpty else { return vacantSince = nil }
-        // A standby without a cursor would replay the whole feed, so it comes last.
+        guard senders.isEmpty else {
+            vacantSince = nil
+            return
+        }
+        // The rank is the number of waiting standbys ahead of this one. Standbys without a cursor
+        // come last, because they would replay the whole feed.
         let rank = running.count {
             $0.state == .waiting && ($0.cursor == nil ? 1 : 0, $0.name) < (hasCursor ? 0 : 1, name)
         }

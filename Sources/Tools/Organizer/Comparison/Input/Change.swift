@@ -34,6 +34,7 @@ struct Stamp: Comparable {
     init(at: String?, cursor: String?) {
         self.at = at ?? ""
         var reader = ByteReader(Base32.decode((cursor ?? "").utf8) ?? [])
+        // The first byte is the version of the cursor's format.
         guard (try? reader.u8()) != nil, let history = try? reader.u32(),
             let index = try? reader.u64(), let shard = try? reader.u8(),
             let step = try? reader.u32()
@@ -111,13 +112,13 @@ struct Change {
     /// Nil if the change has a type that this version doesn't know.
     init?(_ change: JSONValue) throws(CommandError) {
         let (order, event) = (change.value("order"), change["event"])
-        let isOurs = order?["order_id"] != nil || event?["event_id"] != nil
-        // A shop's own records may have no types.
+        let hasOrderOrEvent = order?["order_id"] != nil || event?["event_id"] != nil
+        // A shop's own records may have no types, so the type is then inferred from the fields.
         let implied: ChangeType? =
             order == nil ? .eventChanged : change["refund"] == nil ? .orderChanged : .refundDue
         let name = change["type"]?.text
-        guard let type = name.map(ChangeType.init) ?? (isOurs ? implied : nil) else {
-            guard ChangeType.mayBeNew(name ?? ""), isOurs || change["cursor"] != nil else {
+        guard let type = name.map(ChangeType.init) ?? (hasOrderOrEvent ? implied : nil) else {
+            guard ChangeType.mayBeNew(name ?? ""), hasOrderOrEvent || change["cursor"] != nil else {
                 throw CommandError("this is neither a change, nor a webhook's body, nor a page")
             }
             return nil
@@ -249,10 +250,12 @@ struct ChangeFile {
     }
 
     private mutating func read(_ document: JSONValue) throws(CommandError) {
+        // A page has its changes in `data`, and a webhook's body has a single change there.
         if case .array(let elements) = document["data"] ?? document {
             for element in elements { try read(element) }
         } else if let body = document.text.flatMap({ try? JSONValue(parsing: Array($0.utf8)) }) {
-            // A database exports a column of bodies as texts.
+            // A database exports each stored body as a JSON string, so parse what the string
+            // contains.
             try read(body)
         } else if !["webhooks.checked", "cluster.restored"].contains(document["type"]?.text) {
             let change = try Change(document["data"] ?? document)

@@ -52,8 +52,9 @@ struct ChargeFile {
         } else {
             // A spreadsheet with decimal commas separates fields with semicolons.
             let head = text.prefix { $0 != UInt8(ascii: "\n") }
-            let isSaved = !head.contains(UInt8(ascii: ",")) && head.contains(UInt8(ascii: ";"))
-            let separator = isSaved ? UInt8(ascii: ";") : UInt8(ascii: ",")
+            let usesSemicolons =
+                !head.contains(UInt8(ascii: ",")) && head.contains(UInt8(ascii: ";"))
+            let separator = usesSemicolons ? UInt8(ascii: ";") : UInt8(ascii: ",")
             try read(DelimitedText(text, separator: separator), path)
         }
     }
@@ -82,14 +83,16 @@ struct ChargeFile {
     private mutating func read(_ table: DelimitedText, _ path: String) throws(CommandError) {
         var table = table
         let head = (table.next()?.cells ?? []).map { $0.lowercased().replacing(" ", with: "_") }
-        let columns = Set(Self.ownColumns).isSubset(of: head) ? nil : try ChargeColumns(head, path)
-        var rows: [OwnRow] = []
+        let isShopsOwnList = Set(Self.shopColumns).isSubset(of: head)
+        let columns = isShopsOwnList ? nil : try ChargeColumns(head, path)
+        var rows: [ShopRow] = []
         while let record = table.next() {
             do throws(CommandError) {
                 guard !record.hasUnclosedQuote else { throw CommandError("unclosed quote") }
                 guard record.cells.contains(where: { !$0.isEmpty }) else { continue }
                 guard let columns else {
-                    rows.append(try OwnRow(record.cells, head))
+                    // The shop's own list has refunds as separate rows, which are joined below.
+                    rows.append(try ShopRow(record.cells, head))
                     continue
                 }
                 guard let charge = try columns.charge(record.cells) else { continue }
@@ -102,15 +105,15 @@ struct ChargeFile {
                 throw CommandError("\(path), line \(record.line): \(error)")
             }
         }
-        try addOwnCharges(rows, path)
+        try addShopCharges(rows, path)
     }
 
     // MARK: the shop's own provider
 
-    private static let ownColumns = ["reference", "amount", "currency", "refund_of"]
+    private static let shopColumns = ["reference", "amount", "currency", "refund_of"]
 
     /// A charge, or a refund of the charge that `refundOf` names.
-    private struct OwnRow {
+    private struct ShopRow {
         let reference, refundOf: String
         let currency: Currency
         let amount: Int64
@@ -126,7 +129,7 @@ struct ChargeFile {
         }
     }
 
-    private mutating func addOwnCharges(_ rows: [OwnRow], _ path: String) throws(CommandError) {
+    private mutating func addShopCharges(_ rows: [ShopRow], _ path: String) throws(CommandError) {
         var refunds = Dictionary(grouping: rows.filter { !$0.refundOf.isEmpty }, by: \.refundOf)
         var seen: Set<String> = []
         for row in rows where row.refundOf.isEmpty {
@@ -151,8 +154,8 @@ private struct ChargeColumns {
     private let columnIndexes: [String: Int]
 
     /// The field of Stripe's metadata or Razorpay's notes that has Holdfast's payment id.
-    private static let ownIDField = "holdfast_attempt"
-    private static let ownIDColumn = "\(ownIDField) (metadata)"
+    private static let ourIDField = "holdfast_attempt"
+    private static let ourIDColumn = "\(ourIDField) (metadata)"
     /// Razorpay's dashboard says `id`, its report `Payment ID`.
     private static let idColumns = ["id", "payment_id"]
     private static let refundColumns = ["amount_refunded"]
@@ -164,25 +167,25 @@ private struct ChargeColumns {
 
     init(_ names: [String], _ path: String) throws(CommandError) {
         columnIndexes = Dictionary(zip(names, names.indices)) { first, _ in first }
-        let isRazorpays = columnIndexes[Self.orderIDColumn] != nil
+        let isFromRazorpay = columnIndexes[Self.orderIDColumn] != nil
         // Razorpay's report has no refund column. Its status shows what was refunded.
-        let refunds = isRazorpays ? [] : [Self.refundColumns]
+        let refunds = isFromRazorpay ? [] : [Self.refundColumns]
         for names in [Self.idColumns, ["amount"], ["currency"]] + refunds
         where !names.contains(where: { columnIndexes[$0] != nil }) {
             throw CommandError(
                 "\(path) has no column \(names[0]); export all columns. Your own provider's list "
                     + "needs the columns reference, amount, currency and refund_of")
         }
-        guard identifiesForeignCharges || isRazorpays else {
+        guard identifiesForeignCharges || isFromRazorpay else {
             throw CommandError(
-                "\(path) has no column \(Self.ownIDColumn); export all columns and the metadata. "
+                "\(path) has no column \(Self.ourIDColumn); export all columns and the metadata. "
                     + "If you already did, none of the charges came from Holdfast")
         }
     }
 
     /// Whether a charge without a Holdfast id certainly belongs to another shop.
-    var identifiesForeignCharges: Bool { columnIndexes[Self.ownIDKey] != nil }
-    private static let ownIDKey = ownIDColumn.replacing(" ", with: "_")
+    var identifiesForeignCharges: Bool { columnIndexes[Self.ourIDKey] != nil }
+    private static let ourIDKey = ourIDColumn.replacing(" ", with: "_")
 
     /// Nil if no money was taken.
     func charge(_ cells: [String]) throws(CommandError) -> Charge? {
@@ -201,8 +204,8 @@ private struct ChargeColumns {
             !Self.unpaid.contains(status)
         else { return nil }
         let notes = try? JSONValue(parsing: Array(cell(["notes"]).utf8))
-        let ownID = notes?[Self.ownIDField]?.text ?? cell([Self.ownIDKey])
-        let names = [ownID, cell(["paymentintent_id"]), cell([Self.orderIDColumn]), id]
+        let holdfastID = notes?[Self.ourIDField]?.text ?? cell([Self.ourIDKey])
+        let names = [holdfastID, cell(["paymentintent_id"]), cell([Self.orderIDColumn]), id]
         let currency = Currency(cell(["currency"]))
         let amount = try currency.minorUnits(inTable: cell(["amount"]))
         let refunded = cell(Self.refundColumns)
@@ -210,7 +213,7 @@ private struct ChargeColumns {
             id: id, names: names.filter { !$0.isEmpty }, amount: amount,
             refunded: refunded.isEmpty
                 ? status == "refunded" ? amount : 0 : try currency.minorUnits(inTable: refunded),
-            currency: currency, isOurs: !ownID.isEmpty,
+            currency: currency, isOurs: !holdfastID.isEmpty,
             paidAt: cell(["created_date_(utc)", "created_(utc)", "created_at"]),
             payer: cell(["customer_email", "email"]))
     }

@@ -148,6 +148,7 @@ struct ClusterBooks {
             $0.name == lost.name && $0.startsAt == lost.startsAt
                 && (organization == nil || logs[$0.id]?.first?.organization == organization)
         }
+        // If the lost event's venue still exists, an event at another venue isn't its replacement.
         if alike.contains(where: { $0.venue != lost.venue }),
             try client.readIfKnown(path("/venues", lost.venue)) != nil
         {
@@ -220,6 +221,8 @@ struct ClusterFeed {
                 let page = try client.read(after).document ?? .null
                 for document in page.list("data") {
                     guard let change = try Change(document) else { continue }
+                    // Whether the change was made after the restore. Nil if the group wasn't
+                    // restored.
                     let isNew = group.restored?.lexicographicallyPrecedes(change.stamp.position)
                     record(change, isNew: isNew ?? false, recordsEdits)
                     guard change.type == .eventChanged, case .event(let event, _) = change.subject
@@ -227,6 +230,8 @@ struct ClusterFeed {
                     if change.changesVenue {
                         if isNew == true { venueEdits[event.venue] = change.stamp.at }
                     } else if change.stamp.position.first == group.restored?.first {
+                        // The change is in the last restored log entry, so the restore itself made
+                        // it.
                         changedByRestore.insert(event.id)
                     }
                 }
@@ -245,8 +250,9 @@ struct ClusterFeed {
             id = refund.id
             if !isNew { kept[order.id] = change.stamp }
         }
-        guard isNew else {
-            (kept[id], restoredAt) = (change.stamp, max(restoredAt, change.stamp.at))
+        if !isNew {
+            kept[id] = change.stamp
+            restoredAt = max(restoredAt, change.stamp.at)
             return
         }
         recent.insert(id)
@@ -261,7 +267,9 @@ struct ClusterFeed {
     /// or event is older. Webhooks come late, so the cluster may be newer than the shop's last
     /// record. That change must then not be repeated.
     func hasLost(_ stamp: Stamp, of id: String) -> Bool {
-        stamp.at.isEmpty || (kept[id] ?? oldest).map { $0 < stamp } ?? true
+        // Without a time, or without a kept change to compare with, the change counts as lost.
+        guard !stamp.at.isEmpty, let lastKept = kept[id] ?? oldest else { return true }
+        return lastKept < stamp
     }
 
     /// Whether this is the last change that the restored order has had.

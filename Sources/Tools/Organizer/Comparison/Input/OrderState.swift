@@ -106,9 +106,10 @@ struct OrderState {
             }
         }
         let payments = order.list("payments").map(Payment.init)
-        let deciding = order.value("payment").map(Payment.init)
-        let detailed = payments.first { $0.id == deciding?.id }
-        payment = exchange?.isReissue == true ? nil : detailed ?? deciding
+        let mainPayment = order.value("payment").map(Payment.init)
+        // Prefer the same payment's entry in `payments`, which may have more fields.
+        let detailed = payments.first { $0.id == mainPayment?.id }
+        payment = exchange?.isReissue == true ? nil : detailed ?? mainPayment
         (self.exchange, self.payments) = (exchange, payments)
         openRefunds = order.list("open_refunds").map {
             let wait = $0.decode("waits_for", as: RefundWait.self)

@@ -110,6 +110,7 @@ struct ShopRecords {
         guard change.type == .orderConfirmed || change.type == .orderReserved else { return }
         for seat in order.seats {
             takers[[order.event, seat]] = order.id
+            // The seat is taken now, so an earlier block or allotment of it isn't repeated.
             events[order.event]?.edits.seats[seat] = nil
         }
     }
@@ -118,6 +119,7 @@ struct ShopRecords {
         var refund = new
         let former = orders[order]?.refunds.first { $0.id == new.id }
         if former?.isByHand == true { refund.isByHand = true }
+        // A refund that became due at the moment when a dispute was won is a renewed one.
         refund.isRenewed = former?.isRenewed ?? (wins[new.payment] == new.dueAt)
         if refund.isGoodwill { orders[new.beneficiary, default: Order()].hasGoodwill = true }
         if let creditor = refund.creditor {
@@ -125,7 +127,8 @@ struct ShopRecords {
         }
         orders[order]?.refunds.removeAll { $0.id == new.id }
         orders[order]?.refunds.append(refund)
-        // A provider's refund can bounce after it has succeeded.
+        // Drop the refund's earlier success, because a provider's refund can bounce afterwards. A
+        // payment by hand under another reference stays, because that money has left too.
         orders[order]?.settledRefunds.removeAll {
             $0.id == new.id && new.status != .due && ($0.reference == new.reference || !$0.isByHand)
         }

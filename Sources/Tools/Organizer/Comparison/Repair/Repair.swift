@@ -28,6 +28,7 @@ struct RepairLock {
                 all += try client.list("/keys", groups.count > 1 ? [("group", "\(group)")] : [])
             }
         } catch {
+            // This key may not list keys, so treat the cluster as unlocked.
             guard error.problem == .forbidden else { throw error }
             return
         }
@@ -107,6 +108,7 @@ struct Repair {
 
     /// - Returns: the last comparison, whose lines are those that are left.
     mutating func run() throws -> Comparison {
+        // Whether a step has succeeded since the refused steps were last given another try.
         var hasProgressed = false
         while true {
             var comparison = try Comparison(input, books, feed)
@@ -119,12 +121,14 @@ struct Repair {
                 hasProgressed = hasProgressed || taken.count > count
                 writeToStandardError("holdfast order: \(taken.count) steps taken\n")
             } else if try relaxEventRules(comparison) {
+                // The event's rules may have caused the refusals, so try those steps again.
                 refusals = [:]
             } else if hasProgressed, !comparison.lines.isEmpty {
                 // A step that was refused may succeed now that others were taken.
                 (hasProgressed, refusals) = (false, [:])
                 client.wait(Self.settlingTime)
             } else {
+                // Nothing more can be done. Add the cluster's reason to each refused line.
                 for (index, line) in comparison.lines.enumerated() {
                     guard let reason = refusals[line.key] else { continue }
                     comparison.lines[index].note += ". That can't be done now: \(reason)"
@@ -147,6 +151,7 @@ struct Repair {
         case .lostOrders:
             if case .honour? = line.step { return true }
             if input.lock.isHeld, line.step?.recordsExternalFact == true { return true }
+            // Other steps are wanted only for an order that was sold again, under a new id.
             let id = line.order?.id
             return id.map { comparison.origin(of: $0) != $0 } ?? false
         }
@@ -180,12 +185,15 @@ struct Repair {
             } catch let failure as CommandError where failure.isRefusal {
                 continue
             }
+            // Forget the steps taken for this event, so that its settings can be set back.
             taken = taken.filter { !$0.hasPrefix("\(id) ") }
             hasChanged = true
         }
         return hasChanged
     }
 
+    /// Sets the seats of lost orders aside. If an order's event is archived, or somebody is buying
+    /// its seats, its line gets a note in place of its step.
     private mutating func keepSeats(_ comparison: inout Comparison) throws {
         for booking in comparison.bookings {
             do {
@@ -295,10 +303,10 @@ struct Repair {
     /// - Returns: what it has done, for the operator.
     func finish(_ comparison: Comparison, keepsPaused: [String]) throws -> String {
         var report = ""
-        let needed = Set(comparison.bookings.map(\.order.event))
+        let eventsWithUnsoldOrders = Set(comparison.bookings.map(\.order.event))
         let sold = input.shop.eventIDs.union(books.replacements.values)
         for event in books.events.values.sorted(by: { $0.id < $1.id }) {
-            if sold.contains(event.id), !needed.contains(event.id) {
+            if sold.contains(event.id), !eventsWithUnsoldOrders.contains(event.id) {
                 try keeper?.close(in: event.id)
             }
             guard input.lock.covers(event.id), event.status.isOnSaleOrPaused else {

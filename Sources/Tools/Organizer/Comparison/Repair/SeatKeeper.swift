@@ -166,8 +166,8 @@ struct SeatKeeper {
     /// allotment needs a code, because buyers may guess its name.
     private mutating func open(_ event: String) throws {
         guard codes[event] == nil else { return }
-        let present = try present(in: event)?.code
-        let code = present ?? Self.randomCode()
+        let existingCode = try existingAllotment(in: event)?.code
+        let code = existingCode ?? Self.randomCode()
         if allotment == Self.defaultAllotment {
             // It opens before the sale, because the lost order may have been from a presale.
             let start = JSONValue.string(WallTime(0).text)
@@ -175,10 +175,10 @@ struct SeatKeeper {
                 "code": .string(code), "opens_at": start, "closes_at": .null, "then": .null,
             ])
             try put(terms, in: event)
-        } else if present == nil {
+        } else if existingCode == nil {
             try put(.fields(["code": .string(code)]), in: event)
         }
-        if present != nil {
+        if existingCode != nil {
             try releaseHolds(of: event) { $0.key.hasPrefix(Self.holdPrefix) }
         }
         codes[event] = code
@@ -186,15 +186,15 @@ struct SeatKeeper {
 
     /// Puts the free seats of the repair's own allotment on sale, and those that come back later.
     func close(in event: String) throws {
-        guard allotment == Self.defaultAllotment, let present = try present(in: event),
-            !present.goesPublic
+        guard allotment == Self.defaultAllotment, let terms = try existingAllotment(in: event),
+            !terms.goesPublic
         else { return }
         // Any time in the past closes the allotment at once.
         let end = JSONValue.string(WallTime(1_000).text)
         try put(.fields(["closes_at": end, "then": .string("public")]), in: event)
     }
 
-    private func present(in event: String) throws -> AllotmentState? {
+    private func existingAllotment(in event: String) throws -> AllotmentState? {
         try allotments(of: event).first { $0.name == allotment }
     }
 
@@ -224,6 +224,8 @@ struct SeatKeeper {
             where home.name != allotment
             && [.notOnSale, .admissionRequired].contains(failure.problem)
         {
+            // The organizer's allotment doesn't admit this hold, so sell from
+            // `asideAllotment`.
             return try hold(booking, from: try openAside(in: booking.order.event), seconds: seconds)
         }
     }
@@ -231,7 +233,8 @@ struct SeatKeeper {
     private func hold(_ booking: Booking, from home: Allotment, seconds: Int64?) throws -> Hold {
         let order = booking.order
         if homes[order.event]?.isEmpty == false, !booking.seatsToKeep.isEmpty {
-            // An earlier order with some of these seats may have been sold from another allotment.
+            // Move the seats into this order's allotment. An earlier order with some of the same
+            // seats may have been sold from another allotment, and returned them there.
             let block = Step.block(order.event, booking.seatsToKeep, .allotted(home.name))
             try block.take(with: client, secretFile: nil)
         }

@@ -41,6 +41,7 @@ extension Comparison {
     }
 
     private mutating func reportLostEvent(_ id: String, _ lost: EventState?) {
+        // Report the event if orders were lost with it, or if the records show it as not cancelled.
         let count = lines.count { $0.order?.event == id }
         guard count > 0 || lost != nil && lost?.status != .cancelled else { return }
         var note = "create this event again, and sell its \(count) lost orders there"
@@ -150,6 +151,8 @@ extension Comparison {
         }
     }
 
+    /// Repeats lost blocks and allotments of free seats, and reports lost changes to allotments'
+    /// terms and to the waiting room.
     private mutating func compare(
         _ edits: EventEdits, with log: [ClusterBooks.LogEntry], ofEvent id: String
     ) {
@@ -201,17 +204,18 @@ extension Comparison {
             $0.status != nil || $0.fields["cancel_at"] != nil
         }
         // A feed that has no restored change doesn't tell when the restore was, or what it paused.
-        let isKnown = !feed.restoredAt.isEmpty
+        let knowsRestoreTime = !feed.restoredAt.isEmpty
+        // The first entry since the restore. If its time is unknown, use the repair's first entry.
         let start = log.firstIndex {
             $0.at > feed.restoredAt && !$0.isCreation
-                && (isKnown || $0.keyName == RepairLock.opener.name)
+                && (knowsRestoreTime || $0.keyName == RepairLock.opener.name)
         }
         var sale = IntendedSale()
         for entry in log[..<(start ?? log.count)] { sale.apply(entry) }
         let recent = log[(start ?? log.count)...]
         // If the log has no pause by this restore, the sale may have been paused since an earlier
         // restore.
-        if isKnown, !feed.changedByRestore.contains(event.id) {
+        if knowsRestoreTime, !feed.changedByRestore.contains(event.id) {
             // The first change since the restore shows what the status was before it.
             let wasOpen = recent.first.map { $0.status != .onSale } ?? (event.status == .onSale)
             sale.isOpen = sale.isOpen && wasOpen
@@ -234,10 +238,13 @@ private struct IntendedSale {
     mutating func apply(_ entry: ClusterBooks.LogEntry) {
         if let status = entry.status { isOpen = status == .onSale }
         if let time = entry.fields["cancel_at"]?.text {
+            // A cancellation was scheduled, which pauses the sale.
             (isOpen, cancelAt, resumes) = (false, time, isOpen || resumes)
         } else if entry.fields["cancel_at"] != nil {
+            // `cancel_at` was set to null, which takes the scheduled cancellation back.
             (isOpen, cancelAt, resumes) = (isOpen || resumes && entry.status == nil, nil, false)
         } else {
+            // Only the status has changed. Opening the sale removes a scheduled cancellation.
             (cancelAt, resumes) = (isOpen ? nil : cancelAt, false)
         }
     }

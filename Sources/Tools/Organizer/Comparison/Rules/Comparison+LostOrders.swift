@@ -13,6 +13,7 @@ extension Comparison {
         for history in ordered {
             let charge = charge(of: history.booking.order)
             var line = Line(id: charge?.id ?? history.id, charge: charge)
+            // The order was already sold again under a new id, so its buyer needs the new tickets.
             if let new = history.current, new.id != history.id, !new.seats.isEmpty {
                 (line.order, line.newOrder) = (history.last.order, new.id)
                 line.note = "tell the buyer: only /#order/\(new.id) and its ticket codes work"
@@ -32,8 +33,8 @@ extension Comparison {
                 continue
             }
             let owners = booking.seatsToKeep.compactMap { books.owners[[booking.order.event, $0]] }
-            let first = owners.first ?? seatKeys.compactMap { claims[$0] }.first
-            advise(&line, booking, of: history, after: first)
+            let blockingOrder = owners.first ?? seatKeys.compactMap { claims[$0] }.first
+            advise(&line, booking, of: history, after: blockingOrder)
             for seatKey in seatKeys where claims[seatKey] == nil { claims[seatKey] = history.id }
             if books.events[booking.order.event] != nil { bookings.append(booking) }
             add(blocking: line)
@@ -52,16 +53,17 @@ extension Comparison {
         guard history.current == nil || ordersToResell.contains(history.id),
             !order.listedSeats.isEmpty
         else { return false }
-        guard order.isBooked else {
-            // This is a pay-later order. It may have ended in the cluster. Before feature level 12
-            // it could also end without a change, which shows if a later order has taken its seats.
+        if !order.isBooked {
+            // An unpaid order is reserved again only if it is a pay-later order that hasn't ended.
+            // Before feature level 12 it could end without a change in the feed, so also check that
+            // no later order has taken its seats.
             let hasEnded = history.failed.map {
                 Set(order.seats).isSubset(of: $0.listedSeats) && !hasGrown(history, $0.id)
             }
             return order.isPayLater && hasEnded != true
                 && order.seats.allSatisfy { input.shop.takers[[order.event, $0]] == order.id }
         }
-        guard order.exchange == nil else { return true }
+        if order.exchange != nil { return true }
         let successors = history.successors.compactMap { histories[$0] }
         if last.seats.isEmpty, successors.allSatisfy({ $0.current != nil }) {
             // The order has no seats left, so only its money is missing from the ledger. That is
@@ -95,6 +97,7 @@ extension Comparison {
     private mutating func conflict(with booking: Booking, of history: OrderHistory) -> String? {
         let order = booking.order
         for seat in booking.seatsToKeep {
+            // Skip a free seat, and a seat whose order has earlier lines that may free it.
             guard let owner = books.owners[[order.event, seat]].flatMap({ books.orders[$0] }),
                 !unsettled.contains(origin(of: owner.id))
             else { continue }
@@ -129,6 +132,7 @@ extension Comparison {
         let order = booking.order
         var first = first
         if let exchange = order.exchange {
+            // An exchange waits until its old order is back in the state that it had at the time.
             let old = histories[origin(of: exchange.order)]
             if let old, isLost(old) || old.current != nil && !dueExchanges.contains(history.id) {
                 first = old.current?.id ?? old.id

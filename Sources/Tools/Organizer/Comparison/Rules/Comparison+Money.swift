@@ -21,6 +21,7 @@ extension Comparison {
         let order = history.last.order
         for (id, dispute) in disputes(of: history) {
             guard let payment = books.payment(id) else {
+                // The payment is lost too, so the dispute can't be recorded. Warn about it instead.
                 guard dispute.status != .won else { continue }
                 let note =
                     "note that the buyer's bank "
@@ -30,7 +31,8 @@ extension Comparison {
                 lines.append(Line(id: dispute.id, order: order, note: note))
                 continue
             }
-            // A reissued order shows the payments of the order before it, too.
+            // Add only one line for a dispute. It can come up twice, because a reissued order also
+            // shows the payments of the order that it replaces.
             let known = payment.disputes.first { $0.id == dispute.id }
             guard dispute.status.isLater(than: known?.status),
                 let paid = books.orders[payment.order],
@@ -84,6 +86,9 @@ extension Comparison {
                 return true
             }
             for (payout, history) in lost {
+                // Find open refunds that add up to the payout, preferably of the order's own
+                // payments. While the family is unsettled, more refunds may become due, so only a
+                // single refund of the same amount counts.
                 let own = books.paymentsByOrder[history.current?.id ?? ""]?.flatMap(\.refunds) ?? []
                 let owed = open.filter(payout.isOwed)
                 let ofPayment = owed.filter { refund in own.contains { $0.id == refund.id } }
@@ -107,13 +112,14 @@ extension Comparison {
     /// include the provider's refunds of a lost payment, which the repair books as a seller's.
     private func payouts(of history: OrderHistory) -> [Refund] {
         let disputes = disputes(of: history).map(\.dispute)
-        let isBooked = history.current != nil || unsettled.contains(history.id)
+        let isOrWillBeBooked = history.current != nil || unsettled.contains(history.id)
         return history.record.settledRefunds.filter { refund in
             // A lost dispute settles a refund, with its own id as the reference.
             let dispute = disputes.first { $0.id == refund.reference }
-            return books.payment(refund.payment) != nil
+            let clusterHasPayment = books.payment(refund.payment) != nil
+            return clusterHasPayment
                 ? refund.isByHand && dispute == nil
-                : isBooked && refund.isForSeats && dispute?.status != .won
+                : isOrWillBeBooked && refund.isForSeats && dispute?.status != .won
         }
     }
 
@@ -140,6 +146,7 @@ extension Comparison {
         func subtract(_ amount: Int64, where isRepeated: (Refund) -> Bool) {
             let alike = lost.indices.filter { isRepeated(lost[$0].refund) }
             var rest = amount
+            // Reduce the payouts of exactly this amount first.
             for index in alike.filter({ lost[$0].refund.amount == amount }) + alike {
                 let part = min(rest, lost[index].refund.amount)
                 lost[index].refund.amount -= part
@@ -147,12 +154,15 @@ extension Comparison {
             }
             if !alike.isEmpty { surplus &+= rest }
         }
+        // Subtract the repetitions that an earlier repair has made, and that were lost again.
+        // Stamps have different values of `history` if a restore lies between them.
         for later in lost.map(\.refund) {
             subtract(later.amount) {
                 $0.reference == later.reference && $0.stamp < later.stamp
                     && $0.stamp.history != later.stamp.history
             }
         }
+        // Subtract the repetitions that the cluster has.
         for later in known {
             guard let settledAt = later.settledAt else { continue }
             let recorded = payouts.first {
@@ -171,6 +181,7 @@ extension Comparison {
     private static func parts(
         of amount: Int64, in open: [OrderState.OpenRefund]
     ) -> [OrderState.OpenRefund]? {
+        // For each sum that can be reached, the fewest refunds that reach it.
         var sums: [Int64: [OrderState.OpenRefund]] = [0: []]
         for refund in open where sums.count < sumsMax {
             for (sum, parts) in sums
@@ -205,6 +216,7 @@ extension Comparison {
         }
     }
 
+    /// Reports a payout for which the cluster owes nothing, because it may have been paid twice.
     private mutating func reportSurplus(
         _ payout: Refund, of history: OrderHistory, _ known: [ClusterBooks.PaymentRefund]
     ) {
@@ -234,6 +246,8 @@ extension Comparison {
             let isRepeated = history.current != nil && refund.isForSeats
             var note: String?
             if let known = payment?.refunds.first(where: { $0.id == refund.id }) {
+                // Report a refund that the cluster has as paid, if the restore has lost its
+                // failure.
                 guard refund.status == .failed, known.settledAt != nil,
                     feed.hasLost(refund.stamp, of: refund.id),
                     !feed.recent.contains(refund.id)
@@ -245,6 +259,7 @@ extension Comparison {
                     $0.id == refund.id
                 })
             {
+                // The cluster has the payment and can refund it, or the refund was paid before.
                 continue
             } else if refund.isExternal, !isRepeated {
                 note = "pay out \(sum)\(refund.toWhom): it was still due"
@@ -280,15 +295,17 @@ extension Comparison {
     ) {
         let ids = payments.map { family(of: $0.order) }
         guard excess > 0, unsettledFamilies.isDisjoint(with: ids) else { return }
-        let holders = ids.flatMap { families[$0] ?? [] }.filter { $0.isBooked && !$0.seats.isEmpty }
+        let ordersWithSeats = ids.flatMap { families[$0] ?? [] }.filter {
+            $0.isBooked && !$0.seats.isEmpty
+        }
         let sum = "\(charge.currency.text(excess)) \(charge.currency.code)"
-        guard let order = holders.first else {
+        guard let order = ordersWithSeats.first else {
             guard payments[0].isExternal else { return }
             let note = "paid twice: the provider has refunded \(sum) more than was due"
             return lines.append(Line(id: charge.id, charge: charge, note: note))
         }
         var line = Line(id: charge.id, charge: charge, order: order)
-        if excess == charge.amount, holders.count == 1, order.id == payments[0].order,
+        if excess == charge.amount, ordersWithSeats.count == 1, order.id == payments[0].order,
             order.exchange == nil, histories[origin(of: order.id)] == nil
         {
             line.step = .cancel(order, seats: order.seats, refund: nil)
@@ -303,6 +320,7 @@ extension Comparison {
 
     /// Handles the charges that the cluster has as a seller's money, or not at all.
     mutating func compareCharges(with ordered: [OrderHistory]) {
+        // The orders that each charge has paid for, by the charge's id.
         var paid: [String: [OrderHistory]] = [:]
         for history in ordered where history.booking.order.exchange?.isReissue != true {
             let names = history.record.snapshots.flatMap {
@@ -355,6 +373,7 @@ extension Comparison {
         var rows = charge.refunds.filter { row in
             !settled.contains { $0.reference == row.reference }
         }
+        // An export that doesn't list single refunds has only their total, which counts as one row.
         if charge.refunds.isEmpty { rows = [(charge.id, excess)] }
         for row in rows where row.amount > 0 && row.amount <= excess {
             guard let parts = Self.parts(of: row.amount, in: open),
@@ -402,6 +421,7 @@ extension Comparison {
                 && !disputes.contains { $0.id == refund.reference }
         }
         let due = min(charge.amount, refunds.filter { !$0.isRenewed }.sum(\.amount))
+        // Money can have gone back in three ways: by chargeback, by hand, or through the provider.
         let owed = due &- chargedBack &- paidOut.sum(\.amount) &- charge.refunded
         if owed > 0 {
             line.note =
@@ -411,7 +431,8 @@ extension Comparison {
         } else if order.seats.isEmpty, history.successors.isEmpty, refunds.isEmpty,
             order.status == .failed || order.refunded != 0, chargedBack < charge.amount
         {
-            // If `refunded` were 0, the seller would have kept all of the money as a fee.
+            // The order has ended, but no refund is recorded. An order with a `refunded` of 0 is
+            // left out, because its seller has kept all of the money as a fee.
             line.note =
                 order.amount == charge.amount
                 ? "refund: the order was cancelled"

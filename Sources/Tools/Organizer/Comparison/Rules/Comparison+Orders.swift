@@ -40,13 +40,16 @@ extension Comparison {
             let state = snapshot.order
             // Work out how much this change has refunded. If the previous change is missing,
             // compare with the cluster's order instead.
-            let isNext = previous.map { Set($0.seats) == Set(replay.seats) } ?? false
-            let before = isNext ? max(previous?.refunded ?? 0, replay.refunded) : replay.refunded
+            let followsPrevious = previous.map { Set($0.seats) == Set(replay.seats) } ?? false
+            let before =
+                followsPrevious ? max(previous?.refunded ?? 0, replay.refunded) : replay.refunded
             let refund = state.refunded.map { max(0, $0 - before) }
             let creditor = refund ?? 0 > 0 ? history.creditor(at: snapshot.stamp.at) : nil
             let lost = replay.seats.filter { !state.seats.contains($0) }
             replay.at = snapshot.stamp.at
             if !lost.isEmpty {
+                // Seats were cancelled or exchanged. First hand the order to the person who had it
+                // then.
                 replay.give(to: creditor ?? (state.seats.isEmpty ? state.holder : nil))
                 let next = exchanges.first {
                     $0.booking.order.exchange?.seats.contains(where: lost.contains) == true
@@ -57,8 +60,9 @@ extension Comparison {
                 replay.cancel(lost, leaving: state.seats.isEmpty ? 0 : state.amount, refund: refund)
             } else if repeatsGoodwill, let refund, refund > 0, snapshot.movedTo == nil,
                 snapshot.isFinal, !snapshot.isBooking, Set(state.seats) == Set(replay.seats),
-                isNext || previous == nil
+                followsPrevious || previous == nil
             {
+                // Money was refunded and no seat was cancelled, so this is goodwill.
                 replay.give(to: creditor)
                 replay.giveBack(refund)
             }
@@ -85,6 +89,7 @@ extension Comparison {
         let order = replay.order
         add(replay)
         markUnsettled(order.id)
+        // A new order whose seats are unknown can't be sold again, so it counts as missing.
         let next = next?.booking.order.listedSeats.isEmpty == true ? nil : next
         if let next, next.current?.isBooked != true {
             let isDisputed = disputedFamilies.contains(family(of: order.id))
@@ -101,7 +106,7 @@ extension Comparison {
         let order = replay.order
         // The lines after a handover depend on it, because they make refunds due to the holder.
         var doubt = replay.overwrites ? doubt(about: order) : ""
-        if doubt.isEmpty, replay.namesNobodysOrder, !input.lock.covers(order.id) {
+        if doubt.isEmpty, replay.namesUnnamedOrder, !input.lock.covers(order.id) {
             doubt = "unclear: was the name on \(order.id) erased since the restore? If not, "
         }
         for (index, (step, at)) in replay.steps.enumerated() {
@@ -143,6 +148,7 @@ extension Comparison {
         } else if unsettled.contains(history.id) || !booked.isBooked {
             return
         } else if isPartial(order, of: history) {
+            // It is the same payment only if the references agree.
             guard order.payment?.reference == paid?.reference else { return }
             note =
                 "unclear: \(order.money(paid?.amount ?? 0)) was paid, but changes are missing, "
@@ -173,6 +179,7 @@ extension Comparison {
             !hasGrown(history, order.id),
             seats.isSubset(of: order.seats), order.isPayLater || seats.count == order.seats.count
         else {
+            // Removing seats can't turn this order into the recorded one, so it is sold again.
             ordersToResell.insert(history.id)
             return release(order)
         }
@@ -233,7 +240,7 @@ private struct Replay {
     /// Whether a step could undo a newer change.
     private(set) var overwrites = false
     /// Whether a step gives a name to an order that has none, perhaps because it was erased.
-    private(set) var namesNobodysOrder = false
+    private(set) var namesUnnamedOrder = false
 
     init(order: OrderState) {
         (self.order, seats, holder) = (order, order.seats, order.holder)
@@ -245,7 +252,7 @@ private struct Replay {
         guard let new, new.differs(from: holder), !seats.isEmpty || new.user == holder.user else {
             return
         }
-        if new.user == order.user, order.holder.details == nil { namesNobodysOrder = true }
+        if new.user == order.user, order.holder.details == nil { namesUnnamedOrder = true }
         (holder, overwrites) = (new, true)
         steps.append((.give(order, to: new), at))
     }
@@ -253,10 +260,11 @@ private struct Replay {
     /// - Parameter refund: nil if the records don't say.
     mutating func cancel(_ lost: [String], leaving rest: Int64, refund: Int64?) {
         let price = amount - rest
-        let lower = refund.flatMap { $0 < price ? $0 : nil }
-        steps.append((.cancel(order, seats: lost, refund: lower), at))
+        // Nil if the full price was refunded, which is a cancellation's default.
+        let reducedRefund = refund.flatMap { $0 < price ? $0 : nil }
+        steps.append((.cancel(order, seats: lost, refund: reducedRefund), at))
         seats.removeAll(where: lost.contains)
-        (amount, refunded) = (rest, refunded + (lower ?? price))
+        (amount, refunded) = (rest, refunded + (reducedRefund ?? price))
     }
 
     mutating func giveBack(_ sum: Int64) {
@@ -282,11 +290,13 @@ private struct Replay {
     /// Repeats `"holder": null`, which erases the names of the holder and of all former holders.
     mutating func erase(as last: ShopRecords.Snapshot) {
         let creditors = last.order.openRefunds.map(\.creditor)
-        guard last.stamp.history != nil, last.order.holder.details == nil,
-            last.order.user == holder.user,
-            holder.details != nil
-                || !creditors.isEmpty && creditors.allSatisfy({ $0.details == nil })
-                    && order.openRefunds.contains(where: { $0.creditor.details != nil })
+        // In a record without a cursor, a missing name may just have been left out by the shop.
+        let hasCursor = last.stamp.history != nil
+        let recordLacksName = last.order.holder.details == nil && last.order.user == holder.user
+        let wereCreditorsErased = !creditors.isEmpty && creditors.allSatisfy { $0.details == nil }
+        let clusterNamesCreditor = order.openRefunds.contains { $0.creditor.details != nil }
+        guard hasCursor, recordLacksName,
+            holder.details != nil || wereCreditorsErased && clusterNamesCreditor
         else { return }
         overwrites = true
         steps.append((.eraseHolder(order), at))

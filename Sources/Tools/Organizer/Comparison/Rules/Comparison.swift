@@ -194,7 +194,7 @@ struct Comparison {
     /// name that she has given since then stays, or a later step brings it back.
     private mutating func compareErasuresAndKeys() {
         for (user, organization, at) in input.shop.erasures {
-            let isShown = books.orders.values.contains { order in
+            let isNameVisible = books.orders.values.contains { order in
                 let changedAt = histories[origin(of: order.id)]?.last.stamp.at ?? order.createdAt
                 let people = [order.holder] + order.openRefunds.map(\.creditor)
                 return changedAt <= at && !feed.recent.contains(order.id)
@@ -203,12 +203,13 @@ struct Comparison {
             }
             // No order shows a former holder's name, although the cluster keeps it. So under the
             // lock, each user is erased once even if no name is visible.
-            guard isShown || input.lock.isHeld && !input.erasedUsers.contains(user) else {
-                continue
-            }
+            let isDueUnderLock = input.lock.isHeld && !input.erasedUsers.contains(user)
+            guard isNameVisible || isDueUnderLock else { continue }
             var line = Line(id: user, step: .eraseUser(user))
             if let organization {
-                guard isShown else { continue }
+                // This erasure covers one organization's orders, so it needs that organization's
+                // key.
+                guard isNameVisible else { continue }
                 line.doubt = "with a key of the organization \(organization), "
             }
             lines.append(line)

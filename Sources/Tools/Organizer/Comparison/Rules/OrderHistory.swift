@@ -46,10 +46,11 @@ struct OrderHistory {
         for next in snapshots where next.order.isBooked {
             if let last = course.last {
                 let (before, after) = (Set(last.order.seats), Set(next.order.seats))
-                let isBehind = next.order.refunded ?? 0 < last.order.refunded ?? 0
-                guard after.isStrictSubset(of: before) || after == before && next.isFinal,
-                    after != before || !isBehind || !last.isFinal
-                else { continue }
+                let hasLessRefunded = next.order.refunded ?? 0 < last.order.refunded ?? 0
+                let hasLostSeats = after.isStrictSubset(of: before)
+                let isUpdate = after == before && next.isFinal && !(hasLessRefunded && last.isFinal)
+                guard hasLostSeats || isUpdate else { continue }
+                // A snapshot from a refund's change isn't final, so the complete state replaces it.
                 if after == before, !last.isFinal { course.removeLast() }
             }
             course.append(next)
@@ -160,7 +161,8 @@ struct OrderMatcher {
         }
     }
 
-    /// - Parameter order: one of the cluster's that the records don't have.
+    /// Attaches the order to the history of the lost order that it repeats, if there is one.
+    /// - Parameter order: an order that the cluster has, and the shop's records don't.
     private mutating func attachIfRepetition(_ order: OrderState, _ feed: ClusterFeed) {
         guard order.status != .failed || order.payment?.isPayLater == true else { return }
         let buyer = books.paymentsByOrder[order.id]?.first?.buyer
@@ -171,6 +173,7 @@ struct OrderMatcher {
         if let origin { attach(order.id, to: origin) }
     }
 
+    /// Adds a recorded order, either to the history that it repeats or as a new history.
     private mutating func add(_ new: OrderHistory, _ chargeIDs: [String: String]) {
         let (order, era) = (new.booking.order, new.booking.stamp.history)
         // The records may begin after a handover, but the cluster knows who has paid.
@@ -234,6 +237,8 @@ struct OrderMatcher {
                 guard let lost = histories[id], isPossible(lost) else { continue }
                 if !isWeak { return id }
                 let booking = lost.booking.order
+                // An unpaid seat matches only if both orders could be one pay-later order, or both
+                // are free.
                 let isAlike =
                     fact.isPaid || booking.isPayLater && order.payment != nil
                     || booking.isBooked && booking.payment == nil && order.payment == nil
