@@ -79,6 +79,7 @@ package struct HistoryRecorder: Sendable {
     /// Translates the states of a seat map. Seats that are off sale are left out.
     package func seats(_ states: [(SeatIndex, SeatState)]) -> [History.SeatView] {
         states.compactMap { seat, state in
+            // Clients see a seat that is being paid for as held.
             let shown: History.SeatState? =
                 switch state {
                 case .available: .available

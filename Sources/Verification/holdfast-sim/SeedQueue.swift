@@ -111,6 +111,7 @@ struct SeedQueue {
         let ending = worker.process.wait()
         guard worker.left > 0 else { return }
         // The worker died during a seed. The rest of its batch goes to another worker.
+        // "rror" matches both "error" and "Error".
         let message = worker.otherOutput.first { $0.contains("rror") } ?? "without a word"
         let violation =
             ending == SeedTimeLimit.ending

@@ -31,6 +31,7 @@ enum WorkerLine: Hashable {
             guard parts.count == 3, let at = Int64(parts[0]),
                 let rule = Violation.Rule(rawValue: String(parts[1]))
             else { return nil }
+            // A time of -1 means that the violation has none.
             self = .violates(
                 Violation(rule, String(parts[2]), at: at < 0 ? nil : Milliseconds(at)))
         case "end":

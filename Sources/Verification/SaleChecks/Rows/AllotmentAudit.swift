@@ -29,6 +29,7 @@ struct AllotmentAudit {
         for row in changes.features.allotments.seats {
             let seat = Seat(eventNumber: row.eventNumber, seat: row.seat)
             moved.insert(seat)
+            // Allotment number 0 means none.
             seats[seat] = row.allotment == 0 ? nil : row.allotment
         }
     }
@@ -56,6 +57,8 @@ struct AllotmentAudit {
     func opening(of hold: HoldRow, _ number: UInt8?) -> WallTime? {
         guard let row = row(number ?? 0, of: hold) else { return nil }
         let heldSeats = hold.firstSeats.map { Seat(eventNumber: hold.eventNumber, seat: $0) }
+        // If this entry has changed the allotment or its seats, the opening that applied is
+        // unknown. Time zero then lets any hold pass.
         if changed.contains(row) || heldSeats.contains(where: moved.contains) { return .zero }
         return heldSeats.contains { seats[$0] == row.number } ? row.opensAt : nil
     }
@@ -85,6 +88,7 @@ struct AllotmentAudit {
                 seats[seatKey].map { $0 == number } ?? true || moved.contains(seatKey),
                 "\(seat) is kept for others")
         }
+        // The buyer's code must match, unless this entry has changed the allotment.
         guard let key else { return }
         let row = rows[hold.eventNumber]?.first { $0.name == key.name }
         expect(

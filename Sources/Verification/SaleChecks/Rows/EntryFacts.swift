@@ -91,6 +91,7 @@ extension EntryFacts {
                 cancelled.insert(change.event)
             case .shard(_, .amendEvent(let change))
             where change.status == .onSale || change.cancelAt == .some(nil):
+                // `.some(nil)` withdraws a scheduled cancellation.
                 reopened.insert(change.event)
             case .shard(_, .hold(let hold)):
                 asked.insert(hold.hold)

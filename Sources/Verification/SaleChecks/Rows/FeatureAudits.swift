@@ -50,13 +50,17 @@ struct DoorAudit {
     mutating func take(_ changes: RowChanges) -> [Violation] {
         changes.features.checkIns.compactMap { row in
             let former = rows.updateValue(row, forKey: [row.eventNumber, row.seat.rawValue])
+            // The guest who was inside before, if the seat still belongs to the same order.
             let guest = former?.orderNumber == row.orderNumber ? former?.inside : nil
             // The guest may have gone out, but can't vanish.
-            let isKnown = row.checkIns.contains { $0.at == guest?.at && $0.scanID == guest?.scanID }
+            let isGuestOnRecord = row.checkIns.contains {
+                $0.at == guest?.at && $0.scanID == guest?.scanID
+            }
             // A cancelled ticket's guest stays on record, even if the seat is sold again.
             let losesVoids = row.voids.count < former?.voids.count ?? 0
             guard
-                row.checkIns.count(where: \.isInside) > 1 || guest != nil && !isKnown || losesVoids
+                row.checkIns.count(where: \.isInside) > 1 || guest != nil && !isGuestOnRecord
+                    || losesVoids
             else { return nil }
             return Violation(.oneGuestATicket, "\(row) follows \(String(describing: former))")
         }

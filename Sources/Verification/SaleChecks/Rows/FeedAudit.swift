@@ -32,6 +32,7 @@ struct FeedAudit {
 
     /// Checks that the entry reports exactly the confirmations and cancellations that it made.
     private func check(_ changes: RowChanges, _ orders: [UInt64: OrderRow]) -> [Violation] {
+        // Skips entries that purge orders.
         guard changes.forgottenOrders.isEmpty else { return [] }
         return changes.orders.compactMap { row in
             let kind: FeedKind

@@ -16,17 +16,18 @@ extension PaymentRow {
             flaws.append(Violation(.refusalStays, "\(self) after \(before)"))
         }
         let former = before?.disputes ?? []
-        let isKept =
+        let areDisputesKept =
             former.count <= disputes.count
             && zip(former, disputes).allSatisfy { old, new in
                 let isReversed = facts.hasTillRules && (old.status, new.status) == (.lost, .won)
                 return old.reference == new.reference
                     && (old.status == .open || old == new || isReversed)
             }
-        if !isKept {
+        if !areDisputesKept {
             flaws.append(Violation(.disputeCloses, "\(disputes) after \(former)"))
         }
-        // One entry may open a dispute and close it.
+        // The feed must have a row for each changed dispute. It may have more, because one entry
+        // may open a dispute and close it.
         let reported = feed.count { $0.kind.isOfDispute && $0.subjectNumber == number }
         let changed = disputes.count - zip(former, disputes).count { $0 == $1 }
         if reported < changed || changed == 0 && reported > 0 {
@@ -57,6 +58,7 @@ extension OrderRow {
         guard let before, fees > before.fees else { return [] }
         // One entry may both book an order and cancel some of its seats.
         let worthBefore = before.confirmedAt == nil ? before.amount : before.worth
+        // The buyer gets back the fall in the order's worth, less the new fees.
         let returned = worthBefore - worth - (fees - before.fees)
         if let asked = facts.refundsAsked[id]?.min(), returned >= asked { return [] }
         return [Violation(.moneyBalances, "\(self) returns \(returned) of \(before)")]

@@ -17,6 +17,8 @@ struct PriceAudit {
     func flaws(
         of row: HoldRow, at event: EventRow?, _ terms: TermsAudit, _ orders: [UInt64: OrderRow]
     ) -> [Violation] {
+        // The seats' price, by the first source that exists: the hold's fares, the seller's own
+        // prices, or the event's price list. A rebate is money already given back for them.
         func price(of seats: [SeatIndex], _ hold: UInt64) -> (full: Int64, rebate: Int64)? {
             let own = sellersPrices[hold].map {
                 zip($0.seats, $0.amounts).map { Fare(seat: $0, amount: $1) }
@@ -33,6 +35,7 @@ struct PriceAudit {
             return [Violation(.pricedSeats, "\(row) costs \(own)")]
         }
         let own = terms.holds[row.number]
+        // The worth of the seats that are given back, from another event or from this one.
         var exchanged: (full: Int64, rebate: Int64)? = (own?.moveSource?.worth ?? 0, 0)
         if let own, let order = orders[own.exchangedOrder] {
             exchanged = price(of: own.exchangedSeats, order.holdNumber)
@@ -41,7 +44,8 @@ struct PriceAudit {
         // Once a hold is paid for, it costs what its seats do.
         let isBought = row.orderNumber != nil && row.status != .paymentPending
         if isBought, row.amount == price.full - price.rebate { return [] }
-        // Money may have been given back for the old seats after the hold was made.
+        // The amount may be higher by the old seats' rebate, which may have been given before or
+        // after the hold was made.
         let least = price.full - exchanged.full
         if (least...least + exchanged.rebate).contains(row.amount) { return [] }
         return [

@@ -32,6 +32,8 @@ struct QueueAudit {
         var clock = WallTime.zero
 
         func number(ofPlace place: UInt32) -> UInt32? {
+            // Places after the lobby, and all places in a room without a draw, are numbered in
+            // order of arrival.
             if place >= row.lobbyCount || row.secret == nil { return place + 1 }
             return drawnNumbers.isEmpty ? nil : drawnNumbers[Int(place)]
         }
@@ -40,6 +42,7 @@ struct QueueAudit {
             guard let number = placesByUser[user].flatMap({ number(ofPlace: $0) }) else {
                 return false
             }
+            // A turn ends when its time is up, or when its buyer has made an order (`ordered`).
             return admissions.contains { admission in
                 admission.row.first <= number && number <= admission.row.last
                     && admission.row.until > turnTime(at: clock)
@@ -89,6 +92,7 @@ struct QueueAudit {
     private static func needsTurn(
         _ row: HoldRow, after former: HoldRow?, _ facts: EntryFacts, _ terms: TermsAudit
     ) -> Bool {
+        // `keepsTurns` says that the entry's feature level also requires a turn for added seats.
         let added = row.seats.filter { former?.seats.contains($0) != true }
         let isGrown = facts.keepsTurns && row.status == .held && !added.isEmpty
         return (former == nil ? facts.asked.contains(row.id) : isGrown)
@@ -122,7 +126,7 @@ struct QueueAudit {
         }
         for row in changes.features.queues.admissions {
             let isNew = rooms[row.eventNumber].map { $0.served < row.first } ?? false
-            // Nobody may hold seats, and the event was not changed just now.
+            // A closed event must admit nobody, unless this same entry has changed it.
             let isClosed =
                 events[row.eventNumber]?.isClosed(at: clock) == true
                 && changed[row.eventNumber]?.at != clock
@@ -164,7 +168,8 @@ struct QueueAudit {
         if !isAllowed || !wasServed || room.admits(place.user, at: delta.clock) {
             violations.append(Violation(.onePlaceAUser, "\(place) is a user's second one"))
         }
-        // An open payment may have failed earlier in the same entry.
+        // A pending order counts only if this entry hasn't changed it, because its payment may have
+        // failed earlier in the entry.
         let changed = delta.changes.orders.map(\.number)
         let hasOrder = orders(of: place).contains {
             $0.confirmedAt != nil || $0.status == .pending && !changed.contains($0.number)
@@ -220,6 +225,7 @@ struct QueueAudit {
         {
             violations.append(Violation(.turnsLast, "\(row) begins while nothing is sold"))
         }
+        // The number of buyers who have a turn must stay within the limit. Zero means no limit.
         let limits = settings.map(\.activeMax)
         let active = room.activeCount(at: clock)
         if !limits.contains(0), active > limits.max() ?? 0 {
@@ -266,6 +272,7 @@ extension QueueAudit.Room {
         let tickets = places.prefix(Int(row.lobbyCount)).map { place in
             Array(TicketID(group: .first, shard: shard, bits: place.ticketBits).text.utf8)
         }
+        // A room without a published draw orders its tickets by their HMAC under the secret.
         guard let draw = row.terms?.draw else {
             let codes = tickets.map { HMACSHA256.authenticate($0, key: secret.bytes) }
             return number(codes.indices.sorted { codes[$0].lexicographicallyPrecedes(codes[$1]) })

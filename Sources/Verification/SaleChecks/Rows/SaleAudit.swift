@@ -16,6 +16,7 @@ package struct SaleAudit {
     ///   - inventory: an empty inventory. Its system shard sells nothing.
     ///   - reportsKnownFaults: whether to report violations that a `KnownBug` explains.
     package init(_ inventory: Inventory, reportsKnownFaults: Bool = false) {
+        // The last shard is the system shard.
         shards = inventory.shards.dropLast().map { ShardAudit($0) }
         self.reportsKnownFaults = reportsKnownFaults
     }
@@ -69,9 +70,12 @@ package struct SaleAudit {
         _ facts: EntryFacts, _ deltas: [ShardDelta], _ inventory: Inventory
     ) -> [Violation] {
         for row in deltas.lazy.flatMap(\.changes.payments) {
+            // The provider `external` means that a seller takes the money and reports the result.
             openPayments[row.id] = row.status.isOpen ? row.provider == PaymentRow.external : nil
         }
-        let ended =
+        // The payments that are still open, although this entry has their final report. A
+        // provider's report doesn't count if it reuses a refund id.
+        let wronglyOpen =
             facts.observed.filter {
                 openPayments[$0.payment] != nil && !refunds.contains($0.refund)
             }
@@ -80,7 +84,7 @@ package struct SaleAudit {
                 openPayments[$0.payment] == true && !mayStayOpen(after: $0, facts, inventory)
             }.map(\.payment)
         refunds.formUnion(deltas.lazy.flatMap(\.changes.refunds).map(\.id))
-        return ended.map { Violation(.lastWordEnds, "\($0.text) is still open") }
+        return wronglyOpen.map { Violation(.lastWordEnds, "\($0.text) is still open") }
     }
 
     /// Whether a seller's report may leave the payment open. That is so if the seller expected

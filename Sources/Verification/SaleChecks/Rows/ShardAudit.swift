@@ -109,9 +109,11 @@ package struct ShardAudit {
             violations += row.flaws(after: payments[row.number], told: changes.feed, facts)
             record(row)
         }
-        let wereMade = changes.refunds.map(\.number).filter { refunds[$0]?.status == .confirmed }
+        let confirmedBefore = changes.refunds.map(\.number).filter {
+            refunds[$0]?.status == .confirmed
+        }
         for row in changes.refunds { record(row) }
-        for row in changes.events { archive(row, despite: wereMade) }
+        for row in changes.events { archive(row, despite: confirmedBefore) }
         checkConsistency(changes)
         purge(changes)
         return violations
@@ -133,6 +135,7 @@ package struct ShardAudit {
     }
 
     /// Checks and applies one change of a seat's state.
+    /// Hold number 0 means that the seat has no hold.
     private mutating func applySeatChange(
         _ change: SeatChange, at clock: WallTime, _ facts: EntryFacts
     ) {
@@ -145,15 +148,18 @@ package struct ShardAudit {
             found == before && after.version == before.version + 1, .rowsFollow,
             "\(change) after \(found)")
         let isAllotted = terms.isReserved(change)
+        // In an exchange, a booked seat may pass straight from the old order to the new one.
         let isKept =
             (before.state, after.state) == (.booked, .booked)
             && terms.isKept(change.seat, byHold: after.holdNumber)
         // A seat joins a pay-later order as it would join any other hold.
-        let joins =
+        let joinsPayLaterOrder =
             after.state == .paymentPending && before.holdNumber == 0
             && payLaterOrders.unlocked.contains(after.holdNumber)
         expect(
-            isKept || before.state.mayBecome(joins ? .held : after.state, isAllotted: isAllotted),
+            isKept
+                || before.state.mayBecome(
+                    joinsPayLaterOrder ? .held : after.state, isAllotted: isAllotted),
             .oneClaimASeat, "\(change)")
         if before.holdNumber != 0, after.holdNumber != 0, !isKept {
             expect(before.holdNumber == after.holdNumber, .oneClaimASeat, "\(change)")
@@ -172,6 +178,7 @@ package struct ShardAudit {
     private mutating func record(_ row: HoldRow, at clock: WallTime, _ facts: EntryFacts) {
         checkTerms(of: row)
         let isPaymentKnown = hasPaymentReport(facts, onHold: row.number, at: clock)
+        // A hold that is past its deadline must expire. A new hold must have an unused key.
         if let before = holds[row.number] {
             // A late payment may still book a hold that expired in the same entry.
             let isOver = before.status == .held && before.expiresAt <= clock
@@ -269,16 +276,17 @@ package struct ShardAudit {
         expect(
             event.ttl.minSeconds <= seconds && seconds <= event.ttl.maxSeconds, .termsOfSale,
             "\(row) lasts \(seconds) s")
+        // The original deadline, and the latest one that the hold's single extension may reach.
         let first = row.createdAt + (offerLengths[row.number] ?? .seconds(Int64(seconds)))
         let last = max(first, row.createdAt + .seconds(Int64(event.ttl.maxSeconds)))
         let isInTime =
             row.extensions == 0
             ? row.expiresAt == first
             : row.extensions == 1 && first <= row.expiresAt && row.expiresAt <= last
-        // An offer ends earlier once it has had other seats.
-        let hasGrown = offerLengths[row.number] != nil && row.requestedSeats != row.firstSeats
+        // An offer may end earlier once its buyer has changed the seats.
+        let isChangedOffer = offerLengths[row.number] != nil && row.requestedSeats != row.firstSeats
         expect(
-            isInTime || hasGrown && row.expiresAt <= last, .termsOfSale,
+            isInTime || isChangedOffer && row.expiresAt <= last, .termsOfSale,
             "\(row) ends at \(row.expiresAt) after \(row.extensions) extensions")
     }
 
@@ -304,6 +312,7 @@ package struct ShardAudit {
         limitedHolds[new.eventNumber, default: []].append(new.number)
         guard !isPaidFor else { return }
         var seats = 0
+        // Counts the user's seats in live holds, and drops the holds that have ended for good.
         var numbers = limitedHolds[new.eventNumber].take() ?? []
         numbers.removeAll { number in
             guard let row = holds[number], row.isLive(at: clock) else {
@@ -323,7 +332,7 @@ package struct ShardAudit {
 
     /// Checks that an event is archived only when no purchase or refund is pending.
     /// - Parameter wereMade: refunds that may have bounced later in the same entry.
-    private mutating func archive(_ event: EventRow, despite wereMade: [UInt64]) {
+    private mutating func archive(_ event: EventRow, despite confirmedBefore: [UInt64]) {
         guard let archivedAt = event.archivedAt,
             let counts = seatCounts.removeValue(forKey: event.number)
         else { return }
@@ -331,7 +340,8 @@ package struct ShardAudit {
         expect(counts.held == 0, .lockHolds, "event \(event.number) was archived with \(counts)")
         for order in orders.values where order.eventNumber == event.number {
             expect(
-                isSettled(order.number, before: archivedAt, despite: wereMade), .moneyBalances,
+                isSettled(order.number, before: archivedAt, despite: confirmedBefore),
+                .moneyBalances,
                 "\(order) was archived unsettled")
         }
     }
@@ -445,19 +455,23 @@ package struct ShardAudit {
         } else {
             expect(hold?.status != .booked, .bookedOnce, "\(order) of \(hold as Any)")
         }
+        // The money that the order keeps is what was paid, less refunds.
         var kept: Int64 = 0
         for payment in paymentsOfOrder[number, default: []] {
             guard let row = payments[payment], row.status == .succeeded else { continue }
             kept += amountsTaken[row.id] ?? row.amount
             kept -= amountGivenBack(ofPayment: payment)
         }
-        // Exchanged seats are paid for with money from their previous order.
+        // Exchanges move money between orders. Adds what this order got from an earlier one, and
+        // subtracts what later orders got from its payments.
         kept += terms.credit(of: order) - terms.lent(by: paymentsOfOrder[number, default: []])
+        // `retained` is the fees that the seller has kept from cancellations.
         let due = (isConfirmed ? order.amount : 0) + (order.terms?.retained ?? 0)
         expect(kept == due, .moneyBalances, "\(order) keeps \(kept) of \(due)")
     }
 
-    /// Counts all seats again.
+    /// Counts all seats again, and compares the result with the running counts.
+    /// - Parameter isOver: whether the run has ended, so cancelled events must have been refunded.
     func recount(isOver: Bool) -> [Violation] {
         var violations: [Violation] = []
         for (event, images) in seats.sorted(by: { $0.key < $1.key }) {

@@ -27,6 +27,7 @@ struct TermsAudit {
         for row in changes.orders {
             buyers[row.number] = row.user
             formerHolders[row.number] = holders.updateValue(row.holder, forKey: row.number)
+            // Updates `lent`: subtracts the order's old amounts, and adds its new ones.
             for credit in credits[row.number] ?? [] { lent[credit.paymentNumber]? -= credit.amount }
             for fund in moved[row.number] ?? [] { lent[fund.paymentNumber]? -= fund.amount }
             credits[row.number] = row.terms?.credits
@@ -45,6 +46,7 @@ struct TermsAudit {
         if !terms.exchangedSeats.isEmpty, hold.seats.count <= terms.exchangedSeats.count {
             return true
         }
+        // `pool` is the number of the hold's allotment.
         if allotments.arePromised(seats, to: hold, terms.pool) { return true }
         return false
     }
@@ -69,10 +71,12 @@ struct TermsAudit {
         return max(0, hold.seats.count - terms.exchangedSeats.count)
     }
 
+    /// The money that the order has taken over from other orders' payments.
     func credit(of order: OrderRow) -> Int64 {
         credits[order.number, default: []].reduce(0) { $0 + $1.amount }
     }
 
+    /// The money that these payments contribute to other orders.
     func lent(by payments: [UInt64]) -> Int64 { payments.reduce(0) { $0 + (lent[$1] ?? 0) } }
 
     /// Checks a new hold against its request.
@@ -83,6 +87,8 @@ struct TermsAudit {
             if !holds { violations.append(Violation(.termsOfSale, "\(hold): \(what)")) }
         }
         allotments.check(hold, holds[hold.number], options?.allotment, expect)
+        // Unless the request may hand seats to another user, an exchange must be by the old order's
+        // holder.
         if facts.keepsHolders, options?.exchange?.changesHands == false {
             let order = holds[hold.number]?.exchangedOrder ?? 0
             expect(

@@ -20,11 +20,12 @@ struct ExchangeAudit {
     private var orders: [OrderID: OrderRow] = [:]
     private var orderIDs: [RowKey: OrderID] = [:]
     /// The payment that stands for an order's money from another event, and that payment's refunds.
-    private var credits: [RowKey: PaymentRow] = [:]
+    private var standIns: [RowKey: PaymentRow] = [:]
     private var refunds: [RowKey: [UInt64: RefundRow]] = [:]
 
     mutating func take(_ deltas: [ShardDelta], _ facts: EntryFacts) -> [Violation] {
         let before = events
+        // The orders that this entry confirms, and the holds that it creates on request.
         let booked = deltas.flatMap(\.changes.orders).filter {
             $0.confirmedAt != nil && orders[$0.id]?.confirmedAt == nil
         }
@@ -55,7 +56,9 @@ struct ExchangeAudit {
         for row in changes.events { events[rowKey(UInt64(row.number))] = row }
         for row in changes.terms.holds { terms[rowKey(row.holdNumber)] = row }
         for row in changes.orders { (orders[row.id], orderIDs[rowKey(row.number)]) = (row, row.id) }
-        for row in changes.payments where row.isMoved { credits[rowKey(row.orderNumber)] = row }
+        for row in changes.payments where row.isMoved {
+            standIns[rowKey(row.orderNumber)] = row
+        }
         for row in changes.refunds {
             refunds[rowKey(row.paymentNumber), default: [:]][row.number] = row
         }
@@ -71,12 +74,16 @@ struct ExchangeAudit {
         var passed: [(funds: [OrderCredit], source: OrderID)] = []
         for row in delta.changes.orders {
             guard let new = row.terms else { continue }
+            // Money is passed on by a move that finishes in this entry, or by an exchange within
+            // the event that is being booked.
             let finished = (orders[row.id]?.terms?.moves ?? []).compactMap { $0.successor?.id }
             for move in new.moves {
                 guard let id = move.successor?.id, !finished.contains(id) else { continue }
                 passed.append((move.funds, row.id))
             }
-            guard new.credits.count > 1, orders[row.id]?.confirmedAt == nil else { continue }
+            guard new.credits.count > 1, orders[row.id]?.confirmedAt == nil else {
+                continue
+            }
             let changed = delta.changes.terms.holds.first { $0.holdNumber == row.holdNumber }
             let hold = changed ?? terms[RowKey(shard: delta.shard, number: row.holdNumber)]
             if let id = orderIDs[RowKey(shard: delta.shard, number: hold?.exchangedOrder ?? 0)] {
@@ -118,6 +125,7 @@ struct ExchangeAudit {
                 flaws.append("\(fare) doesn't cost \(prices[0].amount)")
             }
         }
+        // If the buyer chose no types, the new seats must get the types of the old ones.
         let old = formerTypes(of: own, in: hold.id.shard)
         if facts.inheritsTypes, choices.isEmpty, old.count == hold.firstSeats.count,
             old.allSatisfy(event.ticketTypes.map(\.id).contains),
@@ -156,9 +164,10 @@ struct ExchangeAudit {
         guard let id = move.successor?.id else { return "is still pledged" }
         // The other event was forgotten.
         guard let successor = orders[id] else { return nil }
-        let credit = credits[RowKey(shard: id.shard, number: successor.number)]
+        let credit = standIns[RowKey(shard: id.shard, number: successor.number)]
         let refunds = refunds[RowKey(shard: id.shard, number: credit?.number ?? 0), default: [:]]
-        // Once the old event is forgotten, a person returns the money.
+        // The moved money must equal the stand-in payment less its refunds. A failed refund doesn't
+        // count once the old event is archived, because a person then returns the money.
         let event = events[RowKey(shard: order.id.shard, number: UInt64(order.eventNumber))]
         let left = refunds.values.filter { $0.failedAt == nil || event?.archivedAt == nil }
             .reduce(credit?.amount ?? 0) { $0 - $1.amount }

@@ -56,6 +56,8 @@ struct AuditedHall {
             let party = numbers[first..<first + count]
             if areTogether(party), hasAccessibleSeats(party, for: pick) { return true }
         }
+        // No neighbouring seats fit. Scattered ones will do if the pick allows that, and there are
+        // enough of both kinds.
         let wanted = Int(pick.accessibleCount ?? (pick.isAccessible ? pick.quantity : 0))
         let accessible = numbers.count { seats[$0].isAccessible }
         return !pick.isTogether && accessible >= wanted
@@ -64,6 +66,8 @@ struct AuditedHall {
 
     private func accepts(_ pick: SeatPick, _ number: Int) -> Bool {
         let seat = seats[number]
+        // A pick without sections means any seat, but standing places only if the venue has nothing
+        // else.
         let isInSection =
             pick.sections.isEmpty
             ? !seat.isStanding || !hasSeating : pick.sections.contains(seat.section)

@@ -36,6 +36,8 @@ struct AuditedLine {
         var isDisturbed: Bool
     }
 
+    /// The list's stored state. `row.lot` is its draw and ballot, if it has one. `row.search` is a
+    /// search for wishes that fit the free seats, if one is under way.
     private(set) var row: WishListRow
     private var event: EventRow
     private var hall: AuditedHall
@@ -94,11 +96,14 @@ struct AuditedLine {
         violations = []
         let (former, formerCount, formerEvent) = (row, wishes.count, event)
         if event.terms != entry.event.terms { ballot?.isDisturbed = true }
-        let hasOtherLimit = event.content.maxSeatsPerUser != entry.event.content.maxSeatsPerUser
+        let didSeatLimitChange =
+            event.content.maxSeatsPerUser != entry.event.content.maxSeatsPerUser
         event = entry.event
         row = entry.rows.lists.last { $0.eventNumber == event.number } ?? row
         formerPrices = hall.prices
         hall.prices = [event.content.ticketTypes.first?.prices ?? [], event.content.prices]
+        // The wishes that get an offer in this entry, by index. They are stored only when
+        // `followSeats` reaches the seats of their offers.
         var served: [Int: WishRow] = [:]
         for wish in entry.rows.wishes where wish.eventNumber == event.number {
             let index = Int(wish.place)
@@ -115,10 +120,11 @@ struct AuditedLine {
         checkDraw(after: former, formerCount, formerEvent, entry)
         let free = followSeats(offers, &served, formerCount, entry)
         expect(served.isEmpty, .offerAsWished, "no seats were held for \(served.keys.sorted())")
-        if hasOtherLimit { ballot?.isDisturbed = true }
+        if didSeatLimitChange { ballot?.isDisturbed = true }
         if row.lot?.endedAt != nil { endBallot(after: former, at: entry.clock) }
         for index in formerCount..<wishes.count { checkIsOnlyWish(index, entry) }
         checkFeed(offers, entry)
+        // With no search or ballot under way, no waiting wish may fit the free seats.
         if row.search == nil, row.lot.map({ $0.endedAt != nil }) ?? true, !isOver(at: entry.clock) {
             expectNoneFits(line, free, in: hall, at: entry.clock, "no search is under way")
         }
@@ -195,7 +201,8 @@ struct AuditedLine {
     private mutating func checkIsOnlyWish(_ index: Int, _ entry: Entry) {
         guard let other = wishes[..<index].lastIndex(where: { $0.user == wishes[index].user })
         else { return }
-        // A late payment may bring an offer back.
+        // The user's earlier offer must have ended. That isn't checked if the entry reports a
+        // payment, because a late payment may revive the offer.
         let hold = entry.facts.hasPaymentReports ? nil : offered[other].flatMap { entry.holds[$0] }
         let (wish, former) = (wishes[index], wishes[other])
         expect(
@@ -215,20 +222,24 @@ struct AuditedLine {
         after former: WishListRow, _ formerCount: Int, _ formerEvent: EventRow, _ entry: Entry
     ) {
         let (before, now) = (former.lot, row.lot)
-        let isFixed =
+        // Once there are wishes, the draw's secret and its beacon round (a public random number
+        // that appears later) must not change.
+        let isSameDraw =
             before?.secret == now?.secret && before?.draw.beacon?.round == now?.draw.beacon?.round
-        expect(formerCount == 0 || isFixed, .drawUnforeseen, "\(now as Any) after \(before as Any)")
+        expect(
+            formerCount == 0 || isSameDraw, .drawUnforeseen, "\(now as Any) after \(before as Any)")
         guard let lot = now else { return }
         let isOpen = before?.draw.closedAt == nil
-        if entry.isSteady, isFixed {
+        if entry.isSteady, isSameDraw {
             // A lobby that is due closes before the organizer's change postpones the sale.
             let wasDue =
                 entry.facts.boundsWishes && formerCount > 0 && former.state != .off
                 && !keepsLobbyOpen(formerEvent, entry)
-            let isEarly = isOpen && !wasDue && keepsLobbyOpen(event, entry)
+            let isLobbyStillOpen = isOpen && !wasDue && keepsLobbyOpen(event, entry)
+            // While the lobby is open, every wish joins the draw. Afterwards, none does.
             expect(
-                lot.entries == (isEarly ? UInt32(wishes.count) : before?.entries)
-                    && !(isEarly && lot.draw.closedAt != nil), .drawUnforeseen,
+                lot.entries == (isLobbyStillOpen ? UInt32(wishes.count) : before?.entries)
+                    && !(isLobbyStillOpen && lot.draw.closedAt != nil), .drawUnforeseen,
                 "\(lot) with \(formerCount) wishes before \(entry.clock)")
         }
         guard let drawnAt = lot.drawnAt, drawn.count < lot.entries else { return }
@@ -244,6 +255,7 @@ struct AuditedLine {
         _ record: inout HallRow?, _ free: Set<SeatIndex>, _ entry: Entry
     ) {
         guard let found = record else { return }
+        // `found.free` is a bitmap with one bit per seat, most significant bit first.
         let recorded = entry.seats.indices.filter { found.free[$0 / 8] & 0x80 >> ($0 % 8) != 0 }
         guard Set(recorded.map { SeatIndex(UInt32($0)) }) == free else { return }
         var priced = hall
@@ -275,16 +287,18 @@ struct AuditedLine {
         _ offers: [HoldRow], _ served: inout [Int: WishRow], _ formerCount: Int, _ entry: Entry
     ) -> Set<SeatIndex> {
         let changes = entry.delta.changes.seats.filter { $0.eventNumber == event.number }
+        // Undoes the entry's changes to find the seats that were free before it.
         var states = entry.seats.map(\.state)
         for change in changes.reversed() { states[Int(change.seat.rawValue)] = change.before.state }
         var free = Set(
             states.indices.filter { states[$0] == .available }.map { SeatIndex(UInt32($0)) })
         var record = entry.rows.halls.last { $0.eventNumber == event.number }
-        var (offers, taker) = (offers, UInt64(0))
+        var (offers, previousHold) = (offers, UInt64(0))
         beginBallot(&record, free, entry)
         for change in changes {
             let isHeld = change.before.state == .available && change.after.state == .held
-            if isHeld, change.after.holdNumber != taker {
+            // Checks each hold once, at its first seat.
+            if isHeld, change.after.holdNumber != previousHold {
                 if let next = offers.firstIndex(where: { $0.number == change.after.holdNumber }) {
                     check(offer: offers.remove(at: next), &served, free, entry)
                 } else {
@@ -293,7 +307,7 @@ struct AuditedLine {
                     checkTaking(change, free.subtracting(own.map(\.seat)), formerCount, entry)
                 }
             }
-            taker = isHeld ? change.after.holdNumber : 0
+            previousHold = isHeld ? change.after.holdNumber : 0
             if change.after.state == .available {
                 free.insert(change.seat)
             } else {
@@ -343,6 +357,8 @@ struct AuditedLine {
                 "\(offer) is for \(wish) until \(end)")
             expect(isServing(at: entry.clock), .wishesKeepTimes, "\(offer) while nothing is sold")
         }
+        // No earlier wish may fit. An offer with `wonSeats` comes from the ballot, and is checked
+        // against the ballot's remaining seats. Other offers are checked against the free seats.
         let earlier = line.prefix { $0 != index }
         if wish.wonSeats.isEmpty {
             expect(
@@ -366,6 +382,8 @@ struct AuditedLine {
         let feedRows = entry.delta.changes.feed.filter {
             $0.kind == .wishOffered && $0.subjectNumber == event.number
         }
+        // An offer's feed row reuses two columns: `amount` has the wish's index, and `refunded` has
+        // the offer's deadline.
         let areAllInFeed = offers.allSatisfy { offer in
             feedRows.contains {
                 offered[Int($0.amount)] == offer.number && $0.seats == offer.firstSeats

@@ -113,10 +113,13 @@ extension NodeCluster {
         callers.open[attempt.call] = call
         var answer = answer
         if isLost || answer.promisesNothingWasDone {
-            guard call.attemptCount == Self.attemptsMax else {
+            if call.attemptCount != Self.attemptsMax {
                 return makeAttempt(of: attempt.call)
             }
+            // The caller gives up. If any attempt was lost, it can't know whether the write
+            // happened.
             if call.hasLostAttempt { answer = .outcomeUnknown }
+            // A planted bug, which only the simulator can switch on.
             plant(.lostAttemptForgotten) { if !isLost { answer = .unavailable(.noLeader) } }
         }
         callers.open[attempt.call] = nil

@@ -45,9 +45,9 @@ struct FinalityCheck {
         guard let windows = windows[asked.comparable],
             !windows.contains(where: { $0.contains(index) })
         else { return nil }
-        let isDenied = windows.allSatisfy(\.isEmpty)
+        let wereAllToldNothingHappened = windows.allSatisfy(\.isEmpty)
         return Violation(
-            isDenied ? .unavailableDidNothing : .answerIsFinal,
+            wereAllToldNothingHappened ? .unavailableDidNothing : .answerIsFinal,
             "entry \(index.rawValue) has \(asked), whose call was over")
     }
 }
@@ -63,6 +63,7 @@ extension Command {
             cancellation.refund = RefundID(beside: cancellation.order, bits: 0)
             return .shard(shard, .cancelSeats(cancellation))
         }
+        // The oldest level's form, so that a command compares equal at all levels.
         return planned(at: .v1)
     }
 }

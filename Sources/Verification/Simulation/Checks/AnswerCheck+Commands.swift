@@ -90,6 +90,7 @@ extension WriteOperation {
         // Only the leader knows whether a provider can make the refund.
         case (.by(_, .payOutRefund), .notFound), (.payOutRefund, .notFound): return true
         case (_, .optionRefused(.exchangeReserved)): return true
+        // Only sellers may use the guest ticket type.
         case (.by(_, .hold(let hold)), .fareInvalid) where !hold.isBySeller:
             return hold.options?.tickets.values.contains(Agency.guestType) == true
         case (_, _): return false
@@ -105,6 +106,7 @@ extension Command {
         switch unattributed {
         case .shard(let shard, .beginPayment(var payment)):
             payment.annotations = nil
+            // A payment that waits for the seller's report has no deadline in its request.
             if payment.deadlineRule == .report { payment.deadline = .zero }
             return Command.shard(shard, .beginPayment(payment)).atAnyProvider
         case .shard(let shard, .bookPaid(var payment)):
@@ -184,6 +186,8 @@ extension Inventory {
         case .shard(let shard, .hold(var hold)):
             guard let exchange = hold.options?.exchange else { break }
             hold.options?.exchangedTypes = level >= .v10 ? ticketTypes(of: exchange) : []
+            // If the old order belongs to another event, a leader turns the exchange into a move,
+            // which carries what the new event needs to know about that order.
             if event(hold.event) != nil,
                 order(exchange.order)?.event.content.event.event != hold.event
             {

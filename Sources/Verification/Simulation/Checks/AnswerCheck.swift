@@ -74,7 +74,7 @@ package struct AnswerCheck {
     private var open: [OpenCall] = []
     private var waiting: ArraySlice<OpenCall> = []
     /// Commands whose callers were told that nothing was appended.
-    private var neverAppended: Set<UInt128> = []
+    private var idsNeverAppended: Set<UInt128> = []
     /// Payments that the log began, and each one's last state before its event was purged.
     private(set) var begun: [PaymentID] = []
     private var paidOut: Set<RefundID> = []
@@ -93,7 +93,7 @@ package struct AnswerCheck {
             guard let answer = call.answer else { continue }
             recordKey(of: call.operation, answer)
             if answer.promisesNothingWasDone, let bits = call.operation.ownBits {
-                neverAppended.insert(bits)
+                idsNeverAppended.insert(bits)
             }
             guard let question = Self.question(call.operation, answer, paymentDeadline) else {
                 continue
@@ -120,10 +120,10 @@ package struct AnswerCheck {
         else { return }
         let body = bodies[view.id] ?? hold
         bodies[view.id] = body
-        let hasOthers =
+        let hasUnrequestedSeats =
             hold.options == nil
             && !view.seats.allSatisfy { hold.seats.map(NodeSale.index).contains($0) }
-        if body.seats != hold.seats || body.ttlSeconds != hold.ttlSeconds || hasOthers {
+        if body.seats != hold.seats || body.ttlSeconds != hold.ttlSeconds || hasUnrequestedSeats {
             violations.append(
                 Violation(.oneOutcomeAKey, "\(hold) is fingerprint of \(view.id.text) for \(body)"))
         }
@@ -167,6 +167,7 @@ package struct AnswerCheck {
         if keptNotices.contains(notice.bodyHash) { return false }
         if case .unmatched = notice.subject { return true }
         guard let payment = notice.subject.wonPayment else { return false }
+        // A won dispute is lost if no entry records it, or if that entry came after the answer.
         return wonDisputes[payment].map { $0 > last ?? $0 } ?? true
     }
 
@@ -272,11 +273,13 @@ package struct AnswerCheck {
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: level)
         for signed in batch.commands {
             let command = signed.unattributed
-            if let bits = command.ownBits, neverAppended.contains(bits) {
+            if let bits = command.ownBits, idsNeverAppended.contains(bits) {
                 violate("\(command) is in the log; its client was told it never was")
             }
             recordPurge(by: command)
             let asked = command.inheriting(nil).asAsked
+            // A write must not take effect after its caller got a final answer. `dryRun` returns
+            // nil if the command would change something.
             if let late = finality.violation(by: asked, at: entry.index), !mayBeLeaders(signed),
                 inventory.dryRun(signed, at: batch.stamp, by: level) == nil
             {
@@ -284,6 +287,7 @@ package struct AnswerCheck {
             }
             let outcome = inventory.apply(signed)
             record(command, outcome, entry.index)
+            // Adds up the refunds that staff paid by hand, counting each one once.
             if case .shard(_, .observeRefund(let report)) = command, case .paidOut = outcome,
                 !paidOut.contains(report.refund),
                 let refund = inventory.refund(report.refund), refund.status == .confirmed
@@ -295,6 +299,7 @@ package struct AnswerCheck {
             {
                 begun.append(payment.id)
             }
+            // The outcome explains each open call that asked for this command and got this answer.
             for slot in open.indices where !open[slot].isExplained {
                 if case .command(let own, outcome.fingerprint, _) = open[slot].question,
                     own.planned(at: level) == asked
@@ -377,7 +382,8 @@ package struct AnswerCheck {
             return (payment, order)
         }
         guard var last = purged[id] else { return nil }
-        // A cancelled event's orders are still refunded after the event is forgotten.
+        // Infers a cancellation that the saved copy can't show, because a cancelled event's orders
+        // are still refunded after the event is purged.
         if last.order.status == .confirmed, inventory.money(of: last.order.id)?.sold == 0 {
             last.order.status = .cancelled
         }
@@ -391,8 +397,9 @@ package struct AnswerCheck {
             case .command(_, _, .application): break
             case .command(let command, let fingerprint, .applicationOrState):
                 let variants = command.variants(for: open[slot].call.operation)
-                // During an upgrade, a leader answers by the new level before an entry has that
-                // level. It refuses a second payout even earlier.
+                // At level 11, also tries the later levels' rules. During an upgrade, a leader
+                // answers by the new level before any entry has it, and refuses a second payout
+                // even earlier.
                 let levels = level == .v11 ? [level, .v12, .current] : [level]
                 open[slot].isExplained =
                     variants.contains { variant in
@@ -409,7 +416,8 @@ package struct AnswerCheck {
             case .wish(let wish, let event, let fingerprint):
                 open[slot].isExplained = inventory.fingerprint(of: wish, at: event) == fingerprint
             case .quota(let wish, let isRefused):
-                // A refusal makes no entry, so the log's clock may not have reached the opening.
+                // Also tries the time at which the sale opens. A refusal makes no entry, so the
+                // log's clock may not have reached that time.
                 let opening = inventory.event(wish.event)?.content.event.onSaleAt ?? now
                 open[slot].isExplained = [now, opening].contains {
                     inventory.wouldServe(wish, at: $0, by: level) == isRefused

@@ -45,9 +45,11 @@ struct ArchiveCheck {
     ) -> [Violation] {
         guard let ages else { return [] }
         var flaws = earlySteps(of: commands, ages)
+        // Excuses the early steps. The excuse is used up, unless the cluster still has one member.
         if !flaws.isEmpty, mayBeLoneStep { (flaws, mayBeLoneStep) = ([], isAlone) }
         for row in deltas.flatMap(\.changes.events) {
             let (id, now) = (row.content.event, inventory.clock)
+            // Records when a pause stops keeping an overdue show, unless the show got a new date.
             if let before = rows.updateValue(row, forKey: id), level >= .v12,
                 waiting.contains(id), !row.isWaiting, before.isOverdue(ages, at: now),
                 row.dateHistory?.changedAt == before.dateHistory?.changedAt

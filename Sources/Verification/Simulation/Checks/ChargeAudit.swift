@@ -65,13 +65,13 @@ package struct ChargeAudit {
         for order in kept.keys.sorted() where !unchecked.contains(order) {
             guard let view = orders[order] else { continue }
             // If a seller took the money directly, the provider has none.
-            let isPaidHere = view.payments.contains {
+            let isPaidToSeller = view.payments.contains {
                 $0.provider == PaymentRow.external && $0.status == .succeeded && !$0.isSurplus
             }
-            // After an exchange of seats, an order's money may belong to another order's payment.
+            // `paidElsewhere` is money that an exchange has left in other orders' payments.
             let rebate = view.terms?.rebates.price(of: view.seats) ?? 0
             let price = view.status == .confirmed ? view.amount - rebate : 0
-            let due = isPaidHere ? 0 : price - view.paidElsewhere
+            let due = isPaidToSeller ? 0 : price - view.paidElsewhere
             // A lost dispute replaces refunds, so up to its amount may remain unrefunded.
             let lost = view.payments.flatMap(\.disputes).filter { $0.status == .lost }
             if !(due...lost.reduce(due) { $0 + $1.amount }).contains(kept[order] ?? 0) {

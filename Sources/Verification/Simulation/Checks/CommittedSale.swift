@@ -67,6 +67,7 @@ package struct CommittedSale {
             books?.upgradedAt = entry.index
         }
         for command in batch.commands {
+            // The books apply the command themselves. The result is nil if there are no books.
             if books?.apply(command, to: &inventory, in: entry.index) == nil {
                 _ = inventory.apply(command)
             }

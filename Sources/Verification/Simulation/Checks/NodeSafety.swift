@@ -129,6 +129,7 @@ package struct NodeSafety {
         from before: LogIndex
     ) {
         let commit = process.summary.commit
+        // Entries that another node committed first must be the same here.
         var index = before
         while index < min(commit, commitIndex) {
             index = index.next
@@ -137,6 +138,7 @@ package struct NodeSafety {
                 violate(.stateMachineSafety, "node \(machine.id) has another entry \(index)")
             }
         }
+        // The rest applies only if this node is the first to commit further entries.
         guard commitIndex < commit else { return }
         while commitIndex < commit { recordCommitted(commitIndex.next, machine, process) }
         checkClock(machine, machines)
@@ -146,8 +148,8 @@ package struct NodeSafety {
             violate(.commitment, "node \(machine.id), \(process.summary), commits \(last.position)")
         }
         let isDurable = machine.membership.voterSets.hasQuorum { member in
-            // An incarnation that the membership doesn't name has forgotten its vote, and counts
-            // for nothing.
+            // If the member's disk was wiped, the membership doesn't name its new incarnation.
+            // Then the log that it lost counts instead of its present one.
             let voter = machines[Int(member.rawValue) - 1]
             return machine.membership.hasMember(NodeInstance(member, voter.incarnation))
                 ? voter.log.durable.holds(last.position)
@@ -190,14 +192,16 @@ package struct NodeSafety {
         defer { members = next }
         guard let former = members else { return }
         let (old, new) = (former.voterSets, next.voterSets)
-        let isStep =
+        // There are outgoing voters only during joint consensus. The cases are: a simple change,
+        // entering joint consensus, leaving it, and two joint memberships in a row.
+        let isSingleStep =
             switch (old.outgoingVoters.isEmpty, new.outgoingVoters.isEmpty) {
             case (true, true): Set(old.voters).symmetricDifference(new.voters).count <= 1
             case (true, false): new.outgoingVoters == old.voters
             case (false, true): new.voters == old.voters
             case (false, false): false
             }
-        if !isStep || next.bootstrapNode != former.bootstrapNode {
+        if !isSingleStep || next.bootstrapNode != former.bootstrapNode {
             violate(.commitment, "\(entry.position) makes \(next) of \(former)")
         }
     }

@@ -91,6 +91,8 @@ extension NodeCluster {
             if machines[slot].hasUnreadableColdOrders {
                 return feed(.coldOrdersLoaded([], failed: queries), slot)
             }
+            // Answers all queries about half of the time, and otherwise only the first few. Cold
+            // orders are those of archived events, which are no longer in memory.
             let answered = queries.prefix(random.next(in: 1...queries.count * 2))
             let answers = answered.map { machines[slot].store.answer($0) }
             schedule(
@@ -275,17 +277,19 @@ extension NodeCluster {
         let silence = ScheduledEvent.answered(
             slot: slot, boot: boot, call.id, .unknown(reason: "no answer"))
         safety.checkCall(call)
+        // A node without a payment program can't reach the provider.
         guard machines[slot].configuration.hasPaymentProgram else {
             return schedule(silence, after: timeout)
         }
-        guard !provider.isDown, !happens(permille: timings.callsLostPermille) else {
+        if provider.isDown || happens(permille: timings.callsLostPermille) {
+            // A call that seems lost may still arrive after the node has given up on it.
             if !provider.isDown, happens(permille: timings.lateCallsPermille) {
                 schedule(.calledLate(call), after: timeout + draw(0...10_000_000))
             }
             return schedule(silence, after: timeout)
         }
         let result = provider.perform(call, at: time)
-        guard !happens(permille: timings.answersLostPermille) else {
+        if happens(permille: timings.answersLostPermille) {
             return schedule(silence, after: timeout)
         }
         schedule(

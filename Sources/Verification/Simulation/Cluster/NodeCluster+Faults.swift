@@ -85,6 +85,7 @@ extension NodeCluster {
                 "node \(machine.id)'s log reopens with \(log.hardState) and \(log.last), which is "
                     + "not what it had synced")
         }
+        // Keeps at most `tailEntriesMax` entries in memory, but always those after `committed`.
         let needed = log.last.index.distance(from: committed)
         let kept = min(log.tail.count, max(tailEntriesMax, needed))
         log.tail.removeFirst(log.tail.count - kept)

@@ -37,8 +37,8 @@ extension NodeCluster {
             crash(id, .killed)
             start(id)
         }
-        let prospect = other.map { Member.PendingPromotion.successor(of: $0) } ?? .voter
-        change(.add(Member(id: id, incarnation: self[id].incarnation, pendingPromotion: prospect)))
+        let promotion = other.map { Member.PendingPromotion.successor(of: $0) } ?? .voter
+        change(.add(Member(id: id, incarnation: self[id].incarnation, pendingPromotion: promotion)))
     }
 
     /// Asks to make the first non-voter a voter again. A node that another has replaced stays a
@@ -102,7 +102,7 @@ extension NodeCluster {
 
     /// Whether the sender's membership allows this message to the receiver's current incarnation.
     func isMeant(_ outbound: Outbound, _ sender: NodeMachine) -> Bool {
-        let boot = NodeInstance(outbound.to, self[outbound.to].incarnation)
-        return sender.membership.allows(outbound.message, to: boot)
+        let receiver = NodeInstance(outbound.to, self[outbound.to].incarnation)
+        return sender.membership.allows(outbound.message, to: receiver)
     }
 }

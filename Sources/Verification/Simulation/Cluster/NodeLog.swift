@@ -37,6 +37,7 @@ package struct NodeLog {
     init(_ node: NodeID, _ options: WALOptions, _ boot: Incarnation = .zero) {
         identity = NodeIdentity(
             cluster: NodeFrames.cluster, group: .first, node: node,
+            // The node's number is in the low 32 bits, and `boot` in the high ones.
             incarnation: Incarnation(UInt64(node.rawValue) + boot.rawValue << 32))
         self.options = options
         var disk = disk
@@ -56,6 +57,8 @@ package struct NodeLog {
     /// Writes the oldest `count` writes and syncs them.
     /// - Returns: nil if nothing is pending, or the disk is full.
     mutating func sync(_ count: Int) throws(WALError) -> DurabilityReport? {
+        // After a full disk, the log still has the refused writes. They are synced again, but not
+        // appended again.
         let before = refused?.bytesBefore ?? log?.bytes ?? 0
         let taken = pending.prefix(max(count, refused?.count ?? 0))
         guard !taken.isEmpty else { return nil }
@@ -140,6 +143,8 @@ package struct NodeLog {
 
     /// Ends the process, with the log's thread at any point in its work.
     mutating func end(_ ending: Ending, _ random: inout PRNG) {
+        // Usually begins to sync some pending writes, and cuts that short within four disk
+        // operations.
         if !pending.isEmpty, random.next(below: 4) > 0 {
             let taken = pending.prefix(random.next(in: 1...pending.count))
             for write in taken.dropFirst(refused?.count ?? 0) { log?.append(write) }

@@ -41,7 +41,8 @@ final class NodeProcess {
         _ before: Observed
     ) -> Observed {
         core.handle(input, at: now, effects: &effects)
-        // Avoids calls into the core wherever possible.
+        // Reuses the previous role name and digest if they can't have changed, because calls into
+        // the core are slow.
         let role = core.raft.role
         let name = role == before.role ? before.present.role : core.roleName
         let present = core.summary(as: name)

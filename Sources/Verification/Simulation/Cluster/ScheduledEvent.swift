@@ -120,6 +120,7 @@ struct EventQueue {
     }
 
     mutating func removeFirst() -> (at: UInt64, event: ScheduledEvent)? {
+        // An immediate event goes first, unless the heap has one for the same time or earlier.
         if firstImmediate < immediate.count,
             heap.min.map({ $0.at > immediate[firstImmediate].at }) ?? true
         {

@@ -84,6 +84,7 @@ package struct SimulatedDisk: Disk, Sendable {
     ) throws(DiskError) {
         let (path, size) = (opened(file).path, opened(file).content.count)
         try faults.step("write", path)
+        // On a full disk, writes the bytes that fit, and then fails.
         let growth = max(0, offset + bytes.count - size)
         let space = growth > 0 ? faults.space(for: growth, used: usedBytes) : 0
         let taken = space < growth ? max(0, size + space - offset) : bytes.count

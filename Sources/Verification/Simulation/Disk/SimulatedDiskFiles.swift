@@ -55,6 +55,7 @@ struct SimulatedFile: Sendable {
             var start = write.offset
             while start < end {
                 let sectorEnd = min(end, (start / sectorBytes + 1) * sectorBytes)
+                // Adding this to a file offset gives the index in `write.bytes`.
                 let first = write.bytes.startIndex - write.offset
                 switch crash.outcome() {
                 case .kept:

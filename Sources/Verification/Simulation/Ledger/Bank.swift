@@ -33,6 +33,7 @@ struct Bank {
                 case 3 where disputesDebts: cluster.provider.bounce { _ in true }
                 case 2 where books != nil: reverseDispute(&cluster)
                 case 4 where disputesDebts: disputeDebt(&cluster)
+                // Bounces only a refund that has passed between events of which some are purged.
                 default: cluster.provider.bounce { books?.isPartlyForgotten($0, inventory) == true }
                 }
             notices += subjects.map { ($0, []) }
@@ -59,6 +60,8 @@ struct Bank {
                 && cluster.safety.sale.books?.chargedBack(of: id) != 0
         }
         let refunds = lost.map { inventory.refunds(ofPayment: $0) }
+        // Takes the last dispute that has refunds. Otherwise takes the oldest, if there are
+        // several.
         guard let index = refunds.lastIndex(where: { !$0.isEmpty }) ?? lost.indices.dropLast().first
         else { return [] }
         let settled = refunds[index].filter { $0.status == .confirmed || $0.isByHand }
@@ -78,6 +81,7 @@ struct Bank {
     }
 
     mutating func repeatNotices(_ cluster: inout NodeCluster) {
+        // Drops the notices that a node has acknowledged, and sends all others again.
         notices.removeAll { notice in
             notice.requests.suffix(20).contains {
                 if case .outcome? = cluster.replies[$0]?.answer { true } else { false }

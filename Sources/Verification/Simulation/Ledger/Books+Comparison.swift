@@ -59,6 +59,8 @@ extension Books {
         refunds[row.id]?.row = row
         guard refunds[row.id] == nil, orders(of: chain, inventory) != nil else { return }
         let original = row.original.flatMap { refundIDs[delta.shard]?[$0] }
+        // A refund that renews an earlier one pays the same debt. Any other refund pays all or part
+        // of the oldest open debt whose money is in this shard.
         var debt = original.flatMap { refunds[$0]?.debt }
         if debt == nil,
             let index = chain.debts.firstIndex(where: { $0.path[0].shard == delta.shard }),
@@ -89,6 +91,8 @@ extension Books {
     /// If one debt was paid twice, the nodes may or may not deduct the excess from the other debts.
     private mutating func compare(_ id: PaymentID, of chain: Chain, with listed: [OpenRefund]) {
         let own = chain.refunds.compactMap { refunds[$0] }.filter { $0.payment == id }
+        // What remains of each original refund, after all that it and its renewals have paid. A
+        // negative remainder means that a debt was paid twice.
         let remainders = own.filter { $0.original == $0.row.id }.map { first in
             own.filter { $0.original == first.original }.reduce(first.row.amount) {
                 $0 - $1.received
@@ -114,6 +118,8 @@ extension Books {
         for id in chain.refunds {
             guard let refund = refunds[id], refund.debt.order == order.id else { continue }
             let row = listed.first { $0.id == id }
+            // A refund of money that another event holds isn't listed until it is passed on to that
+            // event, but the order already shows it.
             let isOnItsWay = payments[refund.payment] == nil && !refund.isPassedOn
             open[id] = isOnItsWay ? refund.row.amount : row?.amount
             if !refund.debt.isSurplus { forSeats += open[id] ?? 0 }
@@ -202,6 +208,7 @@ extension Books {
         let checkable = Set(checkableChains(inventory).flatMap(\.refunds))
         var flaws: [Violation] = []
         for call in history.calls {
+            // The feed must name each refund's creditor correctly.
             if case .changes(let page)? = call.answer {
                 for change in page.changes {
                     guard let id = change.refund?.id, checkable.contains(id),
@@ -214,6 +221,8 @@ extension Books {
                         Violation(.oneCreditor, "the feed has \(change.creditor as Any): \(debt)"))
                 }
             }
+            // After the upgrade, only a request for presale seats may be refused for a closed
+            // presale.
             if case .write(.by(_, .amendHold(let change))) = call.operation,
                 case .outcome(.refused(.optionRefused(.allotmentClosed)))? = call.answer,
                 let upgradedAt, upgradedAt <= call.from,
@@ -227,6 +236,7 @@ extension Books {
                 case .outcome(.paidOut(let amount, _))? = call.answer,
                 let first = refunds[id]?.payout
             else { continue }
+            // A repeated payout must be the same one, and be answered with the same amount.
             if first.entry <= call.from, first.differs(from: reference, by: key.owner) {
                 flaws.append(Violation(.paidOnce, "\(key.owner) has paid again after \(first)"))
             }

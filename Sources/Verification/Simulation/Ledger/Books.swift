@@ -121,7 +121,7 @@ struct Books {
     private var erasedHolds: Set<HoldID> = []
     /// The holds of exchanges that must inherit their old order's email address, each with the
     /// erasure that would lift this duty.
-    private var inheritingHolds: [HoldID: ErasePersonalData] = [:]
+    private var holdsInheritingEmail: [HoldID: ErasePersonalData] = [:]
     /// Whether the current entry has the rules that level 12 has added for tills.
     var hasTillRules = false
     /// The first entry at feature level 13.
@@ -153,12 +153,13 @@ struct Books {
         case (.hold, .hold(let hold, .first)):
             holds[ErasePersonalData(user: hold.user), default: []].insert(hold.id)
             if hasTillRules, hold.terms?.formerOrder != nil {
-                inheritingHolds[hold.id] = ErasePersonalData(user: hold.user)
+                holdsInheritingEmail[hold.id] = ErasePersonalData(user: hold.user)
             }
         case (.giveOrder(let change), .order):
             guard let order else { break }
-            // An exchange whose payment has failed may get an address of its own.
-            if change.annotations?.holder != nil { inheritingHolds[order.hold] = nil }
+            // A new holder lifts the duty to inherit the old order's email address. This happens to
+            // an exchange whose payment has failed.
+            if change.annotations?.holder != nil { holdsInheritingEmail[order.hold] = nil }
             handOver(order, change)
         case (.cancelOrder(let cancellation), .order(_, .first)):
             settle(cancellation.order, inventory, refunding: cancellation.amount)
@@ -203,6 +204,7 @@ struct Books {
             account.formerHolders.append(Person(user: account.user, holder: old))
             if !hasTillRules { account.knowsCreditors = false }
         } else if change.annotations?.holder == TicketHolder() {
+            // An empty holder erases the order's names, including those of former holders.
             account.formerHolders = account.formerHolders.map { Person(user: $0.user) }
             if old != nil { account.wasErased = true }
         }
@@ -214,7 +216,7 @@ struct Books {
     private mutating func erase(
         _ erasure: ErasePersonalData, in shard: ShardID, _ inventory: Inventory
     ) {
-        inheritingHolds = inheritingHolds.filter { $0.value != erasure }
+        holdsInheritingEmail = holdsInheritingEmail.filter { $0.value != erasure }
         for id in holds[erasure, default: []]
         where id.shard == shard && inventory.hold(id)?.terms?.annotations.holder != nil {
             erasedHolds.insert(id)
@@ -257,20 +259,24 @@ struct Books {
         open(order)
         let paid = receivePayments(of: order, till: till)
         let isBooking = order.confirmedAt != nil && accounts[id]?.isBooked == false
-        let excess = paid + revalue(order) - credit
-        guard isBooking, let former = order.terms?.formerOrder.flatMap({ inventory.order($0) })
-        else {
-            let isSurplus = paid > 0 && order.status != .cancelled
-            // The old seats' event may be forgotten by now.
-            if isBooking, order.terms?.move != nil { return }
-            return owe(refund ?? excess, for: id, isSurplus: isSurplus)
+        // The money that the order no longer needs: new payments plus the fall in its worth. It is
+        // negative if an exchange's new seats cost more than was paid for them.
+        let unneeded = paid + revalue(order) - credit
+        if isBooking, let former = order.terms?.formerOrder.flatMap({ inventory.order($0) }) {
+            check(order, replacing: former)
+            if order.terms?.move == nil {
+                // Within one event, the old seats pay for the new ones, and the rest is owed.
+                owe(unneeded + revalue(former), for: former.id)
+            } else {
+                // Between events, the old order is settled later, when the move finishes.
+                credits[order.hold] = -unneeded
+            }
+            return
         }
-        check(order, replacing: former)
-        if order.terms?.move == nil {
-            owe(excess + revalue(former), for: former.id)
-        } else {
-            credits[order.hold] = -excess
-        }
+        // A move whose old event was purged leaves nothing to settle.
+        if isBooking, order.terms?.move != nil { return }
+        let isSurplus = paid > 0 && order.status != .cancelled
+        owe(refund ?? unneeded, for: id, isSurplus: isSurplus)
     }
 
     private mutating func check(_ order: OrderView, replacing former: OrderView) {
@@ -278,7 +284,8 @@ struct Books {
             order.id.text, [order, former].map(\.terms?.annotations.holder?.email)
         )
         expect(
-            inheritingHolds[order.hold] == nil || addresses[0] == addresses[1], .correctionsStay,
+            holdsInheritingEmail[order.hold] == nil || addresses[0] == addresses[1],
+            .correctionsStay,
             "\(id) goes to \(addresses[0] as Any), not \(addresses[1] as Any)")
         expect(
             order.event.organization == former.event.organization, .keysBind,
@@ -302,6 +309,8 @@ struct Books {
         ordersByEvent[order.event.content.event.event, default: []].append(order.id)
     }
 
+    /// Records the order's new successful payments, and returns their sum. A payment by the
+    /// provider `moved` is skipped, because it only represents money in another event's order.
     private mutating func receivePayments(of order: OrderView, till: String?) -> Int64 {
         let new = order.payments.filter {
             $0.status == .succeeded && payments[$0.id] == nil && $0.provider != PaymentRow.moved
@@ -349,6 +358,7 @@ struct Books {
         switch step.action {
         case .finish:
             settle(step.order, inventory, keeping: credits.removeValue(forKey: step.hold) ?? 0)
+        // The new event asks the old one for a refund, so the debt passes to the old order.
         case .refund(let number, _) where step.hasBounced == nil:
             guard let id = refundIDs[step.hold.shard]?[number], let refund = refunds[id],
                 !refund.isPassedOn, let chain = accounts[step.order]?.chain

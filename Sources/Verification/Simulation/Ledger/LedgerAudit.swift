@@ -15,6 +15,7 @@ struct LedgerAudit {
         var all = LedgerPage(from: LedgerPosition(at: .zero), limit: .max)
         while !all.isComplete { inventory.fill(&all) }
         violations = books?.flaws(ofLedger: all.entries, inventory) ?? []
+        // False once the payment's event is purged.
         func isKnown(_ id: PaymentID) -> Bool {
             inventory.payment(id).flatMap { inventory.order($0.order) } != nil
         }
@@ -34,6 +35,7 @@ struct LedgerAudit {
             violations.append(
                 Violation(.ledgerMatches, "\(id.text) has \(sums[id] ?? 0), and \(kept) there"))
         }
+        // Each page that was read earlier must still follow from its starting position.
         for call in history.calls {
             guard case .read(.feature(.ledger(let asked)), _) = call.operation,
                 case .feature(.ledger(let page))? = call.answer,

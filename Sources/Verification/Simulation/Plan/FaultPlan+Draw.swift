@@ -27,6 +27,7 @@ extension FaultPlan {
     mutating func addWipe(nodes count: Int, within span: Milliseconds, _ random: inout PRNG) {
         let damaged = damagedNodes.sorted()
         let all = (1...count).map { NodeID(UInt16($0)) }
+        // If a full minority is damaged already, wipes one of those nodes.
         let node = damaged.count < (count - 1) / 2 ? all.pick(&random) : damaged.pick(&random)
         let at = Milliseconds(Int64(random.next(in: 0...Int(span.rawValue))))
         let length = Milliseconds(Int64(random.next(in: 100...4_000)))

@@ -45,6 +45,7 @@ package struct Scenario: Sendable {
         clientLoad = ClientLoad(drawnFrom: &random)
         var planRandom = PRNG(seed: random.next())
         plan = FaultPlan(nodes: nodes, within: span, &planRandom)
+        // Each of the following is added to a random share of the runs.
         if random.next(below: 4) == 0 { slowDown(&random) }
         if nodes > 2, random.next(below: 4) == 0 {
             plan.addWipe(nodes: nodes, within: span, &random)

@@ -12,7 +12,7 @@ struct FaultRun {
         /// The node that the fault hits, or nil if it has no single target.
         var node: NodeID?
         /// For a partition that switches on and off (flaps), whether messages pass at the moment.
-        var isOpen = false
+        var isPassingMessages = false
     }
 
     private var plan: FaultPlan
@@ -61,7 +61,7 @@ struct FaultRun {
 
     mutating func flap(_ index: Int, _ cluster: inout NodeCluster) -> Milliseconds? {
         guard let fault = active[index], case .flap(_, let every) = fault.fault else { return nil }
-        active[index]?.isOpen = !fault.isOpen
+        active[index]?.isPassingMessages = !fault.isPassingMessages
         reconcile(&cluster)
         return every
     }
@@ -121,12 +121,13 @@ struct FaultRun {
         case .kill: cluster.crash(node, .killed)
         case .powerLoss: cluster.crash(node, .powerLost)
         case .wipe:
-            let isSpare = cluster.canSpare(node)
+            let canSpareDisk = cluster.canSpare(node)
             cluster.crash(node, .powerLost)
-            if isSpare { cluster.wipe(node) }
+            if canSpareDisk { cluster.wipe(node) }
         case .powerLossDuring(_, let operation):
             machine.log.disk.medium.disk.faults.losesPowerAt =
                 machine.log.disk.medium.disk.operations + operation
+        // Error number 5 is EIO, here and for a failed sync.
         case .failedOperation:
             machine.log.disk.medium.disk.faults.failures.append(
                 .init(operation: machine.log.disk.medium.disk.operations + 1, errno: 5))
@@ -182,7 +183,7 @@ struct FaultRun {
         for case let fault? in active {
             switch fault.fault {
             case .split(let groups): cluster.split(groups)
-            case .flap(let groups, _): if !fault.isOpen { cluster.split(groups) }
+            case .flap(let groups, _): if !fault.isPassingMessages { cluster.split(groups) }
             case .oneWay(let from, let to):
                 for from in from { for to in to { cluster.cutIfBothExist(from: from, to: to) } }
             case .loss(let permille): timings.lostPermille += permille

@@ -55,6 +55,7 @@ extension NodeCluster {
     /// Whether a cancelled event is still being settled. It may be archived meanwhile.
     static func hasCancellations(_ inventory: Inventory) -> Bool {
         var inventory = inventory
+        // Skips the system shard, which is last. Work that is due at time zero is a cancellation.
         return inventory.shards.dropLast().contains { shard in
             inventory.nextDue(shard, for: ExpireDue(limit: 1), by: .v1) == .zero
         }

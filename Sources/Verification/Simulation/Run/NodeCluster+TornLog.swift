@@ -20,6 +20,7 @@ extension NodeCluster {
         crash(behind, .killed)
         // A killed process's frames arrive or are lost before it starts again.
         run(for: .seconds(1))
+        // Commits one entry on the other two nodes. The -1 only gives the event an unused name.
         let request = submitEvent(-1, to: leader)
         run(atMost: .seconds(1)) { $0.replies[request] != nil }
         guard case .outcome(.event(_, _))? = replies[request]?.answer,
@@ -30,7 +31,8 @@ extension NodeCluster {
         self[torn].log.tear(tail, &random)
         run(for: .seconds(1))
         for id in others { start(id) }
-        // The follower's files may show that its log is damaged.
+        // The follower stays down if its files reveal the damage, and then there is nothing to
+        // test.
         guard self[torn].isUp else { return }
         if random.next(below: 2) == 0 || self[torn].log.durable.holds(entry) {
             run(for: .seconds(20))

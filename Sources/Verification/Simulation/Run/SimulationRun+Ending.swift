@@ -32,10 +32,12 @@ extension SimulationRun {
         faults.endAll(&cluster)
         for _ in 0..<scenario.losses where cluster.safety.violations.isEmpty {
             runWithoutClients(for: Milliseconds(300))
-            // Some nodes may not learn of the change.
+            // Cuts the leader off from one node or from all, so that some nodes may miss the
+            // membership changes below.
             let leader = cluster.leader ?? NodeID(1)
-            let isAlone = random.next(below: 3) == 0
-            let others = isAlone ? cluster.ids.filter { $0 != leader } : [cluster.ids.pick(&random)]
+            let isLeaderIsolated = random.next(below: 3) == 0
+            let others =
+                isLeaderIsolated ? cluster.ids.filter { $0 != leader } : [cluster.ids.pick(&random)]
             let cut = faults.beginUnplanned(.split([[leader], others]), &cluster)
             // An impatient operator requests the next change before this one is done.
             let changes = scenario.plan.losesDisks ? 0 : random.next(in: 1...3)
@@ -142,14 +144,17 @@ extension SimulationRun {
             && scenario.clockTolerance < Self.convergenceMax
         while cluster.safety.violations.isEmpty {
             let inventory = cluster.safety.sale.inventory
+            // Finds an event that still has to be archived or cancelled, to free held seats, or to
+            // refund its orders.
             let waiting = sales.first { sale in
                 guard inventory.stage(of: sale.event) == .live else { return false }
                 let content = inventory.event(sale.event)?.content
                 let isCancelled = content?.status == .cancelled
-                let mayAwaitDate =
+                // A paused show with sold seats is waiting for a new date, so it may stay.
+                let mayStayUnarchived =
                     content?.status == .paused && inventory.counts(of: sale.event)?.booked != 0
                     || cluster.safety.sale.archive.mayStay(sale.event)
-                return isRetiring && !mayAwaitDate || content?.cancelAt != nil
+                return isRetiring && !mayStayUnarchived || content?.cancelAt != nil
                     || inventory.counts(of: sale.event).map { $0.held > 0 } ?? false
                     || isCancelled && inventory.money(of: sale.event)?.sold ?? 0 > 0
             }
@@ -186,7 +191,8 @@ extension SimulationRun {
             runWithoutClients(for: Milliseconds(50))
             repeatNotice(at: cluster.leader ?? NodeID(1))
             cluster.closeTills()
-            // A dead member can prevent the upgrade that a notice waits for.
+            // Stops repeating the bank's notices 5 s before the deadline. A notice may wait for an
+            // upgrade that a dead member prevents.
             if cluster.time + 5_000_000_000 < end { bank?.repeatNotices(&cluster) }
             if reversals.isEmpty, bank?.areNoticesAcknowledged != false, cluster.hasConverged {
                 break

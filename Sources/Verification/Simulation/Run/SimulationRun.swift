@@ -23,7 +23,7 @@ package struct SimulationRun {
     /// because an answer has woken the client since.
     private var serials: [Int]
     /// The request that is creating the next event.
-    private var openingSale: RequestID?
+    private var pendingSaleRequest: RequestID?
     /// Payments that succeeded after they were reported as failed, until a node acknowledges that.
     /// `notice` is the webhook in flight for one of them.
     var reversals: [PaymentID] = []
@@ -154,13 +154,14 @@ package struct SimulationRun {
         switch cluster[node].halted {
         case .entryLost(let index)?:
             cluster.safety.violate(.durability, "node \(node) has lost entry \(index)")
-        // The level rises once an old node is removed, but that node still gets some entries.
+        // A removed node of an old version may halt. The feature level rises once it is gone, but
+        // it still gets some entries.
         case .unreadableEntry? where cluster.hasRemoved(node): break
         case .stateDiverged?, .unreadableEntry?:
             cluster.safety.violate(
                 .equalDigests, "node \(node) ended: \(cluster[node].halted as Any)")
-        // Other checks notice if a committed entry is lost. These entries weren't committed, so the
-        // operator finds no sale among them.
+        // The node has entries that the cluster lacks, so the operator wipes it. If any of them
+        // were committed, other checks notice the loss.
         case .entriesMissingInCluster? where cluster.canSpare(node): cluster.wipe(node)
         case .snapshotArrived?, .entriesMissingInCluster?, nil: break
         }
@@ -198,8 +199,8 @@ package struct SimulationRun {
     /// Passes an answer to the client that waits for it.
     private mutating func deliverAnswer(to request: RequestID) {
         guard let answer = cluster.replies[request]?.answer else { return }
-        if request == openingSale {
-            openingSale = nil
+        if request == pendingSaleRequest {
+            pendingSaleRequest = nil
             if case .outcome(.event(let event, _)) = answer {
                 sales.append(NodeSale(event.content.event.event))
             }
@@ -219,7 +220,7 @@ package struct SimulationRun {
             onSaleAt: sales.count % 3 == 1 ? opening : nil,
             maxSeatsPerUser: sales.count % 4 == 2 ? 4 : nil
         ) { if scenario.clientLoad.hasTills { Agency.prepare(&$0, number: sales.count) } }
-        openingSale = cluster.submit(event, to: cluster.leader ?? NodeID(1))
+        pendingSaleRequest = cluster.submit(event, to: cluster.leader ?? NodeID(1))
         set(.newSale, after: scenario.clientLoad.saleInterval)
     }
 
@@ -285,11 +286,12 @@ package struct SimulationRun {
 
     /// Resends an unacknowledged notice.
     mutating func repeatNotice(at node: NodeID) {
+        // If the previous attempt was acknowledged, that payment needs no further notice.
         if let notice, let answer = cluster.replies[notice.request]?.answer {
             if case .outcome = answer { reversals.removeAll { $0 == notice.payment } }
             self.notice = nil
         }
-        // A request to a node that has stopped is never answered.
+        // Sends again without waiting for an answer, because a node that has stopped never answers.
         guard let payment = reversals.first, let request = sendWebhook(about: payment, to: node)
         else {
             return

@@ -117,7 +117,10 @@ extension BoxOffice {
     static func changeOfAllotment(at sale: NodeSale, _ random: inout PRNG) -> WriteOperation {
         var terms = SetAllotment(event: sale.event, name: allotments.pick(&random))
         terms.code = random.next(below: 2) == 0 ? .some(code) : nil
+        // Time zero is long past, so the allotment is open at once.
         if random.next(below: 4) == 0 { terms.opensAt = .some(.zero) }
+        // In one event of eight, closes this allotment at a time long past, which puts its seats on
+        // general sale.
         if terms.name == allotments.last, terms.opensAt == nil, sale.event.bits % 8 == 0 {
             (terms.closesAt, terms.afterClosing) = (WallTime(1), .public)
         }
@@ -137,7 +140,7 @@ struct Usher {
         guard !sold.isEmpty else { return nil }
         let order = sold.pick(&random)
         let (event, code) = (order.event.content.event.event, order.tickets.pick(&random).code.text)
-        guard random.next(below: 5) > 0 else {
+        if random.next(below: 5) == 0 {
             return .feature(.door(.letOut(LetOut(event: event, code: code))))
         }
         let scan = Scan(

@@ -27,7 +27,7 @@ struct Crowd: Participant {
     private var random: PRNG
     private var awaited: [(request: RequestID, what: Awaited)] = []
     private var places: [Place] = []
-    private var baskets: [HoldID] = []
+    private var recentHolds: [HoldID] = []
     private var lastBits = 0
 
     init(_ random: PRNG) { self.random = random }
@@ -43,6 +43,7 @@ struct Crowd: Participant {
             var change = AmendEvent(event: sale.event)
             change.status = [.paused, .onSale, .onSale].pick(&random)
             submit(.amendEvent(change), nil, &cluster)
+        // Submits the beacon value.
         case 16:
             let value = SetQueue(event: sale.event, state: nil, secret: .zero, beaconValue: value)
             submit(.setQueue(value), nil, &cluster)
@@ -63,8 +64,8 @@ struct Crowd: Participant {
             hasDraw: random.next(below: 2) == 0 ? nil : true,
             secret: value,
             beacon: random.next(below: 4) == 0 ? DrawBeacon(chain: "dice", round: 1) : nil,
-            // The value never changes for an event, because the audit sees only the last setting in
-            // each entry.
+            // Every fourth request sets this, always to the same value for one event, because the
+            // audit sees only the last setting in each entry.
             allowsRejoin: lastBits % 4 == 0 ? sale.event.bits % 4 != 0 : nil)
     }
 
@@ -73,10 +74,10 @@ struct Crowd: Participant {
 
     /// Tries to add a seat to a hold, whether or not the buyer's turn is over.
     private mutating func grow(_ cluster: inout NodeCluster) {
-        guard let basket = baskets.last else { return }
+        guard let recentHold = recentHolds.last else { return }
         let seat = NodeSale.seat(random.next(in: 0...(NodeSale.seatCount - 1)))
         let growth = HoldAmendment(
-            hold: basket, extendSeconds: nil, releaseSeats: [], addSeats: [seat], seatsMax: 6,
+            hold: recentHold, extendSeconds: nil, releaseSeats: [], addSeats: [seat], seatsMax: 6,
             key: nil)
         submit(.amendHold(growth), nil, &cluster)
     }
@@ -121,7 +122,7 @@ struct Crowd: Participant {
                 places.append(Place(sale: sale, user: user, ticket: view.ticket))
             case (.hold, .outcome(.hold(let hold, .first))?):
                 lastBits += 1
-                baskets = baskets.suffix(3) + [hold.id]
+                recentHolds = recentHolds.suffix(3) + [hold.id]
                 if random.next(below: 4) == 0 { break }
                 let payment = NewPayment(
                     hold: hold.id, key: "v\(lastBits)", .token("tok_visa"), paymentBits: bits,

@@ -59,7 +59,7 @@ struct NodeClient {
     private var random: PRNG
     private var pending: PendingRequest?
     private var lastKey = 0
-    private var lastBits = 0
+    private var requestCount = 0
     private var holds: [HoldID] = []
     private var orders: [OrderID] = []
     /// The last known prices of its holds.
@@ -115,10 +115,13 @@ struct NodeClient {
         case .outcome(.order(let order, _)), .paymentPending(let order):
             if !orders.contains(order.id) { orders.append(order.id) }
             if orders.count > 8 { orders.removeFirst() }
+        // The payment needs an action by the seller or by the buyer.
         case .paymentAwaits(let order, let step):
             if case .seller(let payment, _) = step { ownPayments.append(payment) }
             // A returning buyer retries with the same key.
             if case .buyer = step, random.next(below: 3) == 0 { pending = answered }
+            // An empty token means a payment in the provider's window. The retry brings a proof of
+            // that payment, which is sometimes forged.
             if case .buyer = step,
                 case .purchase(let hold, let key, .token(""), _) = answered.intent
             {
@@ -144,8 +147,9 @@ struct NodeClient {
         // Usually the node that a redirect would name, but sometimes a deposed leader.
         let isMisrouted = intent.isRead || random.next(below: 1_000) < misroutedPermille
         let node = isMisrouted ? any : cluster.leader ?? any
-        lastBits += 1
-        let request = cluster.submit(operation(intent, lastBits * 100 + number), to: node)
+        requestCount += 1
+        // The number makes the request's new ids unique among all clients.
+        let request = cluster.submit(operation(intent, requestCount * 100 + number), to: node)
         pending = PendingRequest(intent: intent, request: request, count: count)
     }
 

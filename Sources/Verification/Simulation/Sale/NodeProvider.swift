@@ -95,15 +95,17 @@ package struct NodeProvider: Sendable {
     private mutating func trouble(with request: ProviderCall.Request) -> ProviderResult? {
         switch request {
         case .create(let payment), .confirm(let payment), .fetch(let payment), .cancel(let payment):
+            // Every seventh id already has a payment, with another currency or another amount.
             guard payments[payment.id] == nil, payment.id.bits % 7 == 0 else { return nil }
             created.append(payment.id)
-            let isForeign = payment.id.bits % 2 == 0 && payment.amount > 0
+            let hasOtherCurrency = payment.id.bits % 2 == 0 && payment.amount > 0
             storeForeignPayment(
-                payment.id, amount: payment.amount + (isForeign ? 0 : 100),
-                currency: isForeign ? "USD" : payment.currency, status: .succeeded)
+                payment.id, amount: payment.amount + (hasOtherCurrency ? 0 : 100),
+                currency: hasOtherCurrency ? "USD" : payment.currency, status: .succeeded)
             return nil
         case .refund(let refund):
-            return unfunded.insert(refund.id).inserted ? .refundPending(lacksFunds: true) : nil
+            let isFirstAttempt = unfunded.insert(refund.id).inserted
+            return isFirstAttempt ? .refundPending(lacksFunds: true) : nil
         }
     }
 
@@ -146,7 +148,8 @@ package struct NodeProvider: Sendable {
         if let payment = payments[id], payment.status == .requiresAction,
             let actsAt = payment.actsAt, actsAt <= now
         {
-            // The window takes some payments without waiting for a confirmation.
+            // An empty token means that the buyer pays in the provider's window. That window takes
+            // every third payment without waiting for a confirmation.
             let isTaken = payment.token.isEmpty && id.bits % 3 == 0
             payments[id]?.status = isTaken ? .processing : .requiresConfirmation
             if isTaken { payments[id]?.decidedAt = actsAt }
@@ -279,6 +282,7 @@ package struct NodeProvider: Sendable {
 
 extension NodeProvider.Payment {
     fileprivate var nanosecondsToDecide: UInt64 {
+        // Effectively never, but small enough to add to a time without overflow.
         if token == "tok_never" { return .max / 2 }
         guard token.hasPrefix("tok_slow_") else { return 0 }
         return UInt64(UInt32(token.dropFirst(9)) ?? 0) * 1_000_000
@@ -288,6 +292,7 @@ extension NodeProvider.Payment {
     fileprivate var nanosecondsToAct: UInt64? {
         if token.isEmpty { return 1_500_000_000 }
         guard token.hasPrefix("tok_3ds_") else { return nil }
+        // If no number follows the prefix, the buyer effectively never acts.
         return (UInt32(token.dropFirst(8)).map { UInt64($0) } ?? .max / 4_000_000) * 1_000_000
     }
 

@@ -34,12 +34,14 @@ struct Organizer: Participant {
         case 4...5: change.status = .paused
         case 6: change.cancelAt = now + Milliseconds(Int64(random.next(in: 0...2_000)))
         case 7...8: change.status = .onSale
+        // Withdraws a scheduled cancellation.
         case 9...10: (change.cancelAt, change.status) = (.some(nil), [nil, .onSale].pick(&random))
         case 11: change.maxSeatsPerUser = .some([nil, 2, 6].pick(&random))
         case 12:
             let number = random.next(below: 9)
             change.name = "Show \(number)"
-            // While nodes have different feature levels, such changes are refused.
+            // Also changes the ticket types or the date. The cluster refuses these changes while
+            // nodes have different feature levels.
             if number < 3 {
                 change.ticketTypes = (0..<number).map { TicketType(id: "t\($0)", name: "Type") }
             } else if number < 7 {

@@ -44,7 +44,7 @@ struct Inbox {
             }
             return true
         }
-        // A request to a node that has stopped is never answered.
+        // Keeps only the newest of each. A request to a node that has stopped is never answered.
         awaited.removeFirst(max(0, awaited.count - 64))
         holds.removeFirst(max(0, holds.count - 8))
         orders.removeFirst(max(0, orders.count - 8))

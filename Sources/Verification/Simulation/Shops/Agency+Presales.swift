@@ -17,6 +17,8 @@ extension Agency {
     /// Returns a request that opens the presale, closes it, or postpones its opening.
     mutating func changeOfPresale(at sale: NodeSale, level: FeatureLevel) -> WriteOperation {
         var terms = SetAllotment(event: sale.event, name: Self.presale)
+        // `.some(nil)` clears a time, so the presale is open by default. `WallTime(1)` is long
+        // past, so it closes the presale at once.
         (terms.opensAt, terms.closesAt) = (.some(nil), .some(nil))
         switch random.next(below: 16) {
         case 0: (terms.closesAt, terms.afterClosing) = (WallTime(1), .public)

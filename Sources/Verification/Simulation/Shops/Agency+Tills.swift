@@ -40,27 +40,34 @@ extension Agency {
         case (0...1, let hold?, _, _): writes = [checkout(of: hold)]
         case (2...9, _, _, let order?): writes = [change(of: order.hold, with: order.seats)]
         case (10, let hold?, _, _): writes = [change(of: hold.id, with: hold.seats)]
+        // Reports on an unpaid order once or twice. If it is an exchange, first changes the old
+        // order's address.
         case (11...14, _, _, let order?):
             let former = inbox.orders.filter { $0.id == order.terms?.formerOrder }.suffix(1)
             writes =
                 former.map { newAddress(for: $0) }
                 + (0..<random.next(in: 1...2)).compactMap { _ in report(on: order) }
         case (15...16, _, let order?, _): writes = [repricing(of: order)]
+        // Changes the old order's address just before its exchange is paid for.
         case (17...19, let hold?, _, _):
             guard let order = inbox.orders.last(where: { $0.id == hold.terms?.formerOrder })
             else { return [] }
             writes = [newAddress(for: order), payment(for: hold)]
+        // Hands an order over, often one that is still owed a refund.
         case (20...22, _, let order?, _):
             let owing = any(of: inbox.owed[...])?.creditor?.order
             writes = [handover(of: [owing, nil].pick(&random) ?? order.id)]
+        // Erases the names of an order that owes a former holder, or else changes an address.
         case (23, _, _, _):
             guard let order = any(of: inbox.orders[...]) else { return [] }
             let former = inbox.owed.compactMap(\.creditor).last(where: \.isFormerHolder)
             writes = [former.map { name(TicketHolder(), in: $0.order) } ?? newAddress(for: order)]
+        // Refunds part of an order that came from an exchange between events.
         case (24...26, _, _, _):
             guard let order = inbox.orders.last(where: { $0.terms?.move != nil }) else { return [] }
             let rebate = OrderCorrection(order: order.id, key: "a\(step)", .refund(200))
             writes = [.correctOrder(rebate)]
+        // Pays a refund out by hand, sometimes twice.
         case (27...29, _, _, _):
             var list = inbox.owed.filter { $0.wait == .payout }
             if hasVariedTills {
@@ -72,10 +79,12 @@ extension Agency {
             else { return [] }
             writes = (0..<random.next(in: 1...2)).map { _ in payout(of: refund) }
         case (30...33, _, _, _): return [read()]
+        // Cancels the show before the newest one.
         case (34, _, _, _) where sales.count > 2 && random.next(below: 5) == 0:
             var change = AmendEvent(event: sales.dropFirst().dropLast().last?.event ?? sale.event)
             change.status = .cancelled
             return [.write(.amendEvent(change))]
+        // Holds seats as a buyer, who may ask for the sellers' ticket type but must not get it.
         case (35, _, _, _):
             var hold = pricedHold(at: sale)
             (hold.isBySeller, hold.amounts) = (false, nil)

@@ -54,6 +54,7 @@ struct Agency: Participant {
 
     private mutating func operation(at sale: NodeSale) -> WriteOperation {
         let order = inbox.orders.isEmpty ? nil : inbox.orders.suffix(4).pick(&random)
+        // Issues keys until there are two. After that, the action is random.
         switch (keys.count < 2 ? 0 : random.next(below: 40), inbox.holds.last, order) {
         case (0, _, _): return changeOfKeys()
         case (1...2, _, _): return changeOfTypes(at: sale)
@@ -141,7 +142,8 @@ struct Agency: Participant {
         let old = order.seats.prefix(random.next(in: 1...2)).map(NodeSale.name)
         var options = NewHoldOptions()
         options.exchange = (order.id, old)
-        guard random.next(below: 6) > 0 else {
+        // One exchange in six keeps its seats, and only chooses a ticket type again.
+        if random.next(below: 6) == 0 {
             options.tickets[old[0]] = Self.types.pick(&random)
             return hold(
                 old, at: NodeSale(order.event.content.event.event), for: order.user, options)

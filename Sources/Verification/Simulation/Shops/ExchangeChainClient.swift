@@ -35,6 +35,7 @@ struct ExchangeChainClient: Participant {
         }
         var options: NewHoldOptions?
         if case .outcome(.order(let order, _))? = answer, order.status == .confirmed {
+            // Usually cancels an order that came from an exchange between events.
             if order.terms?.move != nil, random.next(below: 3) > 0 {
                 return .cancelOrder(order.id, refundBits: NodeSale.bits(number))
             }

@@ -47,10 +47,12 @@ extension NodeCluster {
             guard refund.isByHand || isUnmatched || isRefused else { continue }
             submit(.payOutRefund(refund.id, reference: "by hand"), to: node)
         }
+        // Reports the sellers' open payments as unpaid, except those that soon expire by
+        // themselves.
         for payment in inventory.openPayments() where payment.provider == PaymentRow.external {
-            let lapses =
+            let lapsesSoon =
                 payment.deadlineRule == .free && payment.deadline - payment.createdAt < .seconds(10)
-            if lapses { continue }
+            if lapsesSoon { continue }
             let report = SettlePayment(payment: payment.id, isPaid: false, reference: "")
             submit(.settlePayment(report), to: node)
         }

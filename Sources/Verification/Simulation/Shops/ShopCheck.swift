@@ -8,7 +8,7 @@ import SaleChecks
 struct ShopCheck {
     private(set) var violations: [Violation] = []
     /// When each new key and each revocation was acknowledged.
-    private var issued: [KeyID: UInt64] = [:]
+    private var keyIssuedAt: [KeyID: UInt64] = [:]
     private var revoked: [KeyID: UInt64] = [:]
     /// The keys that have asked to pay for each hold, or to take the money of its pay-later order.
     private var sellers: [HoldID: Set<String>] = [:]
@@ -39,6 +39,7 @@ struct ShopCheck {
             case .write(.by(let requester, let write)):
                 checkKey(requester, of: call, inventory)
                 checkPrices(of: write, call.success)
+                // An organizer may do anything. Other keys need the right to this particular write.
                 if requester.mayOrganize || mayAsk(write, requester, call, inventory) { continue }
                 violations.append(Violation(.keysBind, "\(requester.owner) has done \(write)"))
             case .write(let write): checkPrices(of: write, call.success)
@@ -66,13 +67,14 @@ struct ShopCheck {
             holds.append(HoldID(beside: hold.event, bits: hold.holdBits))
             guard outcome != nil, let name = hold.annotations?.holder?.name else { break }
             named[name] = call.endedAt
-        // A correction may repeat a name that was erased.
+        // Stops tracking this name, because a correction may enter it again after an erasure.
         case (.by(_, .giveOrder(let change)), _):
             named[change.annotations?.holder?.name ?? ""] = nil
-        case (.keys(.issue(let key)), _?): issued[key.id] = call.endedAt
-        // Until its call is answered, another attempt may issue the key again.
+        case (.keys(.issue(let key)), _?): keyIssuedAt[key.id] = call.endedAt
+        // A revocation counts only if the key's creation was acknowledged first. Until then, a
+        // repeated attempt may issue the key again.
         case (.keys(.revoke(let revocation)), _?)
-        where issued[revocation.key] ?? .max <= call.calledAt:
+        where keyIssuedAt[revocation.key] ?? .max <= call.calledAt:
             revoked[revocation.key] = revoked[revocation.key] ?? call.endedAt
         case (.erasePersonalData(let erasure), _?): erased[erasure.user] = call.calledAt
         case (_, _): break
@@ -112,6 +114,7 @@ struct ShopCheck {
     private func mayAsk(
         _ write: WriteOperation, _ key: Requester, _ call: NodeHistory.Call, _ inventory: Inventory
     ) -> Bool {
+        // Whether this key took part in the order's sale. An unknown order passes.
         func maySell(_ order: OrderID?) -> Bool {
             order.flatMap { holdsOfOrders[$0] }.flatMap { sellers[$0] }?.contains(key.owner) ?? true
         }
@@ -120,13 +123,16 @@ struct ShopCheck {
         case (.correctOrder(let correction), _): return maySell(correction.order)
         case (.giveOrder, .order(let order, _)?):
             return order.payments.contains(where: \.isPayLater) || maySell(order.id)
+        // Any till may pay out cash. Other refunds need a key that took the money.
         case (.payOutRefund(let refund, _, _, _), _):
             let purchase = inventory.refund(refund).flatMap { purchases[$0.payment] }
             return purchase.map { $0.mayBeCash || $0.tills.contains(key.owner) } ?? true
+        // Only a payment's own seller may report it as failed, unless it is a pay-later order's.
         case (.settlePayment(let report), _) where !report.isPaid && key.issuedKey != nil:
             return purchases[report.payment].map {
                 $0.isPayLater || $0.tills.contains(key.owner)
             } ?? true
+        // Only the old order's seller may set the prices of an exchange.
         case (_, .hold(let hold, _)?) where key.issuedKey != nil:
             let setsPrices = !write.prices.isEmpty || write.namesSellersType(of: hold)
             return !setsPrices || maySell(hold.terms?.formerOrder)

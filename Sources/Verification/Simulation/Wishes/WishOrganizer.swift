@@ -62,9 +62,9 @@ struct WishOrganizer: Participant {
         case 16...25 where list.draw?.beacon?.round == 1: settings.beaconValue = value()
         default: return
         }
-        let isChange = change != AmendEvent(event: event)
+        let changesEvent = change != AmendEvent(event: event)
         cluster.submit(
-            isChange ? .amendEvent(change) : .feature(.wishes(.set(settings))), by: &random)
+            changesEvent ? .amendEvent(change) : .feature(.wishes(.set(settings))), by: &random)
     }
 
     /// Opens the event for wishes. A ballot needs a sale that is still to come, so the sale is

@@ -135,7 +135,8 @@ struct Registry {
         }
         let seats = request.seats.map { enterSeat($0, of: request.event) }
         guard count < Int(UInt8.max) else {
-            // Other requests for these seats can't be judged either.
+            // There is no room for another body. Its seats are added to the first one, so that
+            // other requests for them are left unjudged too.
             keys[key].bodies[0].seats += seats
             return 0
         }
@@ -256,6 +257,8 @@ extension Registry.Key {
         let times = deadlines.map(\.time).sorted()
         switch times.count {
         case 0: return (nil, nil)
+        // A single deadline may be either one, unless it can't have been extended or the hold's
+        // creator saw it.
         case 1: return hasExtensionRequest && !didCreatorShowDeadline ? (nil, nil) : (times[0], nil)
         default: return (times[0], times[1])
         }

@@ -16,12 +16,14 @@ extension HoldState {
             guard status == .held, facts.mayEnd(state) else { return nil }
             state.status = .released
         case .amend(let amendment):
+            // Each idempotency key amends once, and a hold is extended only once.
             guard status == .held, amended & amendment.ofKey == 0,
                 !(amendment.extends && isExtended)
             else { return nil }
             state.isExtended = isExtended || amendment.extends
             state.kept &= ~amendment.dropped
             state.amended |= amendment.bit
+            // Dropping the last seat releases the hold.
             if state.kept == 0 {
                 guard facts.mayEnd(state) else { return nil }
                 state.status = .released
@@ -31,6 +33,7 @@ extension HoldState {
             state.status = .paying
             state.payments[payment] = .open
         case .cancel:
+            // A hold has an order to cancel only once a payment has begun.
             guard !payments.isEmpty, status != .paying, !isCancelled else { return nil }
             if status == .held, !facts.mayEnd(state) { return nil }
             state.isCancelled = true
@@ -82,6 +85,8 @@ extension HoldState {
     func fulfils(_ claim: Claim) -> Bool {
         switch claim {
         case .seen(let observed):
+            // A nil field wasn't shown in the answer, and matches anything. Amendments are bit
+            // masks: all required ones must have been made, and none of the excluded ones.
             observed.statuses.contains(status) && kept == observed.kept ?? kept
                 && body == observed.body ?? body
                 && isExtended == observed.isExtended ?? isExtended

@@ -9,6 +9,7 @@ extension SearchInput {
     /// The parts that share no seat and no hold. Each can be checked alone, because events of
     /// different parts commute, and no request or answer concerns two parts.
     var components: [SearchInput] {
+        // The sets' members are all seats, followed by all holds. Hold 0 is member `seats.count`.
         var groups = DisjointSets(count: seats.count + holds.count)
         for (hold, facts) in holds.enumerated() {
             for seat in facts.allSeats { groups.unite(seats.count + hold, Int(seat)) }
@@ -105,6 +106,7 @@ extension SearchInput {
             return Int32(part.seats.count - 1)
         }
         let holdNumbers = keptHolds.indices.map { hold -> Int32 in
+            // The -1 is never used, because the steps of dropped holds are skipped below.
             guard keptHolds[hold] else { return -1 }
             part.holds.append(holds[hold].renumbered { seatNumbers[Int($0)] })
             return Int32(part.holds.count - 1)

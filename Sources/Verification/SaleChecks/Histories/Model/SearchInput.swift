@@ -65,6 +65,7 @@ extension HoldFacts {
 
     /// When the hold lapses at the earliest.
     func lapseTime(of state: HoldState) -> Int64 {
+        // A hold that may not end yet lapses later than any answered request returns.
         guard mayEnd(state) else { return Step.never - 1 }
         let first = lapsesFrom ?? state.since + bodies[Int(state.body)].ttl
         return state.isExtended ? extendedLapsesFrom ?? first : first

@@ -36,15 +36,15 @@ struct Translation {
 
     /// Checks that no idempotency key has begun payments for two holds.
     private mutating func checkPurchaseKeys() {
-        var payers: [Registry.KeyName: (hold: Int, operation: Int)] = [:]
+        var firstUses: [Registry.KeyName: (hold: Int, operation: Int)] = [:]
         for step in input.steps {
             guard let hold = step.hold.map(Int.init), let payment = step.claim?.begunPayment
             else { continue }
             // A user's commit key identifies one payment per event, regardless of the hold.
             var name = registry.keys[hold].name
             name.key = registry.keys[hold].purchaseKeys[Int(payment)]
-            let first = payers[name, default: (hold, Int(step.operation))]
-            payers[name] = first
+            let first = firstUses[name, default: (hold, Int(step.operation))]
+            firstUses[name] = first
             if first.hold != hold {
                 registry.contradict(
                     [first.operation, Int(step.operation)], "one key began to pay for two holds")
@@ -54,6 +54,7 @@ struct Translation {
 
     private func facts(_ number: Int) -> HoldFacts {
         let key = registry.keys[number]
+        // The hold's first deadline and its extended one, as far as answers have shown them.
         let terms = key.terms
         // If no answer shows the extension, only the longest requested one is known.
         let longest = key.amendments.compactMap(\.request.extend).max() ?? .zero
@@ -110,6 +111,7 @@ struct Translation {
         case .cancel(_, let outcome):
             step.effect = outcome.mayHaveActed ? .cancel : nil
             step.claim = claim(outcome.ending, ok: .cancelled)
+            // For a cancellation, "not found" means that the hold has no order.
             if step.claim == .absent { step.claim = .unordered }
         case .readHold(_, _, let outcome):
             let seen = outcome.success.map { Claim.seen(observed($0, hold, index)) }
@@ -142,18 +144,20 @@ struct Translation {
             let body = registry.keys[key].requests.firstIndex(of: request).map({ UInt8($0) })
         else { return }
         step.hold = Int32(key)
-        let maker = registry.keys[key].creator
+        let creatorOperation = registry.keys[key].creator
         switch outcome {
         case .unknown:
-            if maker == nil { step.effect = .accept(body: body) }
+            // A lost request may have created the hold, unless another request is known to have.
+            if creatorOperation == nil { step.effect = .accept(body: body) }
         case .ok(let answer, _):
             var observed = observed(answer.view, key, Int(step.operation))
             observed.body = body
-            // A hold that has ended gets a 410.
+            // A success shows that the hold is live, because an ended hold is answered with 410.
             observed.statuses.formIntersection(.live)
             step.claim = .seen(observed)
             let mayHaveMade =
-                maker == nil ? answer.isReplayed != true : maker == Int(step.operation)
+                creatorOperation == nil
+                ? answer.isReplayed != true : creatorOperation == Int(step.operation)
             if mayHaveMade { step.effect = .accept(body: body) }
         case .refused(.seatsUnavailable(let conflicts), _):
             step.claim = .absent
@@ -199,6 +203,8 @@ struct Translation {
     ) {
         let amendments = registry.keys[hold].amendments
         let name = Registry.AmendmentName(request, Int(step.operation))
+        // Each distinct amendment of a hold has one bit. `bit` is this request's, and `ofKey` also
+        // has the bits of other amendments with the same idempotency key.
         var amendment = Amendment(
             bit: 0, ofKey: 0, extends: request.extend != nil,
             dropped: mask(request.releases ?? [], hold))

@@ -8,6 +8,7 @@ struct Lookahead {
     /// listed in call order. They are interchangeable, and the earliest is best because it can
     /// lapse first.
     let duplicates: [Int32: [Int32]]
+    /// For each hold, its key in `duplicates`, or -1 if it has none.
     let firstDuplicate: [Int32]
     /// For each seat, whether any seat map shows it.
     let isMapped: [Bool]
@@ -35,6 +36,7 @@ struct Lookahead {
         var lastReturn = Array(repeating: Int64.min, count: input.holds.count)
         var isMapped = Array(repeating: false, count: input.seats.count)
         for step in input.steps {
+            // A step without a hold is a read of a seat map.
             if step.hold == nil {
                 for observed in step.observedSeats { isMapped[Int(observed.seat)] = true }
             }
@@ -52,8 +54,13 @@ struct Lookahead {
                 earliestEndingCall[hold] = min(earliestEndingCall[hold], step.call)
             }
         }
-        for (hold, facts) in input.holds.enumerated()
-        where facts.bodies.count != 1 || facts.lapsesFrom != nil { isUnanswered[hold] = false }
+        // A hold isn't interchangeable with others if its key was used for different requests, or
+        // if an answer has shown its deadline.
+        for (hold, facts) in input.holds.enumerated() {
+            let hasSingleRequest = facts.bodies.count == 1
+            let hasKnownDeadline = facts.lapsesFrom != nil
+            if !hasSingleRequest || hasKnownDeadline { isUnanswered[hold] = false }
+        }
         self.isUnanswered = isUnanswered
         self.firstPayment = firstPayment
         self.earliestEndingCall = earliestEndingCall
@@ -106,6 +113,7 @@ struct Lookahead {
                     FreeObservation(call: step.call, returnedFirst: step.returned))
             }
         }
+        // Goes backwards, so that each observation gets the earliest return from there on.
         for seat in freeObservations.indices {
             for index in freeObservations[seat].indices.dropLast().reversed() {
                 freeObservations[seat][index].returnedFirst = min(

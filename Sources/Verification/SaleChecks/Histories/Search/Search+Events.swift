@@ -47,7 +47,8 @@ extension Search {
     /// the first one that doesn't exist yet counts.
     private func firstAccepts(of hold: Int32) -> [Event] {
         let first = lookahead.firstDuplicate[Int(hold)]
-        if first >= 0 {
+        let hasDuplicateGroup = first >= 0
+        if hasDuplicateGroup {
             for duplicate in lookahead.duplicates[first] ?? [] {
                 if duplicate == hold { break }
                 guard isResolved(hold: duplicate) else {

@@ -7,6 +7,7 @@ extension Search {
         guard let hold = hold(of: event) else { return false }
         let before = sale.holds[Int(hold)]
         guard carryOut(event) else { return false }
+        // The fast (directed) search also looks ahead, if the hold may just have taken its seats.
         guard mode == .directed, !before.status.isLive else { return true }
         return spoiledAnswers(by: hold).isEmpty && !conflictsWithLaterRead(hold)
     }
@@ -18,12 +19,15 @@ extension Search {
             return false
         }
         let seats = seatsTouched(hold, next)
+        // If a seat's state has several open alternatives, the search must start again with each of
+        // them. Setting `missing` asks for that.
         for seat in seats where !subproblems.isResolved(subproblems.ofSeat[Int(seat)]) {
             missing = subproblems.ofSeat[Int(seat)]
             return false
         }
         finishAllTrue(hold, seats)
         let before = sale.holds[Int(hold)]
+        // Records the earliest time at which each seat that the hold gives up can have become free.
         if before.status.isLive {
             let kept = next.status.isLive ? input.holds[Int(hold)].seats(of: next) : []
             let time = earliestTime(of: event, before)

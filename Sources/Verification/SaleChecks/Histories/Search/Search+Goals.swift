@@ -9,6 +9,8 @@ extension Search {
     /// Other events can just as well happen later.
     func events(toward goal: Int) -> [Event] {
         var candidates = CandidateEvents(goal: Int32(goal))
+        // Stops as soon as `missing` names a subproblem, which is a part of the state with several
+        // open alternatives. The search then starts again with each of them.
         while missing == Subproblems.none, let step = candidates.popStep() {
             switch possibility(of: .answer(step)) {
             case .changes(let next): consider(.answer(step), next, &candidates)
@@ -53,6 +55,7 @@ extension Search {
                 propose(event, &candidates)
             }
         }
+        // A late payment can take the seat too, by booking a hold that has ended.
         for hold in lookahead.payers[Int(seat)] where isResolved(hold: hold) {
             for event in silentEvents(of: hold) {
                 if case .provider(.booked, _, _) = event { propose(event, &candidates) }
@@ -87,6 +90,7 @@ extension Search {
         let seats = seatsTouched(hold, next)
         let wasLive = sale.holds[Int(hold)].status.isLive
         let before = satisfiedNeeds(hold, seats, but: event)
+        // Tries the event to see what it would make untrue, and then undoes it.
         let mark = sale.mark
         if carryOut(event) {
             let after = satisfiedNeeds(hold, seats, but: event)
@@ -133,7 +137,8 @@ extension Search {
         guard let effect = step.effect,
             let next = state.after(effect, of: input.holds[Int(hold)], askedAt: step.call)
         else { return false }
-        // The provider decides the outcome of a payment that can begin now.
+        // For a payment, it is enough that it can begin now, because the provider decides its
+        // outcome later.
         return !step.takesEffectAtAnswer || next.fulfils(claim)
     }
 

@@ -42,6 +42,7 @@ extension Search {
 
     func possibility(of event: Event) -> Possibility {
         spend()
+        // Only the answer of a seat map has no hold.
         let hold = hold(of: event)
         guard let hold else { return obstacle(to: event) }
         guard isResolved(hold: hold) else { return .depends(on: subproblems.ofHold[Int(hold)]) }
@@ -65,12 +66,13 @@ extension Search {
             guard state.status == .held, facts.lapseTime(of: state) <= now else {
                 return .impossible
             }
-            // Only seat maps and repeated commits reveal whether the expiry was recorded.
-            let isSeen =
+            // Skips the state `lapsed` if no answer can tell it from `expired`. Only seat maps and
+            // repeated requests to pay reveal whether the expiry was recorded.
+            let isExpiryObservable =
                 !state.payments.isEmpty
                 || facts.seats(of: state).contains { lookahead.isMapped[Int($0)] }
             var next = state
-            next.status = isSeen ? .lapsed : .expired
+            next.status = isExpiryObservable ? .lapsed : .expired
             return .changes(next)
         case .recordExpiry:
             guard state.status == .lapsed else { return .impossible }
@@ -107,7 +109,8 @@ extension Search {
     ) -> Possibility {
         guard case .accept = effect else { return .changes(next) }
         var next = next
-        // The deadline depends on the creation time only if no answer showed it.
+        // If no answer showed the deadline, it follows from the creation time. That is no earlier
+        // than the call, or than the moment when the last seat became free.
         if input.holds[Int(hold)].lapsesFrom == nil {
             next.since = input.holds[Int(hold)].seats(of: next)
                 .reduce(call) { max($0, sale.freeSince[Int($1)]) }

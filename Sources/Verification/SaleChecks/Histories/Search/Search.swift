@@ -73,6 +73,7 @@ final class Search {
     func run() -> Result {
         let returns = input.steps.indices.filter { input.steps[$0].isAnswered }
             .sorted { input.steps[$0].returned < input.steps[$1].returned }
+        // For each return in order, first opens all calls that began before it.
         var called = 0
         for step in returns {
             // Calls at the very time of a return are concurrent with it.
@@ -94,6 +95,7 @@ final class Search {
     private func call(_ step: Int) {
         pending.openEffect(step, input)
         guard input.steps[step].isAnswered else { return }
+        // An answer that is already true needs no search.
         if truth(of: step) == .yes {
             sale.finish(step)
             sale.keep()
@@ -120,6 +122,8 @@ final class Search {
     private func explain(_ goal: Int) -> Bool {
         if sale.isDone[goal] { return true }
         if subproblems.ofStep[goal] == Subproblems.none, truth(of: goal) == .yes { return true }
+        // Tries the cheap search first. If an attempt needs an undecided subproblem (`missing`),
+        // joins that subproblem and starts again.
         for effort in Effort.allCases where outcomes.isEmpty {
             self.effort = effort
             stepsAtReturn = 0
@@ -180,19 +184,20 @@ final class Search {
     /// ended, the repeats rank after all others. Otherwise, an outcome is likelier the fewer lost
     /// requests it needs and the more answers it explains.
     private func keepLikeliestOutcomes() {
-        var visits: [Difference: Int] = [:]
+        var countsByEffect: [Difference: Int] = [:]
         let ranked = outcomes.enumerated().map { offset, outcome in
-            var present = outcome
-            present.freeSince = []
-            present.holds.removeAll {
+            var withoutEndedHolds = outcome
+            withoutEndedHolds.freeSince = []
+            withoutEndedHolds.holds.removeAll {
                 lookahead.isUnanswered[Int($0.hold)] && !$0.state.status.isLive
             }
-            let visit = visits[present, default: 0]
-            visits[present] = visit + 1
+            let repeatIndex = countsByEffect[withoutEndedHolds, default: 0]
+            countsByEffect[withoutEndedHolds] = repeatIndex + 1
             let unansweredCount = outcome.holds.count {
                 lookahead.isUnanswered[Int($0.hold)] && $0.state.status != .absent
             }
-            return (visit, unansweredCount - outcome.done.count, offset)
+            // The sort key. Smaller is likelier, and the offset keeps ties in their order.
+            return (repeatIndex, unansweredCount - outcome.done.count, offset)
         }.sorted { $0 < $1 }
         outcomes = ranked.prefix(alternativesMax).map { outcomes[$0.2] }
     }

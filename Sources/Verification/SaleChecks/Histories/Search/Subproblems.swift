@@ -61,6 +61,8 @@ struct Subproblems {
         return (choices, true)
     }
 
+    /// Appends each combination whose alternatives' indexes add up to `unlikeliness`. With two
+    /// subproblems and an unlikeliness of 1, these are (0, 1) and (1, 0).
     private static func append(
         _ subproblems: ArraySlice<[Difference]>, _ unlikeliness: Int, _ choice: [Difference],
         to choices: inout [[Difference]], _ countMax: Int

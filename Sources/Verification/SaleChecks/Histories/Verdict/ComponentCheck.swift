@@ -87,6 +87,8 @@ struct ComponentCheck {
     /// Parts in which the contradiction at that step may show, the smallest first.
     private func parts(around number: Int) -> [SearchInput] {
         let step = input.steps[number]
+        // Tries each of the step's seats alone, then all of them, and then the whole input. Each
+        // comes in two forms: up to the step's return (`past`), and complete.
         let past = input.until(step.returned)
         var seats = Set(input.seats(of: step))
         if let hold = step.hold { seats.formUnion(input.holds[Int(hold)].allSeats) }
@@ -99,6 +101,7 @@ struct ComponentCheck {
     private mutating func contradiction(in part: SearchInput) -> Contradiction? {
         guard isStuck(part) else { return nil }
         let lifetimes = Lifetimes(part)
+        // First drops all holds that the contradiction doesn't need, and then all such answers.
         let holds = minimised(part.holds.indices.map { Int32($0) }) { check, kept in
             let dropped = Set(part.holds.indices.map { Int32($0) }).subtracting(kept)
             return check.isStuck(part.without(holds: dropped, lifetimes))
@@ -110,6 +113,7 @@ struct ComponentCheck {
             check.isStuck(smaller.answering(only: Set(kept)))
         }
         let core = smaller.answering(only: Set(answers))
+        // Only the exhaustive search proves that what remains has no explanation.
         guard case .stuck(let step) = run(core, .exhaustive) else { return nil }
         return Contradiction(answers, unexplained: core.steps[step])
     }
