@@ -30,7 +30,8 @@ let package = Package(
 
         // The write-ahead log and the SQLite files.
         .systemLibrary(
-            name: "CSQLite", path: "Sources/Storage/CSQLite", providers: [.apt(["libsqlite3-dev"])]),
+            name: "CSQLite", path: "Sources/Storage/CSQLite",
+            providers: [.apt(["libsqlite3-dev"])]),
         .target(
             name: "Storage", dependencies: ["Wire", "HTTPProtocol", "CSQLite"],
             path: "Sources/Storage/Storage"),

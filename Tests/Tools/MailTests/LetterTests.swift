@@ -136,7 +136,7 @@ struct LetterTests {
         try disk.writeFile("starts", in: folder.file(""), Array(lines.utf8))
         var file = try KnownStartsFile(folder.file("starts"), at: now)
         let details = KnownStart.Details(
-            length: .seconds(60), place: String(repeating: "a", count: 32))
+            length: .seconds(60), venueDigest: String(repeating: "a", count: 32))
         let starts = [
             "new": KnownStart(time: now, zone: "Europe/Rome", details: details, isAnnounced: true),
             "released": KnownStart(time: now, zone: nil),

@@ -151,7 +151,7 @@ final class Theatre {
             let facts = try lookup.facts(for: job, starts: known.starts, unsent: outbox.jobs)
             func writer() -> LetterWriter {
                 LetterWriter(
-                    notice: job, facts: facts, told: told, shopURL: "", now: stage.now.wall)
+                    job: job, facts: facts, sentMail: told, shopURL: "", now: stage.now.wall)
             }
             do {
                 let letter = try writer().letter()

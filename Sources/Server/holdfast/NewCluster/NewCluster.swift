@@ -231,7 +231,8 @@ struct NewCluster {
                 // Edges that may name the client they forward for.
                 "trusted_proxies": \(Self.list(trusted)),
 
-            \(templateGroup?.sharedSettings ?? sharedSettings)\(hasProvider ? providerSettings : "")}
+            \(templateGroup?.sharedSettings ?? sharedSettings)\
+            \(hasProvider ? providerSettings : "")}
 
             """
     }

@@ -28,8 +28,9 @@ extension NewNode {
         var warnings: [String] = []
         if !isLocal, Self.isLoopback(template.httpURL) {
             warnings.append(
-                "node \(template.nodeID) is at \(template.httpURL), which another machine can't reach. "
-                    + "First move it to an address of its network, then write this folder again")
+                "node \(template.nodeID) is at \(template.httpURL), which another machine can't "
+                    + "reach. First move it to an address of its network, then write this folder "
+                    + "again")
         }
         if let url = template.payments.url, !isLocal, Self.isLoopback(url), !hasPaymentProgram {
             warnings.append(

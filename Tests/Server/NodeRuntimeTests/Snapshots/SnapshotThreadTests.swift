@@ -30,7 +30,7 @@ import Wire
             _ = inbox.offer(
                 .backUp(
                     WaitingBackups.Request(
-                        order: try #require(order), appliedIndex: .zero, staleness: nil)))
+                        backup: try #require(order), appliedIndex: .zero, staleness: nil)))
             _ = inbox.offer(.copyFailed(.interrupted))
         }
         inbox.close()

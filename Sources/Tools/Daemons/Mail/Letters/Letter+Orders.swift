@@ -11,7 +11,7 @@ extension Letter {
         guard let address = holder.address else { return nil }
         let words = show.seller.languages.wording(for: holder.language ?? show.seller.language)
         self.init(
-            recipient: address, seller: show.seller, words: words, title: show.title,
+            recipient: address, seller: show.seller, wording: words, title: show.title,
             heading: words[keyPath: heading])
     }
 
