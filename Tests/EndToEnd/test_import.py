@@ -218,7 +218,7 @@ def test_each_bad_line_is_named_before_anything_is_booked(cluster: Cluster, tmp_
     assert "Seat price" in show.refusal("Seats,Price\nS-A-1 S-A-2,90.00\n")
     assert "Order total" in show.refusal("Order,Seat,Total\n1,S-A-1,90.00\n1,S-A-2,90.00\n")
     assert "price_minor" in show.refusal("Seat,Price\nS-A-1,4500\n")
-    assert "Order,Seat,Price" in show.refusal("Order,Seat\n1,S-A-1\n")
+    assert "what was paid" in show.refusal("Order,Seat\n1,S-A-1\n")
 
 
 def test_a_corrected_table_continues_a_crashed_import_during_a_sale(

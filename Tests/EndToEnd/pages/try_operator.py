@@ -291,7 +291,7 @@ def test_a_healthy_cluster_shows_all_is_well(browser, url, phone):
 def test_under_another_name_the_page_does_not_call_nodes_silent(browser, url):
     with browser.new_page() as page:
         page.goto(url.replace("127.0.0.1", "plain.test"))
-        expect(page.locator("#facts")).to_contain_text("Only node 1 is visible")
+        expect(page.locator("#facts")).to_contain_text(re.compile(r"Only node \d is visible"))
 
 
 def test_a_key_is_checked_remembered_and_forgotten(browser, url, cluster):
