@@ -17,7 +17,8 @@ def test_swift_does_a_shops_work_and_logs_a_warning(swift_programs, site):
 
 def test_the_released_swift_program_runs_on_the_current_client(swift_programs, site):
     output = run(swift_programs / "buyer", site.url, site.key, site.show(1), "S-A-1")
-    assert output.startswith("ord_")
+    # Its first address is dead, so the client logs retries on standard error.
+    assert output.splitlines()[-1].startswith("ord_")
 
 
 def test_the_released_swift_client_sells_seats(release, site, tmp_path):
