@@ -118,7 +118,9 @@ extension Bool: FieldValue {
     package static var blank: Bool { false }
     package mutating func visit<Visitor: FieldVisitor>(
         _ name: StaticString, _ visitor: inout Visitor
-    ) throws(Visitor.Failure) { try visitor.flag(name, &self) }
+    ) throws(Visitor.Failure) {
+        try visitor.flag(name, &self)
+    }
 }
 
 extension String: FieldValue {
