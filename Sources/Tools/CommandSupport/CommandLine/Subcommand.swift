@@ -163,7 +163,7 @@ package struct Subcommand {
 }
 
 /// Returns a text such as ` (did you mean event?)`, with the closest names that `typed` may be a
-/// misspelling or an abbreviation of. Of a name such as `cluster status`, the last word counts.
+/// misspelling or an abbreviation of. For `cluster status`, only the last word counts.
 func suggestion(for typed: String, among names: [String]) -> String? {
     func letters(_ text: Substring) -> [UInt8] {
         Array(text.lowercased().filter { $0 != "-" }.utf8)

@@ -1,4 +1,4 @@
-// Who may call a route. In a `Route`, `for:` names the `Access` that it needs, and `also:` the
+// Access to routes. In a `Route`, `for:` names the `Access` that it needs, and `also:` the
 // `Grants` that admit further callers. Without a grant, every key is as restricted as it can be, so
 // a forgotten grant rejects a caller and never admits one.
 //

@@ -82,7 +82,7 @@ extension Inventory {
     }
 }
 
-/// Who has an order: the user's id, the name and the email address, in a form that can be compared.
+/// An order's owner: the user's id, the name and the email address, in a form that can be compared.
 /// A buyer's link only leads to orders with the same identity. The user alone isn't enough, because
 /// staff also hand tickets on by changing only a name or an address.
 typealias HolderIdentity = [[UInt8]]

@@ -1,6 +1,6 @@
 import Primitives
 
-// Who has sold an order. A *seller* is an API key that may sell, such as a box office's. A payment
+// An order's seller. A *seller* is an API key that may sell, such as a box office's. A payment
 // remembers the seller that began it, and that key counts as having sold the order. The API uses
 // this to decide which orders a seller may change, and which refunds they may pay out.
 

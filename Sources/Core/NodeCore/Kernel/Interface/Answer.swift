@@ -102,7 +102,7 @@ package enum Unavailability: Hashable, Sendable {
     case membersAreOlder
 }
 
-/// Who has to act before a payment can go on.
+/// The party that has to act before a payment can go on.
 package enum PaymentStep: Sendable {
     /// The buyer has to act at the provider, and keeps their seats until then.
     case buyer(PaymentAction, until: WallTime)

@@ -167,7 +167,7 @@ struct Seller {
     let organization: String?
 }
 
-/// Who may buy a free seat: everybody, nobody, or the buyers of the named allotment.
+/// A free seat is on sale to everybody, to nobody, or to the buyers of the named allotment.
 enum SeatUse: Hashable {
     case onSale
     case blocked
