@@ -54,6 +54,10 @@ package struct DirectoryLock: ~Copyable, Sendable {
 
     private init(_ descriptor: consuming Descriptor) { self.descriptor = descriptor }
 
+    /// Closing the descriptor isn't enough. A child that another thread is starting has a copy of
+    /// it until exec(2), and that copy would keep the lock.
+    deinit { flock(descriptor.rawValue, LOCK_UN) }
+
     private static func locked(
         _ descriptor: consuming Descriptor, _ kind: Int32, _ path: String
     ) throws(DirectoryLockError) -> Descriptor {

@@ -48,6 +48,24 @@ import Testing
         }
     }
 
+    /// A child has a copy of every descriptor until its exec(2). `dup` stands in for that child.
+    @Test func aLockEndsEvenIfAChildStillHasItsDescriptor() throws {
+        try withTemporaryDirectory { directory in
+            let lock = try DirectoryLock(directory: directory)
+            var file = stat()
+            stat("\(directory)/lock", &file)
+            let number = (0..<Int32(getdtablesize())).first {
+                var open = stat()
+                return fstat($0, &open) == 0 && open.st_ino == file.st_ino
+                    && open.st_dev == file.st_dev
+            }
+            let copy = dup(try #require(number))
+            defer { close(copy) }
+            _ = consume lock
+            _ = try DirectoryLock(directory: directory)
+        }
+    }
+
     @Test func aMissingDirectoryIsADiskError() {
         let path = "/nonexistent/lock"
         let error = DiskError(operation: "open", path: path, errno: ENOENT)
