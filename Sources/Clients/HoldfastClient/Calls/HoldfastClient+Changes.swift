@@ -20,6 +20,7 @@ extension HoldfastClient {
     /// - Parameter cursor: the previous page's `next`, `latest` to skip all earlier changes, or an
     ///   empty string to begin with the oldest change.
     public func changes(after cursor: String = "") async throws -> ChangePage {
+        // Each group has its own cursor, and the caller's cursor joins them with dots.
         let isLatest = cursor == "latest"
         var cursors = isLatest ? [] : cursor.components(separatedBy: ".")
         var changes: [Change] = []
@@ -30,6 +31,7 @@ extension HoldfastClient {
             let query = ["after": isLatest ? cursor : cursors[index], "wait_seconds": wait]
             let call = Call("GET", ["changes"], query: query).to(group: group)
             let page: ChangePage = try await document(call)
+            // Gives each change a joined cursor, so that a caller can continue after any change.
             for var change in page.changes {
                 cursors[index] = change.cursor
                 change.cursor = cursors.joined(separator: ".")

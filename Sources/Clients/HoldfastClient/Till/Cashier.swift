@@ -42,7 +42,8 @@ private struct Failure: Error {
     let code: String
 }
 
-/// The code of a refusal that says something about the sale. A refused key or address doesn't.
+/// The error's code, if it means that the sale can't succeed. Nil for errors after which the step
+/// should be repeated, such as a timeout, a refused API key or a wrong address.
 private func finalCode(of error: any Error) -> String? {
     guard let problem = error as? Problem else { return (error as? Failure)?.code }
     if problem.code == "idempotency_in_progress" { return "payment_pending" }
@@ -55,24 +56,31 @@ private func unlessRefused<Value>(_ call: () async throws -> Value) async throws
     do { return try await call() } catch  where finalCode(of: error) != nil { return nil }
 }
 
-/// Runs one sale through its steps. Each step is saved before it begins, can be repeated after a
-/// crash, and returns the next step.
+/// Runs one sale through its steps, with the shop's `Till`, which is its database and its payment
+/// provider. Each step is saved before it begins, can be repeated after a crash, and returns the
+/// next step.
 ///
 /// For a hold of 45 EUR, the cashier checks the hold, locks its seats with a commit, charges 45 EUR
-/// through the till, and reports the charge, which confirms the order. If the show is cancelled
+/// through the till, and reports the charge, which confirms the order. If the event is cancelled
 /// after the charge, the sale goes to `undoing`, and the 45 EUR become a refund.
+///
+/// A *restore* resets the cluster to a backup, which loses the latest orders. An operator's
+/// *repair* then books them again, with new ids but the same payment references. The manual's
+/// `Reference/MoneySteps.md` has all steps.
 private struct Cashier {
     let client: HoldfastClient
     let till: any Till
     var sale: Sale
     var revision: Int
+    /// Whether the sale was loaded at the step `charging`, so an earlier run may have charged.
     let mayHaveCharged: Bool
 
     mutating func finish() async throws {
         try await run()
         if let charge = sale.charge, let event = sale.eventID {
             if sale.isUnbooked { try await giveBack(charge) }
-            // By these names, `payRefunds` recognizes the sale's money.
+            // Saves the payment under the charge's id and under the cluster's payment id.
+            // `payRefunds` only pays refunds of payments that it finds under one of them.
             let payment = OwnPayment(
                 charge: charge, eventID: sale.eventID ?? event, orderID: sale.orderID ?? "",
                 reference: sale.staffReport?.reference)
@@ -86,7 +94,7 @@ private struct Cashier {
 
     /// Goes back to the step that a restore may have lost. Returns false if there is none.
     mutating func reopen() async throws -> Bool {
-        // The orders of a forgotten show only look lost.
+        // If the cluster has purged an old event, its orders are gone too, but weren't lost.
         guard let event = sale.eventID,
             try await unlessRefused({ [client] in try await client.event(event) }) != nil
         else { return false }
@@ -111,7 +119,8 @@ private struct Cashier {
                 case .sold, .undone: return
                 }
             } catch {
-                // The till's own errors say nothing about the charge.
+                // Undoes the sale after a final refusal. While charging, only a `Failure` is final,
+                // because any other error leaves open whether money was taken.
                 guard sale.step != .undoing, sale.step != .charging || error is Failure,
                     let code = finalCode(of: error)
                 else { throw error }
@@ -141,23 +150,25 @@ private struct Cashier {
         let expected = sale.purchase.expectedAmount ?? sale.amount
         let order = try await commit(expecting: expected)
         try requireSeats(order)
-        // A cluster that is being upgraded locks the seats at any price.
+        // A cluster that is being upgraded may ignore `expectedAmount`, so it is checked here, too.
         if order.status == "pending", order.amount != expected {
             throw Failure(code: "amount_changed")
         }
-        try await requireShow()
+        try await requireEventNotCancelled()
         return sale.amount > 0 ? .charging : .booking
     }
 
     private mutating func commit(expecting amount: Int64?) async throws -> Order {
         let purchase = sale.purchase
-        // A hash, because a hold shows its key.
+        // Sends a hash as the idempotency key, because the purchase's own key must stay secret.
         let key = String(SHA256.first128(Array(purchase.key.utf8)), radix: 16)
         let fields = PaymentFields(
             paying: .init(), expectedAmount: amount, reference: purchase.reference)
         let order = try await client.pay(for: purchase.hold, fields: fields, key: key)
         if order.status != "pending" {
-            // Any key gets a booked hold's order. But `paid` is refused if another key booked it.
+            // The hold is booked, but perhaps by somebody else, because a commit returns a booked
+            // hold's order for any idempotency key. A commit with `paid` is refused unless this key
+            // booked the hold, so this call throws in that case.
             let paid = PaymentFields(
                 paid: .init(method: "none", reference: key, amount: 0, currency: order.currency))
             _ = try await client.pay(for: purchase.hold, fields: paid, key: key)
@@ -171,7 +182,8 @@ private struct Cashier {
 
     private mutating func charge() async throws -> Sale.Step {
         if mayHaveCharged {
-            // During a repair, this read fails, so no money moves.
+            // The cluster refuses this read during a repair, which keeps the sale from charging
+            // then.
             _ = try await client.findOrder(sale.orderID) as Order?
             sale.charge = try await till.findCharge(sale)
         }
@@ -199,13 +211,15 @@ private struct Cashier {
             guard let found = try await findBooking() else { throw error }
             order = found
         }
+        // Staff may have reported this charge first, under a reference of their own. A repair would
+        // use that reference, so the sale remembers it.
         if sale.staffReport == nil, let payment = bookedPayment(in: order),
             payment.reference != sale.charge, !isPaidByStaff(order)
         {
             sale.staffReport = StaffReport(
                 reference: payment.reference ?? order.id, seats: order.seats)
         }
-        try await requireShow()
+        try await requireEventNotCancelled()
         try requireSeats(order)
         return .sold
     }
@@ -213,7 +227,8 @@ private struct Cashier {
     private mutating func undo() async throws -> Sale.Step {
         let client = client
         if sale.orderID == nil {
-            // Only a sale that was interrupted while locking can have a lock that it doesn't know.
+            // A sale that was interrupted while locking may have locked the seats without learning
+            // its order's id. Repeating the commit finds that order.
             guard sale.eventID != nil,
                 !["payment_pending", "hold_committed"].contains(sale.failure),
                 let hold = try await unlessRefused({ [id = sale.purchase.hold] in
@@ -246,7 +261,8 @@ private struct Cashier {
         return .undone
     }
 
-    /// Returns money that the ledger has refused, and so will never list as owed.
+    /// Refunds a charge that the cluster has refused to book. The cluster doesn't know that money,
+    /// so `payRefunds` would never return it.
     private mutating func giveBack(_ charge: String) async throws {
         let (key, made) = ("back-\(sale.purchase.key)", try await till.findRefunds(of: charge))
         guard made[key] == nil else { return }
@@ -257,6 +273,7 @@ private struct Cashier {
             try await run()
         }
         // If a restore has lost the order, a part of its money may have gone back before.
+        // So the earlier refunds are subtracted, down to zero.
         let amount = made.values.reduce(sale.amount) { $0 - min($0, max(0, $1)) }
         guard sale.isUnbooked, amount > 0 else { return }
         try await till.refund(amount, sale.currency, of: charge, key: key)
@@ -279,7 +296,8 @@ private struct Cashier {
         return order
     }
 
-    /// Staff may use one reference for many sales, so the amount and the seats must agree too.
+    /// Whether a payment that was found by its reference is this sale's. Staff may use one
+    /// reference for many sales, so the amount and the seats must agree too.
     private func isOwn(_ payment: Order.Payment, in order: Order) -> Bool {
         if payment.reference == sale.charge { return true }
         guard payment.method != "cash", payment.amount == sale.amount else { return false }
@@ -296,7 +314,8 @@ private struct Cashier {
             .first { $0.id == sale.paymentID && $0.status == "succeeded" }
     }
 
-    /// Staff can report the sale's payment too. After the charge, only cash is surely other money.
+    /// Whether staff have confirmed the sale's payment with other money than its charge. That is so
+    /// if they took cash, or if the sale hasn't charged yet.
     private func isPaidByStaff(_ order: Order) -> Bool {
         guard let payment = bookedPayment(in: order) else { return false }
         return payment.method == "cash" || sale.charge == nil && sale.amount > 0
@@ -309,8 +328,9 @@ private struct Cashier {
         }
     }
 
-    /// A cancelled show keeps its locks, and even confirms their orders for a moment.
-    private func requireShow() async throws {
+    /// Throws if the event is cancelled. The other calls don't show that, because a payment that
+    /// has begun can still confirm its order, which the cluster then cancels.
+    private func requireEventNotCancelled() async throws {
         let path = ["events", sale.eventID ?? ""]
         let event: Event = try await client.document(
             Call("GET", path, query: ["consistency": "linearizable"]))

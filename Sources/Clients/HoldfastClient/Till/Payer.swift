@@ -29,7 +29,8 @@ extension HoldfastClient {
     }
 }
 
-/// Its key is also its reference in the ledger, and its idempotency key at the provider.
+/// A refund in the till's database. Its record's key is also the payout's reference in the
+/// cluster's ledger, and the idempotency key at the provider.
 private struct SavedRefund: Codable {
     let id: String
     let amount: Int64
@@ -37,6 +38,7 @@ private struct SavedRefund: Codable {
     let payment: OwnPayment
 }
 
+/// A refund that the ledger has recorded as paid by the shop.
 private struct Payout: Decodable {
     let at: Date
     /// Negative.
@@ -49,6 +51,10 @@ private struct Payout: Decodable {
 /// If 45 EUR are owed for the refund `R`, the payer saves a record with the key `R-4500`, reports
 /// the payout under that key, refunds 45 EUR through the till, and marks the record done. The
 /// report comes before the money, so the cluster refuses a refund that staff have already paid.
+///
+/// A *restore* resets the cluster to a backup, so its ledger may lack refunds that the provider has
+/// made. An operator's *repair* then books lost orders again, with new ids but the same payment
+/// references. Throughout, `made` has the amounts that the provider has refunded, by key.
 private struct Payer {
     let client: HoldfastClient
     let till: any Till
@@ -66,12 +72,14 @@ private struct Payer {
                 made[key] == owed.amount && !payouts.contains { $0.reference == key }
             }
             if let key = lost.min(), unpaid(payouts, made).credit >= owed.amount {
-                // The buyer has had this money before a restore.
+                // The provider paid this amount before a restore, so it is only reported, and not
+                // paid again.
                 _ = try await report(refund, as: key)
                 return
             }
         }
-        // All processes choose the same key. After a restore, a refund's id can be used again.
+        // The key is derived, so that all processes choose the same one. After a restore, a new
+        // refund may have the id of a paid one, so `+` is added until the key is unused.
         var key = "\(id)-\(owed.amount)"
         while made[key] != nil { key += "+" }
         try await finish(refund, key: key, after: till.load(key)?.revision ?? 0, made: made)
@@ -80,13 +88,15 @@ private struct Payer {
     func finish(
         _ refund: SavedRefund, key: String, after revision: Int, made known: [String: Int64]? = nil
     ) async throws {
-        // This save also keeps a slower process from marking the refund done.
+        // Raises the record's revision, so that the final save of a slower process fails.
         guard try await till.save(refund, as: "refund", key: key, after: revision, isDone: false)
         else { return }
         let made = if let known { known } else { try await refundsMade(of: refund.payment) }
         if made[key] == nil {
             // Even a report that was accepted is repeated, because a restore may have lost it.
             var amount = try await report(refund, as: key)
+            // The ledger decides how much to pay if the report was refused, perhaps as a
+            // repetition, or if earlier refunds may have been lost.
             if amount == nil || !made.isEmpty {
                 let payouts = try await payouts(of: refund.payment, wanted: [key] + made.keys)
                 amount = unpaid(payouts, made).amounts[key].map { Int64(clamping: $0) }
@@ -98,14 +108,15 @@ private struct Payer {
         _ = try await till.save(refund, as: "refund", key: key, after: revision + 1, isDone: true)
     }
 
-    /// Nil for other people's money.
+    /// The charge that the refund is for. Nil if this till didn't take the payment.
     private func ownPayment(of owed: OwedRefund) async throws -> OwnPayment? {
         func load(_ name: String) async throws -> OwnPayment? {
             try await till.load("payment:\(name)")?.value(ofKind: "payment")
         }
         guard let id = owed.paymentID else { throw TillError.nodesTooOld }
         if let saved = try await load(id) { return saved }
-        // A repair has given the payment a new id. Exchanges lead back to the order that has it.
+        // A repair may have given the payment a new id, so it is looked up by its reference, which
+        // is the charge's id. After exchanges, the payment belongs to an earlier order.
         var next: String? = owed.orderID
         while let order: Order = try await client.findOrder(next) {
             if let payment = order.payments?.first(where: { $0.id == id }) {
@@ -130,7 +141,7 @@ private struct Payer {
         }
     }
 
-    /// Whether `key` names a saved refund of the same charge and the same show.
+    /// Whether `key` names a saved refund of the same charge and the same event.
     private func isRefund(_ key: String, of payment: OwnPayment) async throws -> Bool {
         let saved: SavedRefund? = try await till.load(key)?.value(ofKind: "refund")
         return saved?.payment.charge == payment.charge && saved?.payment.eventID == payment.eventID
@@ -145,7 +156,8 @@ private struct Payer {
         return made
     }
 
-    /// What the ledger has recorded, oldest first. Searches the show if a key is missing.
+    /// What the ledger has recorded, oldest first. If the payment's order lacks one of the `wanted`
+    /// keys, searches all of the event's orders, because a repair may have made another.
     private func payouts(of payment: OwnPayment, wanted: [String]) async throws -> [Payout] {
         struct History: Decodable { let payouts: [Payout]? }
         func read(_ orders: [String]) async throws -> [Payout] {
@@ -176,6 +188,8 @@ private struct Payer {
 private func unpaid(_ payouts: [Payout], _ made: [String: Int64])
     -> (amounts: [String: Int128], credit: Int128)
 {
+    // The credit is what the provider has paid, less the ledger's payouts with the same keys. A
+    // payout's amount is negative, so adding it subtracts.
     var credit = made.reduce(Int128(0)) { $0 + Int128($1.value) }
     var amounts: [String: Int128] = [:]
     for payout in payouts where made[payout.reference ?? ""] != nil {

@@ -102,7 +102,8 @@ public struct Sale: Codable, Hashable, Sendable {
     var staffReport: StaffReport?
 }
 
-/// How the ledger knows a charge that staff have reported first.
+/// The reference and the seats with which staff have reported a sale's payment before the sale did.
+/// The cluster then knows the charge by that reference.
 struct StaffReport: Codable, Hashable, Sendable {
     let reference: String
     let seats: [String]
@@ -127,7 +128,7 @@ public enum TillError: Error, Sendable {
 /// A charge, and the order that it has paid.
 struct OwnPayment: Codable {
     var charge, eventID, orderID: String
-    /// That of a `StaffReport`.
+    /// The `StaffReport`'s reference, if there is one.
     var reference: String?
 }
 
@@ -143,7 +144,8 @@ extension Till {
 }
 
 extension HoldfastClient {
-    /// A strict client would be refused until all nodes know `expected_amount`.
+    /// This client without strict handling. During an upgrade, the cluster may ignore
+    /// `expected_amount`, and would refuse a strict request for that.
     var lenient: HoldfastClient {
         var client = self
         client.isStrict = false
@@ -161,8 +163,9 @@ extension HoldfastClient {
         }
     }
 
-    /// The payments with one of these references, which a repair keeps when it gives new ids. A
-    /// payment without a reference gets the id of its lost order as one.
+    /// The event's succeeded payments with one of these references. If a restore from a backup has
+    /// lost an order, an operator's repair books it again with new ids, but with the same
+    /// reference. A payment that had no reference gets the lost order's id as one.
     func orders(paidBy references: [String?], at event: String) async throws
         -> [(Order, Order.Payment)]
     {

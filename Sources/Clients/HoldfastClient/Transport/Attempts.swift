@@ -13,7 +13,8 @@ struct Attempts {
         case unavailable(retryAfter: Duration?)
         /// 504, or no answer: the request may have taken effect.
         case unknown
-        /// The same, and the attempt was ended because its node is silent.
+        /// No answer, and the client gave up early because the node doesn't answer probes either
+        /// (`Silence`). The request may have taken effect.
         case silent
     }
 
@@ -68,7 +69,8 @@ struct Attempts {
         }
     }
 
-    /// A call that gets nowhere at the other nodes tries the silent ones too.
+    /// Whether to skip the node. Silent nodes are skipped until the pause has grown to its maximum.
+    /// By then the other nodes have failed several times, so every node is worth trying.
     private func isAvoided(_ node: URL) -> Bool { isSilent(node) && pause < Self.pauseMax }
 
     /// Tries another node after a pause, which grows each time.

@@ -11,9 +11,10 @@ struct Call {
     var query: [String: String]
     private let body: Data?
     private let idempotencyKey: String?
-    /// The leader carries out only one of the attempts that share an id. Reads have none.
+    /// The `Holdfast-Call` header. The leader carries out only one of the attempts that share it,
+    /// and gives the others the same answer. Reads have none.
     private var id: String?
-    /// The name of all attempts in the logs.
+    /// The `X-Request-Id` header, by which all attempts of this call are found in the logs.
     fileprivate var requestID = ""
 
     /// - Parameter path: the path's segments, unescaped.
@@ -29,7 +30,7 @@ struct Call {
     }
 
     init(_ method: String, _ path: [String], _ body: some Encodable, key: String? = nil) throws {
-        // A repetition in another process then has the same bytes.
+        // Sorts the JSON keys, so that a retry from another process has the same bytes.
         let encoder = JSONEncoder()
         encoder.outputFormatting = .sortedKeys
         self.init(method, path, body: try encoder.encode(body), key: key)
@@ -45,7 +46,7 @@ struct Call {
 
     func withNewID() -> Call {
         var call = self
-        // One UUID has only 122 random bits.
+        // Joins two UUIDs, because one has only 122 random bits.
         call.id = isRead ? nil : UUID().uuidString + UUID().uuidString
         return call
     }
@@ -56,7 +57,8 @@ struct Call {
         "search", "snapshot", "status", "transfer",
     ]
 
-    /// The call for logs. Every second segment may be a secret, such as a hold's id.
+    /// The call without its ids, for logs, such as `POST /reservations/{id}/commit`. Paths
+    /// alternate between words and ids, and an id may be a secret.
     var route: String {
         let segments = path.enumerated().map { index, segment in
             let isFixed =
@@ -76,10 +78,11 @@ struct Call {
             isRoutine: isRoutine, requestID: requestID, wait: wait)
     }
 
-    /// Whether another node may be asked while this request may still be under way.
+    /// Whether it is a read, or has an idempotency key. Only then may another node be asked while
+    /// the first attempt may still be under way.
     var isReadOrKeyed: Bool {
         if isRead || idempotencyKey != nil { return true }
-        // Repeating a report changes nothing, so the payment's id serves as its key.
+        // `POST /payments/{id}` reports a payment's result, and repeating that changes nothing.
         if path.count == 2, path[0] == "payments" { return true }
         let fields = body.flatMap { try? JSONSerialization.jsonObject(with: $0) as? [String: Any] }
         return ["client_reservation_id", "idempotency_key", "scan_id"].contains {
@@ -98,7 +101,7 @@ struct Call {
             + (pairs.isEmpty ? "" : "?" + pairs.joined(separator: "&"))
     }
 
-    func request(to node: URL, key: String?, isStrict: Bool) throws -> URLRequest {
+    func request(to node: URL, key bearerToken: String?, isStrict: Bool) throws -> URLRequest {
         guard let url = URL(string: node.base + target) else { throw URLError(.badURL) }
         // A node gives up on a forwarded request after 10 s.
         let wait = query["wait_seconds"].flatMap { UInt8($0) } ?? 0
@@ -107,7 +110,9 @@ struct Call {
         request.httpBody = body
         if body != nil { request.setValue("application/json", forHTTPHeaderField: "Content-Type") }
         if isStrict { request.setValue("handling=strict", forHTTPHeaderField: "Prefer") }
-        if let key { request.setValue("Bearer \(key)", forHTTPHeaderField: "Authorization") }
+        if let bearerToken {
+            request.setValue("Bearer \(bearerToken)", forHTTPHeaderField: "Authorization")
+        }
         request.setValue(requestID, forHTTPHeaderField: "X-Request-Id")
         if let id { request.setValue(id, forHTTPHeaderField: "Holdfast-Call") }
         if let idempotencyKey {
@@ -147,28 +152,33 @@ extension HoldfastClient {
         var call = call.withNewID()
         call.requestID = "req_" + UUID().uuidString.lowercased().filter { $0 != "-" }
         let end = time.now() + timeLimit
+        // `covers` says whether a node is *silent*, which means that it doesn't even answer probes.
         var attempts = Attempts(nodes: silence?.inOrder(nodes) ?? nodes) {
             silence?.covers($0) ?? false
         }
         var node = attempts.first
         var mayHaveTakenEffect = false
-        // A call leaves each node only once, so it also ends if a node is merely far away.
-        var leftEarly: Set<String> = []
+        // The nodes at which an attempt was abandoned because they seemed silent. A second attempt
+        // there runs to its end, because the node may merely be far away.
+        var abandonedNodes: Set<String> = []
         while true {
-            let others = leftEarly.contains(node.base) ? [] : nodes.filter { $0.base != node.base }
-            let (answer, wasLeft) = try await attempt(call, at: node, against: others)
+            let others =
+                abandonedNodes.contains(node.base) ? [] : nodes.filter { $0.base != node.base }
+            let (answer, wasAbandoned) = try await attempt(call, at: node, against: others)
             if answer?.status ?? 0 >= 500 { silence?.recordFailure(of: node) }
-            if wasLeft { leftEarly.insert(node.base) }
-            var outcome = answer?.outcome ?? (wasLeft ? .silent : .unknown)
+            if wasAbandoned { abandonedNodes.insert(node.base) }
+            var outcome = answer?.outcome ?? (wasAbandoned ? .silent : .unknown)
             if answer?.mayHideAnEffect == true { mayHaveTakenEffect = true }
-            // "Not now" says nothing about an earlier attempt, so it can't be the final answer.
+            // A refusal for the moment, such as a 429, doesn't say whether an earlier attempt took
+            // effect. So it can't be the final answer, and is retried like a 503.
             if mayHaveTakenEffect, let answer, answer.asksToWait {
                 outcome = .unavailable(retryAfter: answer.retryAfter)
-                // The leader remembers a 409.
+                // The leader would repeat its 409 for the same call id, so the retry needs a new
+                // one.
                 if answer.status == 409 { call = call.withNewID() }
             }
             if outcome == .unknown || outcome == .silent { mayHaveTakenEffect = true }
-            let failure = answer?.summary ?? (wasLeft ? "the node is silent" : "no answer")
+            let failure = answer?.summary ?? (wasAbandoned ? "the node is silent" : "no answer")
             let reason = "\(node.base): \(failure)"
             guard let step = attempts.next(after: outcome) else {
                 guard let answer else { throw NoAnswer(requestID: call.requestID, reason: reason) }
@@ -190,7 +200,7 @@ extension HoldfastClient {
 
     /// Sends the request once. It may end early if its node is silent while one of `others` isn't.
     private func attempt(_ call: Call, at node: URL, against others: [URL]) async throws
-        -> (answer: WebAnswer?, wasLeft: Bool)
+        -> (answer: WebAnswer?, wasAbandoned: Bool)
     {
         try Task.checkCancellation()
         let request = try call.request(to: node, key: key, isStrict: isStrict)

@@ -13,8 +13,9 @@ private struct Groups: Decodable {
 }
 
 extension HoldfastClient {
-    /// The result of each group that the address leads to, and that knows the key. A group's
-    /// failure is thrown after the others have been asked.
+    /// Runs `work` for each *group*, which is one of several clusters that share an address. Skips
+    /// groups that don't know the API key (401), or that this address doesn't reach (421). If a
+    /// group fails, the error is thrown after the others have been asked.
     /// - Parameter work: gets nil if there is only one group.
     func inEachGroup<Value>(_ work: (Int?) async throws -> Value) async throws -> [Value] {
         let groups = try await groups()
@@ -38,6 +39,8 @@ extension HoldfastClient {
     public static func group(of id: String) -> Int {
         let alphabet = Array("0123456789abcdefghjkmnpqrstvwxyz")
         let digits = id.drop { $0 != "_" }.compactMap { alphabet.firstIndex(of: $0) }
+        // Each Base32 digit has 5 bits, so these are the first digit and 3 bits of the second. An
+        // id of another length has no group in it.
         return digits.count == 29 ? digits[0] << 3 | digits[1] >> 2 : 0
     }
 
@@ -54,7 +57,8 @@ extension HoldfastClient {
 
 extension EventPage {
     /// A cursor stands for a start time and an id, so it is valid in every group. The merged page
-    /// ends where the first of the groups' pages ends.
+    /// ends where the earliest of the groups' pages ends, because that group's next events are
+    /// still unknown.
     init(merging pages: [EventPage]) {
         func isBefore(_ a: Event, _ b: Event) -> Bool { (a.startsAt, a.id) < (b.startsAt, b.id) }
         let end = pages.compactMap { page in

@@ -13,11 +13,13 @@ final class Silence: Sendable {
     private struct Record {
         var isSilent = false
         var checkedAt: ContinuousClock.Instant?
+        /// How many probes the node has answered.
         var answerCount = 0
         var failedAt: ContinuousClock.Instant?
     }
 
-    /// A program may make a client for each buyer, and each shouldn't have to find out again.
+    /// Shared by all clients, because a program may make a client for each buyer, and each would
+    /// otherwise have to detect a silent node again.
     static let shared = Silence(transport: WebRoundTrip.send)
 
     /// An attempt may go unanswered this long before its node is probed.
@@ -41,7 +43,8 @@ final class Silence: Sendable {
         return true
     }
 
-    /// Records a 5xx. A machine that is cut from its peers answers probes, but fails each call.
+    /// Records a 5xx answer, so that `inOrder` puts the node last. Probes wouldn't detect a node
+    /// that is cut off from its peers, because it answers them and only fails real calls.
     func recordFailure(of node: URL) { withRecord(of: node) { $0.failedAt = .now } }
 
     /// Moves the nodes that have failed recently to the end, the latest one last.
@@ -54,7 +57,8 @@ final class Silence: Sendable {
     /// Runs beside an attempt, and returns once its node is silent while another node isn't.
     func watch(_ node: URL, against others: [URL]) async throws {
         try await Task.sleep(for: Self.probeDelay)
-        // The answer may be late because the leader is silent. That is good to know for a retry.
+        // Probes the other nodes, too. This node may be waiting for a silent leader, which a retry
+        // should then avoid.
         for other in others { check(other, against: [node] + others.filter { $0 != other }) }
         while true {
             check(node, against: others)
@@ -63,8 +67,10 @@ final class Silence: Sendable {
         }
     }
 
-    /// The node is silent if a later probe of another node overtakes its own. So a slow network, or
-    /// a pause of this process, silences nobody.
+    /// Probes the node, at most once in `probeInterval`. If it hasn't answered after
+    /// `probeTimeout`, probes the `others`, and marks the node as silent if one of them answers
+    /// first. A timeout alone isn't enough, because a slow network or a pause of this process
+    /// delays all probes.
     private func check(_ node: URL, against others: [URL]) {
         let answerCount: Int? = withRecord(of: node) { record in
             if let last = record.checkedAt, .now < last + Self.probeInterval { return nil }
@@ -83,7 +89,8 @@ final class Silence: Sendable {
         }
     }
 
-    /// Any status will do, because an edge hides this path.
+    /// Whether the node answers. Any status will do, because a proxy in front of the nodes may
+    /// refuse this path.
     private func probe(_ node: URL) async -> Bool {
         guard let url = URL(string: node.base + "/healthz") else { return false }
         let request = URLRequest(url: url, timeoutInterval: Self.probeSecondsMax)

@@ -8,22 +8,25 @@ import Synchronization
 /// Sends a request once. Returns nil if there was no answer.
 typealias Transport = @Sendable (URLRequest) async throws -> WebAnswer?
 
-/// A node's response.
+/// A node's answer to one attempt.
 struct WebAnswer: Sendable {
     var status: Int
     /// The target of a redirect.
     var location: URL?
     var retryAfter: Duration?
     var body = Data()
+    /// The `Holdfast-Warning` header, which names the request's fields that were ignored.
     var warning: String?
-    /// The edge has made an earlier attempt, which may have had an effect.
+    /// Whether a proxy in front of the nodes has already sent this request to a node that didn't
+    /// answer. That attempt may have had an effect.
     var isAfterLostAttempt = false
     /// The `RateLimit-Policy` of a 429, such as `"holds-by-user";q=20;w=60`.
     var limit: String?
 
-    /// Such as `429 rate_limited (limit holds-by-user: 20 per 60 s)`.
+    /// The answer for a log line, such as `429 rate_limited (limit holds-by-user: 20 per 60 s)`.
     var summary: String {
         let code = status >= 400 ? problem.map { " \($0.code)" } : nil
+        // `"holds-by-user";q=20;w=60` splits into the name, `q`, the quota, `w` and the seconds.
         let parts = limit?.split { "\";=".contains($0) } ?? []
         let note = parts.count == 5 ? " (limit \(parts[0]): \(parts[2]) per \(parts[4]) s)" : ""
         return "\(status)\(code ?? "")\(note)"
@@ -43,13 +46,14 @@ struct WebAnswer: Sendable {
         status == 429 || status == 409 && problem?.code == "idempotency_in_progress"
     }
 
-    /// Whether the request may have taken effect, whatever the status says. A proxy's own 503
-    /// promises nothing.
+    /// Whether the request may have taken effect, whatever the status says. A node's 503 has a
+    /// problem document, and guarantees that nothing was done. A 503 without one comes from a
+    /// proxy, and guarantees nothing.
     var mayHideAnEffect: Bool { isAfterLostAttempt || status == 503 && problem == nil }
 
     private var problem: Problem? { try? decoded(body) as Problem }
 
-    /// The body. Throws if the body is a problem document.
+    /// The body of a 2xx answer. For any other status, throws a ``Problem``.
     func content(of requestID: String, afterLostAnswer: Bool) throws -> Data {
         if 200..<300 ~= status { return body }
         var problem =
@@ -91,19 +95,21 @@ extension Problem {
     }
 }
 
-/// One request over its own connection. If a server closes a reused connection instead of
-/// answering, as a killed node does, Foundation sends the request again unseen, and hangs if the
-/// request has a body (Swift 6.3).
+/// Sends one request over a connection of its own. Connections are never reused because of a bug:
+/// if a server closes a reused connection instead of answering, as a killed node does, Foundation
+/// sends the request again unseen, and hangs if the request has a body (Swift 6.3).
 final class WebRoundTrip: NSObject, URLSessionDataDelegate {
     private let body = Mutex(Data())
     private let answers: AsyncStream<WebAnswer>.Continuation
 
     private init(_ answers: AsyncStream<WebAnswer>.Continuation) { self.answers = answers }
 
-    /// Sends the request, without following redirects. Returns nil if its task is cancelled.
+    /// Sends the request, without following redirects. Returns nil if there is no answer, or if the
+    /// caller's task is cancelled first.
     ///
-    /// It returns only when Foundation has ended the transfer. While the connection is open, a node
-    /// takes the attempt for one that is still wanted.
+    /// Even after a cancellation, it returns only when Foundation has ended the transfer. A node
+    /// goes on with a request while its connection is open, so an earlier return would let the
+    /// caller's retry overlap with this attempt.
     static func send(_ request: URLRequest) async throws -> WebAnswer? {
         let (answers, continuation) = AsyncStream.makeStream(of: WebAnswer.self)
         let configuration = URLSessionConfiguration.ephemeral
@@ -115,13 +121,15 @@ final class WebRoundTrip: NSObject, URLSessionDataDelegate {
         let task = session.dataTask(with: request)
         task.resume()
         session.finishTasksAndInvalidate()
-        // A task of its own, because a stream ends at once for a task that is cancelled.
-        let last = Task { await answers.reduce(nil) { $1 } as WebAnswer? }
+        // Waits for the delegate to finish the stream, which has at most one answer. The wait has a
+        // task of its own, because a cancelled task would stop waiting at once.
+        let completion = Task { await answers.reduce(nil) { $1 } as WebAnswer? }
         return await withTaskCancellationHandler {
-            await last.value
+            await completion.value
         } onCancel: {
-            // Foundation traps if a cancellation overtakes the end of the transfer (Swift 6.3).
-            // That can't happen on this queue, unless a cache delays the cancellation.
+            // Foundation crashes if a transfer is cancelled just as it ends (Swift 6.3). Cancelling
+            // on the delegate's queue avoids that race, provided that no cache delays the
+            // cancellation. That is why `urlCache` is nil.
             session.delegateQueue.addOperation { task.cancel() }
         }
     }
@@ -130,7 +138,8 @@ final class WebRoundTrip: NSObject, URLSessionDataDelegate {
         body.withLock { $0.append(data) }
     }
 
-    /// Foundation would drop the key when it follows a redirect.
+    /// Declines redirects, because Foundation would follow them without the `Authorization` header.
+    /// `HoldfastClient.answer(to:)` follows them instead.
     func urlSession(
         _: URLSession, task _: URLSessionTask, willPerformHTTPRedirection _: HTTPURLResponse,
         newRequest _: URLRequest, completionHandler: @escaping (URLRequest?) -> Void

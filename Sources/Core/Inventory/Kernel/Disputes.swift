@@ -99,6 +99,8 @@ extension EventShard {
         return payments[index].refunds.map { refund in
             let row = refunds[refund].row
             if row.status == .due { return (refund, chargedBack(of: refund)) }
+            // The part of a confirmed refund that was never paid out. Money that went out is
+            // negative, so a refund of 100 with a movement of -70 has 30 covered.
             let moved = movements.reduce(0) { $0 + ($1.refund == row.number ? $1.amount : 0) }
             return (refund, row.netAmount + moved)
         }
@@ -112,8 +114,10 @@ extension EventShard {
         at now: WallTime
     ) {
         if Mutant.wonDisputeKept.isPlanted { return }
-        // The amount to renew is what was covered, less what the remaining lost disputes cover.
-        var left = min(regained, covered.reduce(-payments[payment].row.lostAmount) { $0 + $1.1 })
+        // The amount to renew is what was covered, less what the remaining lost disputes cover, but
+        // no more than has come back.
+        let uncovered = covered.reduce(-payments[payment].row.lostAmount) { $0 + $1.1 }
+        var left = min(regained, uncovered)
         var parts: [(refund: RefundIndex, amount: Int64)] = []
         // Disputes cover the oldest refunds first, so the newest lose their cover first.
         for (index, part) in covered.reversed() where min(part, left) > 0 {
@@ -131,8 +135,8 @@ extension EventShard {
                 paymentNumber: payment.number, amount: amount, status: .due, reason: old.reason,
                 createdAt: now, settledAt: nil, reference: "")
             (row.beneficiary, row.original) = (order.number, old.original ?? old.number)
-            // If the old refund paid one that another event has passed on, the new refund does,
-            // too.
+            // After an exchange between events, this payment makes the other event's refunds, and
+            // `passedRefunds` lists its refunds for each. The new refund joins the old one's list.
             if let passed = orders[order].row.terms?.passedRefunds
                 .firstIndex(where: { $0.refunds.contains(old.number) })
             {

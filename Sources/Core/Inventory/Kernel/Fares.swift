@@ -93,7 +93,9 @@ struct InheritedTypes {
 }
 
 /// A hold remembers its fares if its event has ticket types, or if its prices were changed. For all
-/// other holds, they follow from the event's prices or from the seller's first `amounts`.
+/// other holds, they follow from the event's prices, or from the prices that a seller set when
+/// creating the hold (`holdPrices`). An event keeps its former prices by hold number, so `atHold:`
+/// selects those from the hold's creation.
 extension EventShard {
     func fares(of seats: [SeatIndex], ofHold number: UInt64, event index: EventIndex) -> [Fare] {
         guard let content = events[index].content else { return [] }
@@ -142,8 +144,8 @@ extension EventShard {
         return fares.fieldsDigest == stored.fieldsDigest ? nil : fares
     }
 
-    /// Whether members of an earlier version made the hold from this request, and left out its
-    /// ticket types.
+    /// Whether nodes of an earlier version made the hold from this request, and left out its ticket
+    /// types.
     func hasIgnoredFares(_ hold: HoldRow, of command: HoldSeats) -> Bool {
         var options = command.options
         options?.fares = []

@@ -51,7 +51,8 @@ extension Inventory {
     /// Pauses every event that is on sale, by the same rules as an organizer's request but without
     /// a log entry. Readers of `/changes` who have read up to the last change are notified. Also
     /// releases the holds that are still `held`, because others may have paid for their seats
-    /// since. Offers stay, and payments that have begun continue.
+    /// since. Holds that were offered to waiting buyers stay, and payments that have begun
+    /// continue.
     ///
     /// Use this only on shards that are saved and reloaded before they answer any request.
     package mutating func pauseSales() -> [(id: EventID, name: String)] {

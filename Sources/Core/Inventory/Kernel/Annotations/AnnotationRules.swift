@@ -1,8 +1,8 @@
 import Primitives
 
 /// Stores the *annotations* of holds and their orders: a shop's reference, its metadata, and the
-/// name and email address of the ticket holder. The row also records whose personal data these are,
-/// so that an erasure can find them.
+/// name and email address of the ticket holder. They are kept in the hold's `HoldTermsRow`, whose
+/// `subjects` records whose personal data these are, so that an erasure can find them.
 extension EventShard {
     func annotations(ofHold number: UInt64) -> Annotations {
         holdTerms.annotations(ofHold: number) ?? Annotations()
@@ -38,12 +38,13 @@ extension EventShard {
         }
     }
 
-    /// Whether a request that repeats a hold's key has the annotations that the hold was created
-    /// with. If it was created without any, the members may have been too old to store them.
+    /// Whether a request that repeats a hold's idempotency key has the annotations that the hold
+    /// was created with. Also true if it was created without any, because nodes of an older version
+    /// may have dropped them.
     func isAnnotated(_ hold: HoldRow, as command: HoldSeats) -> Bool {
         guard !holdTerms.isEmpty, let row = holdTerms[hold.number] else { return true }
         let asked = command.annotations
-        // Members at level 9 stored the annotations without the holder's language.
+        // Nodes at feature level 9 stored the annotations without the holder's language.
         return row.wasCreated(with: asked) || row.wasCreated(with: asked?.readable(at: .v9))
     }
 }

@@ -45,6 +45,7 @@ package struct EmailAddress: Sendable {
     /// Removes a leading `mailto:` in any case, because people copy addresses from links.
     private static func withoutScheme(_ text: String) -> String {
         let scheme = "mailto:".utf8
+        // `| 0x20` makes an ASCII letter lower case.
         guard text.utf8.starts(with: scheme, by: { $0 == $1 || $0 > 0x40 && $0 | 0x20 == $1 })
         else { return text }
         return String(decoding: text.utf8.dropFirst(scheme.count), as: UTF8.self)
@@ -110,6 +111,7 @@ enum Punycode {
             return String(String.UnicodeScalarView(points.compactMap { Unicode.Scalar($0) }))
         }
         if plainCount > 0 { output.append(UInt8(ascii: "-")) }
+        // The encoding loop of §6.3, where `done` is called h, `least` n, and `next` m.
         var (done, least, delta, bias) = (plainCount, 0x80, 0, 72)
         while let next = points.lazy.filter({ [least] in $0 >= least }).min() {
             delta += (next - least) * (done + 1)

@@ -44,7 +44,8 @@ extension EventShard {
                 row.eraseFormerHolders(command.user)
                 guard row.subjects?.users.contains(command.user) == true else { return }
                 row.annotations.metadata = nil
-                // These hashes go, too, because they could confirm a guess of the erased data.
+                // These two are hashes of the annotations. They go, too, because they could confirm
+                // a guess of the erased data.
                 (row.firstAnnotations, row.inheritedMarks) = (nil, nil)
                 // `subjects` lists the users whose data the row may have. The last of them has the
                 // order now, so the name and address are theirs.

@@ -9,7 +9,8 @@ import Primitives
 /// their payments and refunds are left. Much later, three `purgeEvent` steps remove those, and the
 /// last of them also removes the event.
 extension EventShard {
-    /// Whether the event is old enough for the step. Below level 11, no row has a `dateHistory`.
+    /// Whether the event is old enough for the step. Its age counts from its end, its creation or
+    /// the last change of its date, whichever is latest.
     func isDue(_ step: RetireEvent, _ index: EventIndex, at now: WallTime) -> Bool {
         let row = events[index].row
         return row.agedFrom(row.dateHistory)
@@ -26,7 +27,8 @@ extension EventShard {
             case .live:
                 // Archiving waits for everything that is still in progress. `awaitedCount` counts
                 // open payments, due refunds, and orders with seats that are locked for an
-                // exchange.
+                // exchange. An event whose sale was paused beyond its date is also kept for a while
+                // after that pause (`EndedPause`).
                 events[index].counts.held == 0 && events[index].awaitedCount == 0
                     && events[index].row.scheduledCancellation == nil
                     && openExchanges(ofEvent: index).isEmpty
@@ -38,8 +40,9 @@ extension EventShard {
         return hasWork ? .perform(index) : .answer(.done)
     }
 
-    /// Removes the holds of the next orders. The first step also removes all seats at once, which
-    /// is quick because the sum of their hashes is known.
+    /// Removes the holds of the next orders. The first step also removes all seats at once. The
+    /// shard's `digest` is the sum of its rows' hashes, so subtracting `seatsHash` accounts for
+    /// them without a loop.
     mutating func performArchive(
         _ step: RetireEvent, _ index: EventIndex, at now: WallTime
     ) -> Outcome {
@@ -76,7 +79,9 @@ extension EventShard {
     }
 
     private mutating func forgetHold(_ slot: HoldSlot) {
-        // Every accepted hold's row is written, however short-lived the hold was.
+        // `journal` collects the changes for the next write to the file. A row that is still
+        // unwritten (`isDirty`) is added before its deletion, so that every row reaches the file
+        // once.
         if holds[slot].isDirty { journal.changes.holds.append(holds[slot].row) }
         journal.changes.forgottenHolds.append(holds[slot].row.number)
         subtractHash(ofHold: slot)
@@ -132,7 +137,6 @@ extension EventShard {
         events[event].money -= money(ofOrder: index)
         events[event].firstPurgedOrder = order.row.number
         for payment in order.payments { purge(payments[payment]) }
-        // A row that is still unwritten is recorded, too, because every row reaches the file once.
         if order.isDirty { journal.changes.orders.append(order.row) }
         journal.changes.forgottenOrders.append(order.row.number)
         retire { $0.order = max($0.order, order.row.number) }

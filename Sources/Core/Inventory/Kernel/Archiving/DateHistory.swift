@@ -1,28 +1,28 @@
 package import Primitives
 
 // Events are archived some time after their date. But a date in the past doesn't prove that the
-// show took place, so an event also records how its date has changed, and when it was paused.
+// event took place, so an event also records how its date has changed, and when it was paused.
 //
-// For example, a show on 5 March 2027 is changed to 5 March 2026 by mistake. `changedAt` keeps it
+// For example, an event on 5 March 2027 is changed to 5 March 2026 by mistake. `changedAt` keeps it
 // from being archived at once, and `movedIntoPastAt` gets it reported to the operators. If the sale
-// is instead paused on 1 March to postpone the show, `isPausedEarly` keeps the show and its tickets
-// while it waits for a new date.
+// is instead paused on 1 March to postpone the event, `isPausedEarly` keeps the event and its
+// tickets while it waits for a new date.
 
-/// Tells a show that has taken place from one whose date is mistyped or no longer holds.
+/// Tells an event that has taken place from one whose date is mistyped or no longer holds.
 package struct DateHistory: Hashable, Sendable {
     /// When the start or the end was last changed.
     package var changedAt: WallTime?
-    /// When a show that was yet to come got a date that had passed. Nil once that is corrected.
+    /// When an event that was yet to come got a date that had passed. Nil once that is corrected.
     package var movedIntoPastAt: WallTime?
-    /// Whether the sale is paused, and has been since before the show's start.
+    /// Whether the sale is paused, and has been since before the event's start.
     package var isPausedEarly = false
     package init() {}
 
     /// The smallest change of the start that counts as a move into the past. A smaller one only
-    /// corrects the hour of a show that is taking place.
+    /// corrects the hour of an event that is taking place.
     private static let moveMin = Milliseconds.seconds(3_600)
-    /// A show that began this recently may have been broken off, and may still be postponed. Moving
-    /// its start back by more than this can't be a correction.
+    /// An event that began this recently may have been broken off, and may still be postponed.
+    /// Moving its start back by more than this can't be a correction.
     private static let recentSpan = Milliseconds.seconds(2 * 86_400)
 
     /// The history after a change of the event.
@@ -38,7 +38,9 @@ package struct DateHistory: Hashable, Sendable {
         // typo.
         let shift = Int128(new.startsAt.rawValue) - Int128(old.startsAt.rawValue)
         if let movedIntoPastAt {
-            // The right date may have passed, too, by the time that somebody enters it.
+            // A correction moves the start forward, to no more than `recentSpan` before the typo
+            // was made, or it moves the end beyond that moment. It needn't be a future date,
+            // because the right date may have passed by now.
             let isRecent = new.startsAt > movedIntoPastAt + (.zero - Self.recentSpan)
             let endsLater = old.lastsUntil <= movedIntoPastAt && new.lastsUntil > movedIntoPastAt
             if shift > 0 && isRecent || endsLater { next.movedIntoPastAt = nil }
@@ -71,10 +73,10 @@ extension EventRow {
 }
 
 extension EventShard {
-    /// The event's date history. Below level 11, the row doesn't store it, so it is rebuilt from
-    /// the changes in the event's log. That log may lack its beginning, and never has the pause
-    /// that a restore makes. A pause at an unknown time counts as early, because that only keeps
-    /// the event longer.
+    /// The event's date history. Below feature level 11, the row doesn't store it, so it is rebuilt
+    /// from the organizer's recorded changes. Those may lack the event's creation, and never
+    /// include the pause with which a restore from a backup stops all sales. A pause at an unknown
+    /// time counts as early, because that only keeps the event longer.
     func dateHistory(ofEvent index: EventIndex) -> DateHistory {
         let present = events[index].row
         if let stored = present.dateHistory { return stored }
@@ -98,7 +100,7 @@ extension EventShard {
     }
 
     /// Treats every paused event as paused before its start. Called when the log's clock is set
-    /// back, because the wrong clock may have made shows seem to have begun.
+    /// back, because the wrong clock may have made events seem to have begun.
     mutating func countPausesAsEarly() {
         for index in events.presentIndices
         where !events[index].isArchived && events[index].row.isPaused {
@@ -115,16 +117,16 @@ extension EventShard {
 }
 
 extension Inventory {
-    /// Sold shows that were moved into the past before they took place, and aren't ended, cancelled
-    /// or archived. Their dates are probably mistyped.
+    /// Sold events that were moved into the past before they took place, and aren't ended,
+    /// cancelled or archived. Their dates are probably mistyped.
     package func showsMovedIntoPast() -> [(
         id: EventID, name: String, owner: String, since: WallTime
     )] {
         eventShards.indices.flatMap { shard in
             eventShards[shard].events.presentIndices.compactMap { index in
                 eventShards[shard].timeOfMoveIntoPast(ofEvent: index).map { since in
-                    let show = eventShards[shard].events[index].row.content
-                    return (show.event, show.name, show.owner, since)
+                    let content = eventShards[shard].events[index].row.content
+                    return (content.event, content.name, content.owner, since)
                 }
             }
         }

@@ -1,22 +1,23 @@
 package import Primitives
 
-/// The end of a pause or a scheduled cancellation that has outlasted its show's date. Both keep a
-/// show from being archived. Without this record, the step that ends them would archive the show at
-/// once, before its organizer could exchange the tickets or correct a slip.
+/// The end of a pause or a scheduled cancellation that has outlasted its event's date. Both keep an
+/// event from being archived. Without this record, the step that ends them would archive the event
+/// at once, before its organizer could exchange the tickets or correct a mistake.
 ///
-/// For example, events are archived after 7 days, and a show on 1 March was paused before it began.
-/// On 20 April, its organizer ends the sale. The show is long overdue by then, but it is kept for
-/// 30 more days.
+/// For example, events are archived after 7 days, and an event on 1 March was paused before it
+/// began. On 20 April, its organizer ends the sale. The event is long overdue by then, but it is
+/// kept for 30 more days.
 package struct EndedPause: Hashable, Sendable {
     package var at: WallTime
-    /// The time from which the show's age counted. A new date may come with the pause's end.
+    /// The time from which the event's age counted. It is stored because the change that ends the
+    /// pause may also set a new date.
     package var agedFrom: WallTime
     package init(at: WallTime, agedFrom: WallTime) { (self.at, self.agedFrom) = (at, agedFrom) }
 
-    /// How long a show is kept after it has waited for a new date.
+    /// How long an event is kept after it has waited for a new date.
     static let grace = Milliseconds.seconds(30 * 86_400)
 
-    /// Whether the show would have been archived without the pause.
+    /// Whether the event would have been archived without the pause.
     func hasKeptShow(archivedAfter age: Milliseconds) -> Bool { agedFrom + age <= at }
 
     func keepsShow(archivedAfter age: Milliseconds, at now: WallTime) -> Bool {
@@ -45,8 +46,9 @@ extension EventRow {
 }
 
 extension EventShard {
-    /// The event's `endedPause` after it is changed to `row`. It is new if the change ends an early
-    /// pause or a scheduled cancellation of an event that has orders, and whose date has passed.
+    /// The event's `endedPause` after it is changed to `row`. It is new if the event has orders,
+    /// its date has passed, and the change ends a scheduled cancellation or a pause that began
+    /// before that date (`isPausedEarly`).
     func endedPause(ofEvent index: EventIndex, becoming row: EventRow, at now: WallTime)
         -> EndedPause?
     {

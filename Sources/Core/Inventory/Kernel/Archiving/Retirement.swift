@@ -3,7 +3,7 @@ package import Primitives
 // How the leader finds the events that are old enough to *retire*, which means to be archived or
 // purged. `ArchiveRules.swift` applies the steps that it proposes.
 //
-// For example, let `archiveAge` be 7 days and `purgeAge` 400 days. A show that ends on 1 March
+// For example, let `archiveAge` be 7 days and `purgeAge` 400 days. An event that ends on 1 March
 // loses its seats and holds on 8 March, and its orders 400 days after its end. Both wait while a
 // payment is open or a refund is due.
 
@@ -66,8 +66,8 @@ extension Inventory {
         let step = RetireEvent(
             event: event, ageMinSeconds: UInt32(clamping: age.rawValue / 1_000),
             limit: retirement.stepMax)
-        // Checks the age at `now` first. `dryRun` also goes by the shard's clock, which follows a
-        // time server even if that server is wrong.
+        // Checks the age by `now` itself. `dryRun` isn't enough, because it uses the shard's clock
+        // if that is later, and a wrong time server may have put that clock far ahead.
         guard let (shardNumber, index) = locate(event),
             eventShards[shardNumber].isDue(step, index, at: now),
             !eventShards[shardNumber].isHeldBack(event: index, retirement, at: now)
@@ -76,35 +76,37 @@ extension Inventory {
             event.shard, isArchived ? .purgeEvent(step) : .archiveEvent(step))
         // A dry run only has an answer if the command would change nothing.
         guard dryRun(command, at: now, by: .v2) == nil else { return nil }
-        // A purge waits while another event needs the result of a refund that it has passed on.
+        // After an exchange between events, this event's payment makes the other event's refunds. A
+        // purge waits until the other event has learned their results.
         return isArchived && isAskedForRefund(event: index, in: shardNumber) ? nil : command
     }
 }
 
 extension EventShard {
-    /// Whether the leader holds back a step that the rules would accept. This needs no feature
-    /// level, because nodes only have to agree on the steps that are proposed.
+    /// Whether the leader holds back a step that the rules would accept. Only the leader runs this,
+    /// before it proposes a step, so versions may differ here without making the nodes' states
+    /// differ.
     fileprivate func isHeldBack(event index: EventIndex, _ ages: RetentionPolicy, at now: WallTime)
         -> Bool
     {
         guard stage(ofEvent: index) != .archiving else { return false }
         let (row, history) = (events[index].row, dateHistory(ofEvent: index))
         let agedFrom = row.agedFrom(history)
-        // A sold show that was paused before its start is postponed, and waits for a new date.
+        // A sold event that was paused before its start is postponed, and waits for a new date.
         let awaitsDate = history.isPausedEarly && events[index].orderCount > 0
         // If the event isn't archived yet, the step would archive it. Otherwise it would purge it.
         guard let archivedAt = row.archivedAt else {
             guard now - agedFrom >= ages.archiveAge else { return true }
             guard awaitsDate, now - agedFrom < ages.purgeAge else { return false }
-            // A postponed show is kept while it has booked seats. Once its last order is cancelled
+            // A postponed event is kept while it has booked seats. Once its last order is cancelled
             // or exchanged, it gets the same grace period as after a pause.
             let lastChange = lastRecordedChange(ofEvent: index) ?? .zero
             return events[index].counts.booked > 0
                 || EndedPause(at: lastChange, agedFrom: agedFrom)
                     .keepsShow(archivedAfter: ages.archiveAge, at: now)
         }
-        // A show that has waited for a new date is kept for a while after it was archived, however
-        // old it is by now, because its refunds need time.
+        // An event that has waited for a new date is kept for a while after it was archived,
+        // however old it is by now, because its refunds need time.
         let hasWaited =
             awaitsDate || row.endedPause?.hasKeptShow(archivedAfter: ages.archiveAge) == true
         if hasWaited, now - archivedAt < EndedPause.grace { return true }

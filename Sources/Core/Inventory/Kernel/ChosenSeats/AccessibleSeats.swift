@@ -11,6 +11,7 @@ extension EventState {
     mutating func accessibleSeats(
         _ pick: SeatPick, in rows: [Range<Int>], for pool: UInt8, _ layout: Layout
     ) -> [SeatIndex]? {
+        // `count` seats are needed in all, and ideally `wanted` of them are accessible.
         let (count, wanted) = (Int(pick.quantity), Int(pick.accessibleCount ?? pick.quantity))
         let accepted = (pick.accessibleCount == nil ? 1 : wanted)...wanted
         var best: (accessible: Int, first: Int)?
@@ -57,6 +58,8 @@ extension EventState {
         var accessible = 0
         for seat in layout.seats(ofRow: row) {
             let isFree = isFree(SeatIndex(UInt32(seat)), for: pool)
+            // `aisle` returns the first seat between its bounds that has an aisle before it, or
+            // else the upper bound.
             let isAfterAisle = layout.aisle(inRow: row, after: seat - 1, before: seat + 1) == seat
             if !isFree || isAfterAisle && seat > first {
                 (first, accessible) = (isFree ? seat : seat + 1, 0)
@@ -77,7 +80,8 @@ extension EventState {
 }
 
 /// A companion's seat is an ordinary seat right beside a free accessible one, with no aisle between
-/// them. A second index of vacancies leaves these seats out.
+/// them. `vacancies` has the event's indexes of free seats. One that `sparesCompanions` counts
+/// these seats as taken, and `seats(for:in:pool:_:)` tries it first.
 extension EventState {
     mutating func spareCompanions(inVacancies index: Int, _ layout: Layout) {
         vacancies[index].sparesCompanions = true
@@ -101,7 +105,7 @@ extension EventState {
     ) {
         let (pool, all) = (vacancies[vacancyIndex].pool, layout.seats(ofRow: row))
         for seat in seats {
-            func accompanies(_ other: Int) -> Bool {
+            func isBesideFreeAccessible(_ other: Int) -> Bool {
                 let (left, right) = (min(seat, other), max(seat, other))
                 return all.contains(other) && layout.isAccessible(other, inRow: row)
                     && isFree(SeatIndex(UInt32(other)), for: pool)
@@ -109,7 +113,8 @@ extension EventState {
             }
             let index = SeatIndex(UInt32(seat))
             let isOpen =
-                isFree(index, for: pool) && !accompanies(seat - 1) && !accompanies(seat + 1)
+                isFree(index, for: pool) && !isBesideFreeAccessible(seat - 1)
+                && !isBesideFreeAccessible(seat + 1)
             vacancies[vacancyIndex].set(index, isFree: isOpen)
         }
     }

@@ -24,7 +24,8 @@ extension EventShard {
         case tooFew(available: Int)
     }
 
-    /// - Parameter pool: the pool to choose from, or 0 for seats that anybody may hold.
+    /// - Parameter pool: the number of a set of seats that is kept for some buyers, or 0 for seats
+    ///   that anybody may hold.
     private mutating func choose(
         _ pick: SeatPick, for pool: UInt8, ofEvent index: EventIndex
     ) -> Choice {
@@ -41,15 +42,15 @@ extension EventShard {
         return .tooFew(available: events[index].vacancies[vacancyIndex].freeCount(in: rows))
     }
 
-    /// Whether a refused hold might succeed once expired holds are ended. Their seats may be
-    /// chosen, but only an entry can free them.
+    /// Whether a hold that was refused for too few seats might succeed once *lapsed* holds are
+    /// ended. Their time is up, but their seats stay taken until a log entry ends them.
     mutating func mayFindSeats(after refusal: Outcome?, at now: WallTime) -> Bool {
         guard case .refused(.tooFewSeats)? = refusal else { return false }
         return dueTimer(at: now)?.kind == .holdExpiry
     }
 
-    /// Ends expired holds before seats are chosen, because a buyer who named such a seat would get
-    /// it, too.
+    /// Ends lapsed holds before seats are chosen. A buyer who names a lapsed hold's seat gets it
+    /// (`FreeSeats.swift`), so a pick must be able to get it, too.
     mutating func endLapsedHolds(for command: HoldSeats, at now: WallTime) {
         guard command.options?.pick != nil else { return }
         var remaining = Self.lapsedHoldsMax
@@ -90,7 +91,7 @@ extension EventState {
         return vacancies[index].seats(for: pick, in: rows)
     }
 
-    /// Where the pool's index of free seats is in `vacancies`. Builds that index at its first use.
+    /// The position in `vacancies` of the pool's `Vacancies`, which is built at its first use.
     mutating func indexOfVacancies(for pool: UInt8, sparingCompanions: Bool = false) -> Int {
         let index = vacancies.firstIndex {
             $0.pool == pool && $0.sparesCompanions == sparingCompanions
@@ -120,7 +121,8 @@ extension EventState {
 extension Vacancies {
     fileprivate mutating func seats(for pick: SeatPick, in rows: [Range<Int>]) -> [SeatIndex]? {
         let count = Int(pick.quantity)
-        return neighbours(count, in: rows) ?? (pick.isTogether ? nil : nearest(count, in: rows))
+        return neighbours(count, in: rows)
+            ?? (pick.isTogether ? nil : tightestGroup(count, in: rows))
     }
 }
 

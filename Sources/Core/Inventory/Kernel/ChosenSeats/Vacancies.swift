@@ -11,7 +11,7 @@ import Primitives
 struct Vacancies: Sendable {
     private struct Row: Sendable {
         var freeCount: UInt32 = 0
-        /// For standing places: no place before this one is free.
+        /// Only for standing places: none before this seat is free, so searches begin here.
         var first: UInt32
         /// Whether the row's `SeatCapacity` must be recomputed.
         var isChanged = true
@@ -22,25 +22,27 @@ struct Vacancies: Sendable {
     /// Whether seats beside a free accessible seat count as taken.
     var sparesCompanions = false
     private let layout: Layout
-    /// A bit for each seat, set if the seat can be chosen.
+    /// A bit for each seat, set if the seat can be chosen, which this file calls *free*. Seat `n`
+    /// is bit `n & 63` of word `n >> 6`.
     private var free: [UInt64]
     /// A bit for each seat, set if the seat is only for buyers who ask for accessible seats. Empty
     /// if there are no such seats.
     private var accessible: [UInt64]
     private var rows: [Row]
-    /// A binary tree in an array, with the rows as its leaves. Each inner node is the union of its
-    /// children.
+    /// A binary tree in an array. Node 1 is the root, node `n` is the union of its children `2n`
+    /// and `2n + 1`, and the leaf of row `r` is node `leafCount + r`.
     private var capacities: [SeatCapacity]
     private let leafCount: Int
     private var changedRows: [Int]
-    /// The last result of `nearest`, valid until a seat changes. It is cached because the leader
-    /// decides a request twice: in a dry run, and when it is applied.
-    private var cachedNearest: (count: Int, ranges: [Range<Int>], seats: [SeatIndex]?)?
+    /// The last result of `tightestGroup`, valid until a seat changes. It is cached because the
+    /// leader decides a request twice: in a dry run, and when it is applied.
+    private var cachedTightestGroup: (count: Int, ranges: [Range<Int>], seats: [SeatIndex]?)?
 
     /// - Parameter pools: each seat's pool number. Empty if all seats are for everybody.
     init(of layout: Layout, for pool: UInt8, _ states: [SeatState], pools: [UInt8]) {
         self.pool = pool
         self.layout = layout
+        // A pool's unsold seats have the state `blocked`, which keeps the public from them.
         free = Self.bits(
             ofSeats: states, in: pool == 0 ? .available : .blocked, pool, pools)
         accessible =
@@ -84,6 +86,7 @@ struct Vacancies: Sendable {
         var count = 0
         var seat = seats.lowerBound
         while seat < seats.upperBound {
+            // Counts one word at a time, from `seat` to the end of its word or of the range.
             let end = min((seat >> 6 + 1) << 6, seats.upperBound)
             let bits = free[seat >> 6] >> UInt64(seat & 63)
             let wanted: UInt64 = end - seat == 64 ? ~0 : 1 << UInt64(end - seat) - 1
@@ -100,7 +103,7 @@ struct Vacancies: Sendable {
         // is already right.
         guard accessible.isEmpty || accessible[word] & bit == 0, (free[word] & bit != 0) != isFree
         else { return }
-        cachedNearest = nil
+        cachedTightestGroup = nil
         free[word] ^= bit
         let row = layout.row(of: seat)
         if isFree {
@@ -147,6 +150,7 @@ struct Vacancies: Sendable {
     /// The most adjacent seats that can be chosen in the row, up to `runMax`.
     mutating func longestRun(inRow row: Int) -> Int {
         if !changedRows.isEmpty { measureCapacities() }
+        // A longest run of 5 sets the low bits for 1 to 5 seats, so their count is its length.
         return UInt32(truncatingIfNeeded: capacities[leafCount + row].rawValue).nonzeroBitCount
     }
 
@@ -194,7 +198,8 @@ struct Vacancies: Sendable {
     ) -> [SeatIndex]? {
         if layout.isStanding(row) { return standingPlaces(count, inRow: row) }
         let seats = layout.seats(ofRow: row)
-        // The middle and the distances are doubled, because the middle may be between two seats.
+        // The middle and the distances are doubled, so that they stay integers. For example, the
+        // middle of seats 0..<5 is at 2.5, and `middle` is 5.
         let middle = seats.lowerBound + seats.upperBound
         var best: (distance: Int, first: Int)?
         forEachRun(inRow: row) { run in
@@ -241,9 +246,11 @@ struct Vacancies: Sendable {
         }
     }
 
+    /// The first free, or taken, seat in `seat..<end`. Returns `end` if there is none.
     private func firstSeat(isFree: Bool, from seat: Int, to end: Int) -> Int {
         guard seat < end else { return end }
         var word = seat >> 6
+        // The mask clears the bits of the seats before `seat`.
         var bits = (isFree ? free[word] : ~free[word]) & ~0 << UInt64(seat & 63)
         while bits == 0 {
             word += 1
@@ -255,15 +262,15 @@ struct Vacancies: Sendable {
 
     // MARK: seats apart
 
-    /// The free seats that are closest together: those that span the fewest rows, and among those,
-    /// the fewest seats.
-    mutating func nearest(_ count: Int, in ranges: [Range<Int>]) -> [SeatIndex]? {
-        if let before = cachedNearest, before.count == count, before.ranges == ranges {
+    /// The `count` free seats that span the fewest rows, and then the fewest seats. It is the
+    /// fallback if no `count` seats are adjacent.
+    mutating func tightestGroup(_ count: Int, in ranges: [Range<Int>]) -> [SeatIndex]? {
+        if let before = cachedTightestGroup, before.count == count, before.ranges == ranges {
             return before.seats
         }
-        let first = firstOfNearest(count, in: ranges)
+        let first = startOfTightestGroup(count, in: ranges)
         let seats = first.map { self.seats(count, from: $0, in: ranges) }
-        cachedNearest = (count, ranges, seats)
+        cachedTightestGroup = (count, ranges, seats)
         return seats
     }
 
@@ -276,6 +283,7 @@ struct Vacancies: Sendable {
         where found.count < count {
             forEachFreeSeat(in: layout.seats(ofRow: row)) { seat in
                 found.append(seat)
+                // The seat's own row is collected whole, because it is then sorted by distance.
                 return row == own || found.count < count
             }
             if row == own { found.sort { (abs($0 - middle), $0) < (abs($1 - middle), $1) } }
@@ -283,9 +291,11 @@ struct Vacancies: Sendable {
         return found.count < count ? nil : found.prefix(count).map { SeatIndex(UInt32($0)) }
     }
 
-    /// The first seat of the closest group, found by sliding a window of `count` free seats.
-    private func firstOfNearest(_ count: Int, in ranges: [Range<Int>]) -> (row: Int, seat: Int)? {
-        // The last `count` free seats, the oldest at `next`.
+    /// The first seat of the tightest group, found by sliding a window of `count` free seats.
+    private func startOfTightestGroup(_ count: Int, in ranges: [Range<Int>]) -> (
+        row: Int, seat: Int
+    )? {
+        // A ring buffer of the last `count` free seats, with the oldest at `next`.
         var window: [(row: Int, seat: Int)] = []
         window.reserveCapacity(count)
         var next = 0
@@ -365,9 +375,11 @@ private struct SeatCapacity: OptionSet {
     /// The capacity in a run of `count` adjacent free seats. Taking `count - 1` of them would leave
     /// a single seat.
     init(ofRun count: Int) {
-        let any = Self.upTo(count)
-        let single: UInt64 = 2...Self.countMax ~= count ? 1 << UInt64(count - 2) : 0
-        rawValue = any | (any & ~single) << UInt64(Self.countMax)
+        // Bit `n - 1` stands for `n` seats. A run of 4 has 0b1111 in the low half, and 0b1011 in
+        // the high half, without the bit for 3 seats.
+        let fits = Self.upTo(count)
+        let leavesSingle: UInt64 = 2...Self.countMax ~= count ? 1 << UInt64(count - 2) : 0
+        rawValue = fits | (fits & ~leavesSingle) << UInt64(Self.countMax)
     }
 
     /// The capacity in `count` free standing places.

@@ -14,7 +14,7 @@ struct ColdOrderCache: Sendable {
     /// A cold order that is in memory.
     struct Copy: Sendable {
         var order: OrderIndex
-        /// Until the file has the order's keys, it can't give the order back.
+        /// Whether the file has indexed the order. Only then may it be evicted.
         var isWritten: Bool
     }
 
@@ -63,7 +63,8 @@ extension Inventory {
     package mutating func makeOrdersCold(in shard: ShardID, atMost limit: Int) -> Bool {
         let shardNumber = shardIndex(shard)
         // Only one write with new cold orders may be in flight, so that `didWriteColdOrders` knows
-        // which orders were written.
+        // which orders were written. So either no order is `unwritten`, or those orders are still
+        // in the journal, and these can join the same write.
         guard !eventShards[shardNumber].coldOrders.candidates.isEmpty,
             appliedLevel.allowsColdOrders,
             eventShards[shardNumber].coldOrders.unwritten.isEmpty
@@ -76,8 +77,9 @@ extension Inventory {
         return madeOrdersCold
     }
 
-    /// The holds that seats of other events are pledged to. Their orders must stay hot, because the
-    /// leader reads them to end the pledges, and doesn't ask a file for that.
+    /// The holds for which seats of other events are still *pledged*, or locked for an exchange.
+    /// Their orders must stay hot, because `settlement(ofPledgeOf:)` reads them to unlock those
+    /// seats, and doesn't load cold orders.
     private var holdsWithPledges: Set<HoldID> {
         var holds: Set<HoldID> = []
         for shardNumber in eventShards.indices {

@@ -108,7 +108,7 @@ extension Inventory {
                 let refund = RefundIndex(number: change.row.subjectNumber)
                 ofCreditors += queries(forCreditorOf: refund, in: at.shard)
             }
-            // The result is the change's weight in a response, and nothing is written here.
+            // `walkFeed` asks how much the change adds to the response, and this walk makes none.
             return 0
         }
         return ofCreditors
@@ -159,7 +159,8 @@ extension Inventory {
         for command: ShardCommand, in id: ShardID, among commands: [Command]
     ) -> [ColdOrderQuery] {
         switch command {
-        // A hold only replaces seats of its own event, which isn't archived.
+        // None of these needs a cold order. Orders only become cold once their event is fully
+        // archived, and a hold only reads orders of its own event, which isn't archived.
         case .hold, .createEvent, .amendEvent, .setBlocked, .feature, .archiveEvent: []
         case .amendHold(let command): queries(for: command.hold)
         case .releaseHold(let hold): queries(for: hold)
@@ -217,8 +218,9 @@ extension Command {
 }
 
 extension [Command] {
-    /// The most orders of a shard that these commands can erase or purge together. An entry can't
-    /// wait between two commands, so each of them needs the orders that the others may take first.
+    /// The most orders of a shard that these commands can erase or purge together. Nothing can be
+    /// loaded between two commands of an entry. For example, if an entry has two purge steps of 100
+    /// orders, the second needs orders 101 to 200, so all 200 are loaded first.
     fileprivate func affectedOrdersMax(in shard: ShardID) -> Int {
         reduce(0) { sum, command in
             switch command.unattributed {
@@ -235,7 +237,8 @@ extension [Command] {
 extension EventShard {
     /// The next search for orders with this key. Nil if earlier searches have loaded all of them,
     /// or enough.
-    /// - Parameter isEnough: whether the orders below a rank suffice. They are all in memory.
+    /// - Parameter isEnough: gets the rank up to which the orders are loaded, and says whether
+    ///   those suffice. A *rank* sorts the orders that share a key, for example by creation.
     fileprivate func query(
         _ key: ColdOrderKey, in organization: String? = nil, from rank: Int64 = .min,
         count: Int = ColdOrderQuery.ordersMax, isEnough: (Int64) -> Bool = { _ in false }

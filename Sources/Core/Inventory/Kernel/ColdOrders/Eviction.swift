@@ -38,6 +38,7 @@ extension EventShard {
         }
         cache(loaded)
         switch answer.query.subject {
+        // `.some` stores even a nil `next`, which means that the search has found all orders.
         case .search(let search): coldOrders.completedSearches[search] = .some(answer.next)
         case .list(let event): list(answer.numbers.filter { isAbsent($0, of: event) }, in: event)
         case .orders: break

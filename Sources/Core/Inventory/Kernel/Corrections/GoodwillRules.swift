@@ -32,6 +32,7 @@ extension EventShard {
     private func keptFees(ofOrder index: OrderIndex) -> [OrderCredit] {
         let row = orders[index].row
         guard let terms = row.terms, row.confirmedAt != nil else { return [] }
+        // All fees that were charged, less those that were returned or whose payment is recorded.
         let unrecorded =
             terms.fees.reduce(0) { $0 + $1.amount } - terms.feesReturned - terms.keptFees.total
         guard unrecorded > 0, formerOrder(ofHold: row.holdNumber) == nil,
@@ -58,7 +59,7 @@ extension EventShard {
                 }
             }
         }
-        // The seller gives these fees up.
+        // `retain` records a fee that the seller keeps, so a negative amount gives the fee up.
         for fund in funds { retain(-fund.amount, of: fund.payment, forOrder: index) }
         if rebate > 0 {
             funds += takeFunds(rebate, ofOrder: index)

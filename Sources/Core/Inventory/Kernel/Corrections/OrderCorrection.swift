@@ -77,7 +77,8 @@ extension EventShard {
         guard case .reissue(let reissue) = command.action else {
             return .answer(.order(view(ofOrder: index), .replayed))
         }
-        // A reissue takes all seats, so it is the order's last exchange.
+        // `successor` is the latest order that has replaced seats of this one. A reissue takes all
+        // seats, so no later order can have done that.
         let new = orders[index].successor
         guard orders.contains(new) else { return .refuse(.notFound(.order)) }
         let hasSameAnnotations =

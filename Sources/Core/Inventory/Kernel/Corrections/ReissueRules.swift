@@ -58,8 +58,9 @@ extension EventShard {
     ) -> HoldSlot {
         let event = row.eventIndex
         let options = HoldOptions(exchange: SeatExchange(order: row.id, seats: row.seats))
-        // The key begins with a newline, so it can't be a client's key, which has no control
-        // characters, or that of a move's stand-in payment, which begins with a tab.
+        // The hold needs an idempotency key that nothing else uses. Clients' keys have no control
+        // characters, and those that `receiveMove` makes begin with a tab, so this one begins with
+        // a newline.
         let command = HoldSeats(
             event: events[event].row.content.event, hold: reissue.hold,
             user: reissue.user ?? row.holder, key: "\n\(row.number)", seats: row.seats,

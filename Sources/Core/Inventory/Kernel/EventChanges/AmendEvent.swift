@@ -99,11 +99,11 @@ package enum EventChangeError: Hashable, Sendable {
     case final(EventStatus)
     /// The sale would end before it begins.
     case saleWithoutTime
-    /// The sale would begin after the show's end, or after its start if it has no end.
+    /// The sale would begin after the event's end, or after its start if it has no end.
     case saleAfterStart
-    /// The sale would end after the show has begun, which older members refuse.
+    /// The sale would end after the event has begun, which older members refuse.
     case offSaleAfterStart
-    /// The new end isn't after the show's start.
+    /// The new end isn't after the event's start.
     case endBeforeStart
     /// The new start isn't before the end, which the change leaves as it is.
     case startAfterEnd

@@ -32,6 +32,7 @@ extension EventShard {
         guard changesSale || row.scheduledCancellation != before.scheduledCancellation else {
             return .answer(.event(view, .replayed))
         }
+        // Refuses the change if somebody else has changed the event since the organizer read it.
         if let seen = command.seen, let changedAt = terms?.revision, seen < changedAt {
             return .refuse(.eventInvalid(.changedSince))
         }
@@ -60,8 +61,8 @@ extension EventShard {
         prepareChange(ofEvent: index, at: now)
         let before = events[index].row
         var row = plan.row
-        // `prepareChange` may have changed this field since the plan was made, when a feature
-        // closed its list of early buyers for a draw.
+        // The plan has a copy of the row from before `prepareChange`, which lets features react and
+        // may set `closedLateAt`. That value must not be overwritten.
         row.closedLateAt = before.closedLateAt
         if level.storesDateHistory {
             row.dateHistory = dateHistory(ofEvent: index).recording(row, after: before, at: now)
@@ -71,6 +72,8 @@ extension EventShard {
         }
         row.revision = row.revision.next
         row.terms?.revision = row.revision
+        // The shard's digest is the sum of its rows' hashes, so the old hashes are swapped for the
+        // new.
         digest &-= events[index].contentHash
         digest &-= RowHash.revision(eventNumber: before.number, before.revision)
         events[index].amend(row)
@@ -81,7 +84,6 @@ extension EventShard {
         if before.content.maxSeatsPerUser != nil {
             // The event had a seat limit, so it has an index of each user's holds. The index stays
             // even if the limit goes, because rebuilding it is slow for an event with many buyers.
-            // buyers.
             events[index].indexesHoldsByUser = true
         } else if row.content.maxSeatsPerUser != nil, !events[index].indexesHoldsByUser {
             rebuildClaims(ofEvent: index)
@@ -91,7 +93,8 @@ extension EventShard {
         if events[index].isCancelled { startWindingUp(ofEvent: index) }
         let hasMoved = level.reportsFormerStarts && row.content.startsAt != before.content.startsAt
         let hasNewEnd = level.reportsEndsAndVenues && row.content.endsAt != before.content.endsAt
-        // The feed's row has two numbers for the details. Zero means that there is nothing to say.
+        // Tells the readers of `GET /changes` whether the end has changed, and the former start.
+        // Zero means unchanged.
         let mark = hasNewEnd ? EventMark.endChanged.rawValue : 0
         let formerStart = hasMoved ? before.content.startsAt.rawValue : 0
         appendToFeed(ofEvent: index, numbers: (mark, formerStart), at: now)
@@ -186,8 +189,9 @@ extension CreateEvent {
 }
 
 extension EventContent {
-    /// Whether the request may take seats although the sale is closed. A pause stops sellers, too,
-    /// because a restore pauses events so that no seat is sold twice.
+    /// Whether the request may take seats although the sale is closed. Sellers may go on after
+    /// `offSaleAt`. But a pause stops them, too, because a restore from a backup pauses all events
+    /// to keep seats from being sold twice.
     func isOpenAtTill(isBySeller: Bool, _ level: FeatureLevel) -> Bool {
         isBySeller && status == .onSale && level.keepsTillsOpen
     }

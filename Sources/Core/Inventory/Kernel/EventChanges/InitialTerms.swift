@@ -22,7 +22,7 @@ extension CreateEvent {
     /// Whether the command has terms that earlier levels can't read.
     package var hasTerms: Bool { terms != InitialTerms() || endsAt != nil || !ticketTypes.isEmpty }
 
-    /// The show's last moment, as far as it is known.
+    /// The event's last moment, as far as it is known.
     var lastsUntil: WallTime { endsAt ?? startsAt }
 
     /// The request body's hash, mixed with the terms, for recognising a repeated request. A stored
@@ -32,13 +32,13 @@ extension CreateEvent {
         guard hasTerms else { return bodyHash }
         // Mixes in the sale's end (-1 for none), a bit for each flag, and a 4 that is always set.
         let end = UInt64(bitPattern: terms.offSaleAt?.rawValue ?? -1)
-        return bodyHash ^ UInt128(showHash) << 64
+        return bodyHash ^ UInt128(endAndTypesHash) << 64
             ^ (UInt128(end) << 8 | 4 | (terms.isPaused ? 2 : 0) | (terms.isListed ? 1 : 0))
     }
 
-    /// A hash of the show's end and its ticket types. The order of a type's prices doesn't affect
+    /// A hash of the event's end and its ticket types. The order of a type's prices doesn't affect
     /// it.
-    private var showHash: UInt64 {
+    private var endAndTypesHash: UInt64 {
         var hash = StableHash()
         hash.combine(endsAt)
         for type in ticketTypes {

@@ -94,9 +94,10 @@ extension EventShard {
             let all = events[cancellations[position].event].orders
             var search = cancellations[position].orders
             let found = search.next(upTo: all.count) {
-                // An order that isn't in memory can be skipped, because a cancelled event's
-                // confirmed orders never leave it. An order with pledged seats waits until its
-                // exchange with another event has ended.
+                // An order that isn't in memory can be skipped, because `isAtRest` keeps a
+                // cancelled event's confirmed orders from being evicted. An order whose seats are
+                // locked for an exchange with another event (`hasPledge`) is skipped, too.
+                // `updateMoves` restarts this search when that exchange ends.
                 orders.contains(all[$0]) && orders[all[$0]].row.status == .confirmed
                     && !orders[all[$0]].row.hasPledge
             }

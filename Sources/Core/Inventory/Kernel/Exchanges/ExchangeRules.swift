@@ -26,8 +26,8 @@ extension EventShard {
             guard exchange.changesHands || row.holder.hasSameUTF8(as: command.user) else {
                 throw .optionRefused(.seatsOfAnother)
             }
-            // The digest changes if the order is handed over or gets a rebate, and that makes the
-            // exchange impossible.
+            // The digest changes if the order is given to another user, or a goodwill refund lowers
+            // its seats' worth. `canExchange` compares it, and then refuses the exchange.
             terms.formerHolder = ownershipDigest(of: row)
         }
         terms.exchangedOrder = row.number
@@ -52,8 +52,9 @@ extension EventShard {
         guard order.holder.hasSameUTF8(as: user) else {
             return Annotations(reference: all.reference)
         }
-        // Metadata from before a handover isn't copied, because the former user's erasure wouldn't
-        // find the copy.
+        // If the order was given to another user after its metadata was set, the metadata may be
+        // about the former user. It isn't copied, because erasing that user's data wouldn't find
+        // the copy.
         let usersOfMetadata = holdTerms[order.holdNumber]?.subjects?.users.count ?? 0
         if usersOfMetadata > 1 { all.metadata = nil }
         return all
@@ -67,8 +68,9 @@ extension EventShard {
         guard let terms = holdTerms[forRules: hold.number] else { return true }
         let replacesSeatsOfSameEvent = terms.exchangedOrder > 0
         if !replacesSeatsOfSameEvent {
-            // The hold is either no exchange, or a move from another event. A move needs its
-            // pledge, and the buyer must not give up seats for a show that won't take place.
+            // The hold is either no exchange, or replaces seats of another event. Those seats must
+            // still be pledged, and the buyer must not give up seats for an event that won't take
+            // place.
             return terms.moveSource == nil
                 || (hold.status.isLive || isPledged) && !events[hold.eventIndex].isCancelled
         }
@@ -84,7 +86,8 @@ extension EventShard {
     }
 
     /// The slots of the event's exchanges that aren't booked yet. A search through the event's
-    /// seats would miss some, because a hold that only names seats of its old order claims none.
+    /// seats would miss some. If a hold only takes seats that its old order already has, those
+    /// seats still point to the old order's hold.
     func openExchanges(ofEvent index: EventIndex) -> [HoldSlot] {
         exchangesByOrder.values.joined().filter { number, slot in
             holds.holds(number, in: slot) && holds[slot].row.status.isOpen

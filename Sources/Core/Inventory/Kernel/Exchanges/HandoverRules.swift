@@ -46,7 +46,8 @@ extension EventShard {
         if level.managesPayLaterOrders, payLaterPayment(ofOrder: index) != nil {
             return .perform(index)
         }
-        // The annotations are sent to the provider, and must be the same in every attempt.
+        // While a payment is open, its request to the provider may be repeated. That request
+        // includes the annotations, and must be the same in every attempt.
         return row.status == .pending ? .refuse(.paymentPending) : .perform(index)
     }
 
@@ -65,7 +66,8 @@ extension EventShard {
         }
         if let user = command.user, !row.holder.hasSameUTF8(as: user) {
             handOver(index, to: user, at: now)
-            // The former user's name and address don't go with the order.
+            // The former user's name and address don't go with the order. In a change, an empty
+            // `TicketHolder` removes them.
             if annotations(ofHold: row.holdNumber).arePersonal, change?.holder == nil {
                 change = change ?? Annotations()
                 change?.holder = TicketHolder()

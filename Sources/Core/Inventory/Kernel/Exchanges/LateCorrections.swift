@@ -28,6 +28,7 @@ extension Annotations {
         // A field's bits are zero if it is still as it was copied.
         let (ownChanges, sourceChanges) = (fingerprints ^ copied, source.fingerprints ^ copied)
         // For each field, in the order of `fingerprints`: whether only the source has changed it.
+        // The numbers are the offsets of the fields' bits.
         let follows = [48, 32, 16, 0].map {
             ownChanges >> $0 & 0xFFFF == 0 && sourceChanges >> $0 & 0xFFFF != 0
         }
@@ -127,8 +128,7 @@ extension Inventory {
 }
 
 extension Command {
-    /// Whether the command can change an order's annotations, so that `inheritance(of:after:)` has
-    /// to take it into account.
+    /// Whether the command can change an order's annotations.
     @inline(__always) package var changesInheritance: Bool {
         if case .shard(_, .hold) = self { return false }
         if case .shard(_, .giveOrder) = unattributed { return true }
@@ -136,8 +136,9 @@ extension Command {
         return false
     }
 
-    /// No rule can see an order of another event. So the leader adds that order's annotations to
-    /// each command that pays for the exchange.
+    /// Returns the command with these annotations. A rule sees only its own shard, and an order of
+    /// another event may be in another. So the leader adds that order's annotations to each command
+    /// that pays for the exchange.
     package func inheriting(_ annotations: Annotations?) -> Command {
         guard case .shard(let shard, var command) = unattributed else { return self }
         if case .beginPayment(var payment) = command {

@@ -17,7 +17,8 @@ import Primitives
 extension EventShard {
     /// The plan has the order's index, and the position among its moves. A new move comes last.
     func decideMoveStep(_ step: MoveStep) -> Decision<(order: OrderIndex, move: Int)> {
-        // A bounce must also reach the orders of a forgotten event, which `orderIndex` hides.
+        // `orderIndex` hides the orders of events that are about to be deleted. A bounce must still
+        // reach them, so it uses `rawIndex`.
         guard
             let index = step.hasBounced == true
                 ? self.rawIndex(of: step.order) : orderIndex(step.order)
@@ -53,7 +54,7 @@ extension EventShard {
     }
 
     /// Whether the order may give these seats up for a move. It may not if its event is cancelled,
-    /// because the order is then refunded, or archived, because the show has taken place.
+    /// because the order is then refunded, or archived, because the event has taken place.
     func canMove(_ seats: [SeatIndex], ofOrder index: OrderIndex) -> Bool {
         let row = orders[index].row
         return row.status == .confirmed && !isArchived(order: index)
@@ -100,7 +101,8 @@ extension EventShard {
         let funds = takeFunds(
             ofOrder: index, for: ReturnedSeats(seats: seats, worth: oldWorth),
             keeping: max(0, credit), at: now)
-        // Finished moves come first, so their positions never change.
+        // The feed names a finished move by its position. So finished moves are kept before the
+        // pledges, which may be removed, and their positions never change.
         let finished = row.moves.count { !$0.isPledge }
         updateMoves(ofOrder: index) { moves in
             var move = moves.remove(at: moveIndex)
@@ -148,8 +150,9 @@ extension EventShard {
         if events[event].isCancelled { startWindingUp(ofEvent: event) }
     }
 
-    /// Keeps `pledgedOrders` up to date. It also counts the order as awaited, so that its event
-    /// isn't archived or purged while seats are pledged.
+    /// Keeps `pledgedOrders` up to date. `insert` and `remove` return the change in its size. That
+    /// is added to `awaitedCount`, which keeps the event from being archived or purged while seats
+    /// are pledged.
     mutating func indexPledges(ofOrder index: OrderIndex) {
         let row = orders[index].row
         events[row.eventIndex].awaitedCount +=

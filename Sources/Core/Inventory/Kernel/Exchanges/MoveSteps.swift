@@ -10,7 +10,9 @@ import Primitives
 /// locked while that hold is paid for. If the hold is booked, the next step is `finish`. If it has
 /// ended unpaid, the next step is `release`. While it can still be paid for, there is no step.
 ///
-/// A *cold* order is an order of an archived event that may only be in its shard's file.
+/// The money stays with the old event's payment, so a refund for the new seats is *passed on* to
+/// that event. A refund *bounces* if it fails after it was confirmed. A *cold* order is an order of
+/// an archived event that may only be in its shard's file.
 extension Inventory {
     /// The seats that a new hold of `event` would replace, and the annotations that it inherits.
     /// - Parameter hold: the user and the idempotency key. A repeated request is only checked for
@@ -152,10 +154,10 @@ extension Inventory {
         if others?.contains(where: { eventShards[other].refunds[$1].row.status == .due }) == true {
             return nil
         }
-        // The refund is reported as failed if the old event was purged before the refund reached
-        // it. A person then has to return the money. A refund that waits for a payout did reach
-        // that event, and bounced there. The event is only purged after the payout, so it has
-        // succeeded.
+        // If the step is refused, the old event was purged. If that happened before the refund
+        // reached it, the refund fails, and a person has to return the money. But `wait == .payout`
+        // shows that the refund did reach that event, and bounced there. A purge waits for due
+        // refunds, so it has since been paid out, and has succeeded.
         var wasPassedOn = others != nil || refund.wait == .payout
         plant(.forgottenRefundFails) { wasPassedOn = false }
         var report = ObserveRefund(refund: refund.id, reference: "")
@@ -194,8 +196,9 @@ extension Inventory {
                     guard let source, source.id.shard == eventShards[shardNumber].id else {
                         return false
                     }
-                    // The old order may be cold, so its event is unknown, and the purge waits. A
-                    // cold order has no due refund, so that wait is short.
+                    // If the old order is cold, it may belong to this event, so the purge waits.
+                    // The wait is short, because `isAtRest` only lets an order become cold if none
+                    // of its refunds is due.
                     guard let order = eventShards[shardNumber].rawIndex(of: source.id) else {
                         return true
                     }

@@ -70,7 +70,8 @@ extension Inventory {
                 : (funds ?? []).map(\.paymentIndex)
             let payments = paymentIndices.map { eventShards[shardNumber].payments[$0].row }
             found += payments.flatMap(\.disputes).map(\.status)
-            // Only the first order of a chain within an event can have money from another event.
+            // Money from another event is represented by a stand-in payment (`isMoved`). Only the
+            // first order of a chain of exchanges within this event can have one.
             guard let moved = payments.first(where: \.isMoved) else { break }
             let payer = eventShards[shardNumber].orders[moved.orderIndex].row
             guard let source = eventShards[shardNumber].moveSource(ofHold: payer.holdNumber) else {
@@ -82,9 +83,9 @@ extension Inventory {
     }
 }
 
-/// An order's owner: the user's id, the name and the email address, in a form that can be compared.
-/// A buyer's link only leads to orders with the same identity. The user alone isn't enough, because
-/// staff also hand tickets on by changing only a name or an address.
+/// The person who has an order: the user's id, the name and the email address, in a form that can
+/// be compared. A buyer's link only leads to orders with the same identity. The user alone isn't
+/// enough, because staff also hand tickets on by changing only a name or an address.
 typealias HolderIdentity = [[UInt8]]
 
 extension EventShard {

@@ -27,6 +27,7 @@ extension EventShard {
         // `successor` names only the latest one. The others are kept in `earlierSuccessors`.
         let known = orders[former].successor
         if orders.contains(known), known != index {
+            // Equal times are ordered by the orders' indices.
             let isOlder = (orders[known].row.confirmedAt ?? .zero, known) > (time, index)
             earlierSuccessors[former, default: []].insert(isOlder ? index : known)
             if isOlder { return }

@@ -8,7 +8,7 @@ struct ChangeFeed: Sendable {
     static let countMax = 1_000_000
 
     private(set) var changes = PackedChanges()
-    /// The entry whose changes are being recorded. Nil while none are kept.
+    /// The log entry that is being applied. Nil at feature levels that have no feed.
     var openEntry: LogIndex?
 
     var count: Int { changes.offsets.count }
@@ -110,10 +110,14 @@ extension EventShard {
     /// - Parameter eventOfColdOrder: the number of the order's event, if the order isn't in memory.
     mutating func loadFeedRow(_ row: FeedRow, eventOfColdOrder: UInt32 = 0) {
         let order = OrderIndex(number: row.orderNumber)
-        let event =
-            row.kind.isOfEvent
-            ? UInt32(clamping: row.subjectNumber)
-            : orders.contains(order) ? orders[order].row.eventNumber : eventOfColdOrder
+        let event: UInt32 =
+            if row.kind.isOfEvent {
+                UInt32(clamping: row.subjectNumber)
+            } else if orders.contains(order) {
+                orders[order].row.eventNumber
+            } else {
+                eventOfColdOrder
+            }
         feed.append((row, event))
         countFeedReferences((row, event), 1)
     }
@@ -121,8 +125,8 @@ extension EventShard {
     /// The amount refunded, or due back, for cancelled seats or as goodwill.
     func refunded(ofOrder index: OrderIndex) -> Int64 {
         // After an exchange, one order's payment may refund another order's seats, and
-        // `refundedElsewhere` corrects for that. Surplus money never paid for seats, so it is
-        // skipped.
+        // `refundedElsewhere` corrects for that. A refund of money that never paid for seats
+        // (`isSurplus`), such as a second payment, is skipped.
         orders[index].payments.reduce(orders[index].row.terms?.refundedElsewhere ?? 0) {
             sum, payment in
             payments[payment].refunds.reduce(sum) { sum, index in

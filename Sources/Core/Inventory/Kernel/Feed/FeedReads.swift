@@ -38,7 +38,8 @@ extension Inventory {
         let forgotten = eventShards.indices.reduce(LogIndex.zero) {
             max($0, eventShards[$1].retired.feed)
         }
-        // Entries are forgotten as a whole, and a reader may have seen only part of the last one.
+        // `forgotten` is the latest log entry whose changes were dropped. A reader who hasn't
+        // reached that entry's end may have missed some.
         if let position, forgotten > .zero, position < .end(of: forgotten) { return nil }
         // The index of each shard's next change.
         var next = eventShards.indices.map { shardNumber in
@@ -49,20 +50,20 @@ extension Inventory {
         // The position of each shard's next change. The walk always takes the lowest.
         var heads = eventShards.indices.map { eventShards[$0].feed.position(next[$0], in: $0) }
         let start = position ?? heads.lazy.compactMap(\.self).min()
-        // The changes that follow from amended venues.
-        var derived = (start.map { venueChanges(after: $0) } ?? [])[...]
+        var ofVenues = (start.map { venueChanges(after: $0) } ?? [])[...]
         func nextPosition() -> FeedPosition? {
             let stored = heads.lazy.compactMap(\.self).min()
-            guard let first = derived.first?.position else { return stored }
+            guard let first = ofVenues.first?.position else { return stored }
             return min(stored ?? first, first)
         }
         var last: FeedPosition?
+        // `weight` is the page's work so far, counted in seats and prices.
         var (count, weight) = (0, 0)
         while count < limit, weight < Self.responseItemsMax, let position = nextPosition() {
             let shardNumber = Int(position.shard.rawValue)
             let change: KeptChange
-            if derived.first?.position == position {
-                change = derived.removeFirst().change
+            if ofVenues.first?.position == position {
+                change = ofVenues.removeFirst().change
             } else {
                 change = eventShards[shardNumber].feed.changes[next[shardNumber]]
                 next[shardNumber] += 1

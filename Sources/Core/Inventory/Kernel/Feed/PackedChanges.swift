@@ -52,6 +52,7 @@ struct PackedChanges: Sendable {
     private func read<Value>(
         _ offset: Int, _ body: (inout ByteReader) throws(ByteReaderError) -> Value
     ) -> Value {
+        // The piece's position in `full`, counted from the piece that has the oldest change.
         let number = offset / Self.pieceSize - offsets.lowerBound / Self.pieceSize
         let piece = number < full.count ? full[number] : newest
         let start = Int(piece.starts[offset % Self.pieceSize])

@@ -4,7 +4,7 @@ import Primitives
 /// large one at once would block the node's thread for too long. `LayoutCodec` defines the
 /// encoding.
 struct LayoutReader: Sendable {
-    /// The next item in the bytes.
+    /// The next item in the bytes. Each arrow lists the items that may follow.
     private enum Item: Sendable {
         /// → section, end
         case head
@@ -106,7 +106,10 @@ struct LayoutReader: Sendable {
     }
 
     /// The item after a complete row, or a head.
-    private var next: Item { rowsLeft > 0 ? .row : sectionsLeft > 0 ? .section : .end }
+    private var next: Item {
+        if rowsLeft > 0 { return .row }
+        return sectionsLeft > 0 ? .section : .end
+    }
 
     private mutating func readRow(_ reader: inout ByteReader) throws(LayoutCodecError) {
         let id = try reader.text()

@@ -29,7 +29,7 @@ package struct FormerHolder: Hashable, Sendable {
     package var until = WallTime.zero
     /// The number of their last refund.
     package var lastRefund: UInt64 = 0
-    /// As in `DataSubjects`.
+    /// The order's event, which an erasure of personal data needs to check the organization.
     var eventNumber: UInt32 = 0
 
     var digest: UInt128 { KeyDigest.of(.holder, user) }
@@ -63,7 +63,8 @@ extension Inventory {
             let order = shard.beneficiary(ofRefund: index)
             guard shard.isKnown(event: shard.orders[order].row.eventIndex) else { return nil }
             var own = shard.creditor(ofRefund: index, for: order)
-            // The other event is forgotten. If somebody else had its seats, their name is gone, and
+            // If the refund was passed on, the new event is purged by now, because its creditor
+            // wasn't found above. If its seats went to another user, that user's name is gone, and
             // this order's holder must not be named instead.
             if let request, request.move.newHolder != KeyDigest.of(.holder, own.user) {
                 own.holder = nil
@@ -72,11 +73,13 @@ extension Inventory {
         }
     }
 
-    /// The order's own refunds, and those that it still owes for orders of forgotten events.
+    /// The order's own refunds, and those that it still owes for orders of purged events.
     func refunds(countedBy id: OrderID, settledToo: Bool = false) -> [RefundIndex] {
         read(id.shard) { shard in
             guard let index = shard.rawIndex(of: id) else { return nil }
-            // Below level 12, the other order may stay cold while its refund is owed.
+            // A refund that was passed on counts here if its creditor's order is this one, which
+            // means that the new event's order is gone. Below feature level 12, that order may
+            // merely not be loaded, so the refund only counts if nothing is left to load.
             var ofForgottenEvents = shard.openRefunds(passedOnTo: index).filter {
                 creditor(ofRefund: $0, in: id.shard)?.order == id
                     && (appliedLevel.keepsCreditors
@@ -116,7 +119,8 @@ extension EventShard {
         let row = orders[order].row
         let former = holdTerms[forRules: row.holdNumber]?.formerHolders
             .first { $0.lastRefund >= refund.number }
-        // Below level 12, a handover left only the user's id.
+        // Below feature level 12, a handover recorded no `FormerHolder`, but only the user's id in
+        // the order's history. The first such handover after the refund names the creditor.
         for moment in row.terms?.history ?? []
         where refund.createdAt < moment.at && moment.at < former?.until ?? WallTime(.max) {
             guard case .handedOver(let user) = moment.change else { continue }

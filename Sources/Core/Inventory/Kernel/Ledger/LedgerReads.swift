@@ -81,8 +81,8 @@ extension Inventory {
             let end = shard.endOfLoadedMovements(from: time, in: organization)
             var search = ColdOrderSearch(.movements, from: end, count: stepCount(for: page))
             search.organization = organization
-            // A cursor's rank is a time here. If it is after `time`, the step has something to
-            // read.
+            // `end.rank` is the time up to which the movements are in memory. If it is after
+            // `time`, the step can make progress without loading anything.
             return end.rank > time.rawValue ? nil : .search(search)
         }
     }
@@ -129,6 +129,8 @@ extension EventShard {
     fileprivate func horizon(after time: WallTime, count: Int, in organization: String?) -> WallTime
     {
         let loaded = WallTime(endOfLoadedMovements(from: time, in: organization).rank)
+        // The first later time after `count` marks. A step never ends between movements of the same
+        // time.
         let beyond = marks(from: time, in: organization).dropFirst(count).first { $0.at > time }
         return min(loaded, beyond?.at ?? loaded)
     }

@@ -75,7 +75,8 @@ extension PaymentRow {
                 reference: dispute.reference)
         }
         let capture = Movement(at: paidAt, amount: taken, entry: UInt64(clamping: paidEntry))
-        // A stand-in for money that a payment of another event holds (`isMoved`) took nothing.
+        // After an exchange between events, a stand-in payment (`isMoved`) represents money that
+        // the old event's payment took, so it has no movement of its own.
         return (taken > 0 && !isMoved ? [capture] : [])
             + (refunds.compactMap(movement) + losses).sorted { $0.at < $1.at }
     }

@@ -183,9 +183,11 @@ extension EventShard {
         let isDisputed = payment.isDisputed || row.wait == .dispute && payment.disputes.isEmpty
         let isByHand = payment.provider == PaymentRow.external || row.failedAt != nil
         guard amount > 0 else { return nil }
-        // A refusal because of a dispute is out of date once the shop has won.
+        // `row.wait` is the reason that the provider has reported. If that was a dispute, and none
+        // is open now, it no longer applies if the shop has won. Otherwise a person must review it.
         let isWon = payment.disputes.allSatisfy { $0.status == .won }
-        let reportedWait = row.wait != .dispute ? row.wait : isWon ? nil : .review
+        var reportedWait = row.wait
+        if reportedWait == .dispute { reportedWait = isWon ? nil : .review }
         let wait: RefundWait =
             if isDisputed { .dispute } else if isByHand { .payout } else if amount < row.amount {
                 .review
@@ -197,7 +199,9 @@ extension EventShard {
     }
 
     /// The part of a due refund that the buyer already has through lost disputes. Their money
-    /// counts only once, and for the oldest refunds first.
+    /// counts only once, and for the oldest refunds first. For example, if a dispute has returned
+    /// 50 EUR, and refunds of 30 and 40 EUR are due, it covers 30 EUR of the first and 20 of the
+    /// second.
     func chargedBack(of index: RefundIndex) -> Int64 {
         let paymentIndex = refunds[index].row.paymentIndex
         let payment = payments[paymentIndex]

@@ -1,22 +1,26 @@
 import Primitives
 
-/// Keeps the ledger's past from changing. The ledger's rows, the *movements*, are usually derived
-/// from a payment and its refunds. If a change to those would alter earlier movements, the payment
-/// stores its movements from then on.
+/// Adds to the *ledger*, the list of all money that has moved, and keeps its past from changing.
+/// Each item of the ledger is a *movement*. Movements usually aren't stored, because
+/// `PaymentRow.movements(with:)` derives them from a payment and its refunds. If that would give a
+/// wrong result after a change, the payment keeps them in `storedMovements` from then on.
 ///
-/// For example, a refund of 40 EUR is confirmed on Monday, and bounces on Friday. Its row is then
-/// due again, so Monday's movement could no longer be derived. The payment therefore stores it, and
-/// adds one of +40 EUR for Friday.
+/// For example, a refund of 40 EUR is confirmed on Monday, and bounces on Friday. The refund is
+/// then due again, and a due refund has no movement, so Monday's movement could no longer be
+/// derived. The payment therefore stores it, and adds one of +40 EUR for Friday.
 extension EventShard {
     func movements(ofPayment index: PaymentIndex) -> [Movement] {
         payments[index].row.movements(with: payments[index].refunds.map { refunds[$0].row })
     }
 
-    /// Called when the payment has taken money, before any of it is refunded.
+    /// Adds the movement for money that the payment has taken. Call this before any of it is
+    /// refunded.
     mutating func postCapture(of amount: Int64, to index: PaymentIndex, at now: WallTime) {
         guard amount > 0 else { return }
         let new = Movement(at: now, amount: amount)
         updateTimelines(now, of: index) { $0.insert($1) }
+        // For example, a payment that took the wrong amount counts as declined, so its status and
+        // amount don't show the money.
         let canBeDerived =
             payments[index].row.disputes.isEmpty
             && payments[index].row.status == .succeeded && payments[index].row.amount == amount
@@ -24,8 +28,9 @@ extension EventShard {
             storeMovementsIfNeeded(
                 movements(ofPayment: index).filter { $0.kind != .payment }, and: new, of: index)
         } else if level.keepsLedger, now <= clock {
-            // An earlier log entry may have a movement with the same time. This entry's index sorts
-            // the new movement after it.
+            // `clock` is still the previous log entry's time, so that entry may have a movement
+            // with the same time as this one. The ledger breaks such ties by log index, and
+            // `feed.openEntry` is the index of the entry that is being applied.
             let entry = Int64(clamping: feed.openEntry?.rawValue ?? 0)
             updatePayment(index) { $0.paidEntry = entry }
         }
@@ -43,6 +48,7 @@ extension EventShard {
         updateTimelines(ofPayment: index) { $0.insert($1) }
     }
 
+    /// Stores `earlier` and `new` in the payment, unless it already yields exactly those movements.
     private mutating func storeMovementsIfNeeded(
         _ earlier: [Movement], and new: Movement?, of index: PaymentIndex
     ) {
@@ -51,14 +57,15 @@ extension EventShard {
         if Mutant.ledgerRewritten.isPlanted { return }
         var all = earlier
         if var new {
-            // The log entry's index breaks the tie with earlier entries of the same time.
+            // Breaks a tie in time by log index, as in `postCapture`.
             if new.at <= clock { new.entry = feed.openEntry?.rawValue ?? 0 }
             all.append(new)
         }
         if movements(ofPayment: index) != all { updatePayment(index) { $0.storedMovements = all } }
     }
 
-    /// Adds the payment's movements to the timelines, or removes them.
+    /// Adds the payment's movements to the shard's timeline and to its organization's, or removes
+    /// them.
     mutating func updateTimelines(ofPayment index: PaymentIndex, _ change: Timeline.Change) {
         for movement in movements(ofPayment: index) {
             updateTimelines(movement.at, of: index, change)
@@ -70,7 +77,8 @@ extension EventShard {
     ) {
         let mark = Timeline.Mark(at: time, payment: index)
         change(&timeline, mark)
-        // An owner's text begins with its organization, if it has one.
+        // The owner is the API key that created the event. Its text is `organization`, a separator
+        // and `name`, or only `name` if it has no organization.
         guard let owner = owner(ofOrder: orderIndex(ofPayment: index)),
             let end = owner.utf8.firstIndex(of: Owner.separator)
         else { return }
@@ -78,8 +86,8 @@ extension EventShard {
     }
 }
 
-/// Finds the payments in memory by the times of their movements. It isn't part of the state, and
-/// may have marks that no longer stand for a movement.
+/// Finds the payments in memory by the times of their movements. It is an index that is rebuilt at
+/// startup. A mark may outlive its movement, so readers check the payment itself.
 struct Timeline: Sendable {
     /// A time at which a payment has a movement.
     struct Mark: Comparable, Sendable {
@@ -93,7 +101,7 @@ struct Timeline: Sendable {
     /// The marks in rising order, in chunks of which none is empty. Cold orders are loaded and
     /// evicted at any position, so a single array would have to move megabytes for each.
     private var chunks: [[Mark]] = []
-    private static let chunkCountMax = 510
+    private static let marksPerChunkMax = 510
 
     /// Where the mark is or belongs. There must be a chunk.
     private func location(of mark: Mark) -> (chunk: Int, slot: Int) {
@@ -106,8 +114,8 @@ struct Timeline: Sendable {
         let (chunk, slot) = location(of: mark)
         if slot < chunks[chunk].count, chunks[chunk][slot] == mark { return }
         chunks[chunk].insert(mark, at: slot)
-        guard chunks[chunk].count == Self.chunkCountMax else { return }
-        let (full, half) = (chunks[chunk], Self.chunkCountMax / 2)
+        guard chunks[chunk].count == Self.marksPerChunkMax else { return }
+        let (full, half) = (chunks[chunk], Self.marksPerChunkMax / 2)
         chunks.replaceSubrange(chunk...chunk, with: [Array(full[..<half]), Array(full[half...])])
     }
 

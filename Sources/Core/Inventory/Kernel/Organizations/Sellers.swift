@@ -1,26 +1,31 @@
 import Primitives
 
-// An order's seller. A *seller* is an API key that may sell, such as a box office's. A payment
-// remembers the seller that began it, and that key counts as having sold the order. The API uses
-// this to decide which orders a seller may change, and which refunds they may pay out.
+// Records and looks up an order's seller. A *seller* is an API key that may sell, such as a box
+// office's, and is stored as its `Owner.text`. A payment remembers the seller that began it, and
+// that seller has sold the order. The API uses this to decide which orders a seller may change, and
+// which refunds it may pay out.
 
 extension EventShard {
-    /// Called after a command that names its API key has added a payment.
-    mutating func recordSeller(_ owner: String, ofPayment index: PaymentIndex) {
-        // Money from another event keeps the seller that it had there.
+    /// Records the seller whose command has added the payment.
+    mutating func recordSeller(_ seller: String, ofPayment index: PaymentIndex) {
+        // After an exchange between events, a stand-in payment (`isMoved`) represents the old
+        // seats' money. `receiveMove` has already given it the old seats' seller.
         if payments[index].row.isMoved { return }
-        updatePayment(index) { $0.seller = owner }
+        updatePayment(index) { $0.seller = seller }
     }
 
-    /// The key that began the payment that paid for the order, or else its last payment.
+    /// The seller of the payment that paid for the order. If none has, the seller of its last
+    /// payment.
     func seller(ofOrder index: OrderIndex) -> String? {
         let payment = payingPayment(ofOrder: index) ?? orders[index].payments.last
         return payment.flatMap { payments[$0].row.seller }
     }
 
-    /// The key that has sold the order, and also all seats that were exchanged for it.
+    /// The order's seller, if it has also sold all seats that were exchanged for this order. For
+    /// example, if A sold order 1, and B exchanged it for order 2, the result for order 2 is nil.
     func onlySeller(ofOrder index: OrderIndex) -> String? {
         guard let seller = seller(ofOrder: index) else { return nil }
+        // Follows the exchanges within this event back to the first order.
         var order = index
         while let former = formerOrder(ofHold: orders[order].row.holdNumber) {
             guard orders.contains(former),
@@ -28,22 +33,23 @@ extension EventShard {
             else { return nil }
             order = former
         }
+        // That order may have replaced seats of another event.
         guard let source = moveSource(ofHold: orders[order].row.holdNumber) else { return seller }
         return source.seller?.hasSameUTF8(as: seller) == true ? seller : nil
     }
 }
 
 extension Inventory {
-    /// Whether this key has sold the order. Nil if there is no such order. The key must also have
+    /// Whether this seller has sold the order. Nil if there is no such order. It must also have
     /// sold the seats that were exchanged for it. Otherwise a seller could cancel any order by
     /// exchanging it first.
-    package func wasSold(_ id: OrderID, by owner: String) -> Bool? {
+    package func wasSold(_ id: OrderID, by seller: String) -> Bool? {
         guard let (shardNumber, index) = locate(id) else { return nil }
-        return eventShards[shardNumber].onlySeller(ofOrder: index)?.hasSameUTF8(as: owner) ?? false
+        return eventShards[shardNumber].onlySeller(ofOrder: index)?.hasSameUTF8(as: seller) ?? false
     }
 
-    /// The key that began the payment. Nil if a buyer did, if it wasn't recorded, or for a
-    /// pay-later order, which belongs to all tills.
+    /// The seller that began the payment. Nil if a buyer did, if it wasn't recorded, or for a
+    /// pay-later order, whose money any seller may collect.
     package func seller(of id: PaymentID) -> String? {
         read(id.shard) { shard in
             let row = shard.paymentIndex(id).map { shard.payments[$0].row }
@@ -57,35 +63,35 @@ extension Inventory {
         read(id.shard) { $0.payLaterPayment(ofOrder: $0.orderIndex(id)) } != nil
     }
 
-    /// Whether a seller with this key may pay the refund out. Nil if there is no such refund.
-    package func mayBePaidOut(_ id: RefundID, by owner: String) -> Bool? {
+    /// Whether this seller may pay the refund out. Nil if there is no such refund.
+    package func mayBePaidOut(_ id: RefundID, by seller: String) -> Bool? {
         guard let shardNumber = shardNumber(id.shard),
             let index = eventShards[shardNumber].refundIndex(id)
         else {
             return nil
         }
         let payment = eventShards[shardNumber].refunds[index].row.paymentIndex
-        return eventShards[shardNumber].payments[payment].row.mayBePaidBack(by: owner)
+        return eventShards[shardNumber].payments[payment].row.mayBePaidBack(by: seller)
     }
 }
 
 extension PaymentRow {
-    /// Whether this seller may pay out a refund of the payment. Any till may return cash. Other
+    /// Whether this seller may pay out a refund of the payment. Any seller may return cash. Other
     /// money is only returned by the seller who took it, because it may already be on its way back
     /// from that seller's own system.
-    func mayBePaidBack(by owner: String) -> Bool {
-        var isAllowed = method == "cash" || seller?.hasSameUTF8(as: owner) == true
+    func mayBePaidBack(by seller: String) -> Bool {
+        var isAllowed = method == "cash" || self.seller?.hasSameUTF8(as: seller) == true
         // A planted bug, which only the simulator can switch on.
         plant(.anyRefundPaidOut) { isAllowed = true }
         return isAllowed
     }
 }
 
-// An *attributed* command names the API key that asked for it. The rules apply the command as
-// usual, and the key is recorded afterwards.
+// An *attributed* command names the seller that sent it. The rules apply the command as usual, and
+// the seller is recorded afterwards.
 
 extension Command {
-    /// The same command without its key.
+    /// The same command without its seller.
     package var unattributed: Command {
         if case .attributed(_, let shard, let command) = self {
             .shard(shard, command)
@@ -96,25 +102,26 @@ extension Command {
 }
 
 extension Inventory {
+    /// Applies an attributed command. Then records its seller in the payment that it has added, if
+    /// any, and in the event's log of who has changed what.
     mutating func apply(
-        _ command: ShardCommand, to shard: ShardID, by owner: String, at stamp: WallTime
+        _ command: ShardCommand, to shard: ShardID, by seller: String, at stamp: WallTime
     )
         -> Outcome
     {
         let shardNumber = shardIndex(shard)
-        // Remembers the digest and the next payment's index, to see afterwards whether the command
-        // has changed anything, and whether it has added a payment.
-        let (digest, payment) = (
-            eventShards[shardNumber].digest, eventShards[shardNumber].payments.endIndex
-        )
+        // Every change of a row changes the shard's digest, and a new payment gets the index
+        // `endIndex`. So these two values show afterwards what the command has done.
+        let digestBefore = eventShards[shardNumber].digest
+        let nextPayment = eventShards[shardNumber].payments.endIndex
         let intent = eventShards[shardNumber].prepareAttributed(command)
-        eventShards[shardNumber].requestingKey = owner
+        eventShards[shardNumber].requestingKey = seller
         defer { eventShards[shardNumber].requestingKey = nil }
         let outcome = apply(.shard(shard, command))
         // Refusals, repeated requests, and entries that were already applied leave no trace.
-        guard eventShards[shardNumber].digest != digest else { return outcome }
-        if eventShards[shardNumber].payments.endIndex > payment, !command.isCorrection {
-            eventShards[shardNumber].recordSeller(owner, ofPayment: payment)
+        guard eventShards[shardNumber].digest != digestBefore else { return outcome }
+        if eventShards[shardNumber].payments.endIndex > nextPayment, !command.isCorrection {
+            eventShards[shardNumber].recordSeller(seller, ofPayment: nextPayment)
         }
         let now = max(eventShards[shardNumber].clock, stamp)
         eventShards[shardNumber].finishAttributed(command, intent, outcome, at: now)
@@ -123,6 +130,7 @@ extension Inventory {
 }
 
 extension ShardCommand {
-    /// A correction leaves the order with its seller.
+    /// Whether this is a reissue of tickets or a goodwill refund. A reissue adds a payment of 0,
+    /// but that keeps the old order's seller (`performReissue`).
     fileprivate var isCorrection: Bool { if case .correctOrder = self { true } else { false } }
 }

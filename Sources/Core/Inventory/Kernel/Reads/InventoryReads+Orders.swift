@@ -20,8 +20,7 @@ package struct OrderMoney: Sendable {
 /// A seat that an order has, or had.
 package struct OrderedSeat: Hashable, Sendable {
     package var index: SeatIndex
-    /// Nil if a seller had set the price, and the order was cancelled so long ago that it was
-    /// forgotten.
+    /// Nil if a seller had set the price, and that price is no longer stored.
     package var price: Int64?
     package var isCancelled: Bool
     /// How much of the price was refunded. Nil if the seat is cancelled and its price is unknown.
@@ -111,10 +110,10 @@ extension EventShard {
             let status = status(ofHold: slot, at: clock)
             if status == .held || status == .paymentPending { slots[holds[slot].row.number] = slot }
         }
-        var partsLeft = Inventory.responseItemsMax
+        var itemsLeft = Inventory.responseItemsMax
         let page = slots.sorted { $0.key < $1.key }.prefix(limit).prefix { _, slot in
-            defer { partsLeft -= holds[slot].row.seats.count }
-            return partsLeft > 0
+            defer { itemsLeft -= holds[slot].row.seats.count }
+            return itemsLeft > 0
         }
         let next = page.count < slots.count ? page.last?.key : nil
         return (page.map { view(ofHold: $0.value, at: clock) }, next)
@@ -136,11 +135,11 @@ extension EventShard {
         // If a status is rare, a single read must not go through a whole stadium's orders.
         let end = min(all.count, next + max(limit, Self.ordersScannedMax))
         // A seat with its price takes as long to encode as ten seats that are only named.
-        var partsLeft = hasSeats ? Inventory.responseItemsMax / 10 : Inventory.responseItemsMax
+        var itemsLeft = hasSeats ? Inventory.responseItemsMax / 10 : Inventory.responseItemsMax
         // Nil without a search. A search has its own limit of work for one page.
         var pass = search?.pass(overEvent: event, in: self)
         var bytesLeft = Self.coldBytesScannedMax
-        while next < end, found.count < limit, partsLeft > 0, bytesLeft > 0,
+        while next < end, found.count < limit, itemsLeft > 0, bytesLeft > 0,
             pass?.effortLeft ?? 1 > 0
         {
             let index = all[next]
@@ -149,7 +148,7 @@ extension EventShard {
             if let status, orders[index].row.status != status { continue }
             if pass?.finds(order: index, in: self) == false { continue }
             let order = money(withViewOfOrder: index, hasSeats: hasSeats)
-            partsLeft -= order.order.seats.count + order.order.payments.count
+            itemsLeft -= order.order.seats.count + order.order.payments.count
             found.append(order)
         }
         return (found, next < all.count ? next : nil)

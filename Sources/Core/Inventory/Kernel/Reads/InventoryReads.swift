@@ -256,7 +256,8 @@ extension Inventory {
         return words.isEmpty && !query.allSatisfy(\.isWhitespace) ? [query] : words
     }
 
-    /// The states are shared until the event's next change, not copied.
+    /// The event's seat map. It shares the array of seat states with the event, so the event's next
+    /// change has to copy that array.
     package func seatMap(_ id: EventID) -> SeatMapView? {
         guard let (shardNumber, index) = locate(id),
             let view = eventShards[shardNumber].view(ofEvent: index)
@@ -268,8 +269,8 @@ extension Inventory {
         return map
     }
 
-    /// The same for readers that are notified of each change. The next change then copies all
-    /// versions, too, so don't use this for others.
+    /// The seat map with each seat's version, for subscribers to the event's stream. The next
+    /// change then has to copy the versions, too, so don't use this for other readers.
     package func followedSeatMap(_ id: EventID) -> SeatMapView? {
         guard var map = seatMap(id), let (shardNumber, index) = locate(id) else { return nil }
         map.versions = eventShards[shardNumber].events[index].versions

@@ -74,6 +74,7 @@ package struct OrderSearch: Sendable {
             whole.indices.contains { whole[$0...].starts(with: part) }
         }
         let stored = Self.digits(of: phone.value)
+        // For example, `0171 2345` matches `+49 171 2345`, whichever of them is stored.
         return has(stored, digits)
             || [(stored, digits), (digits, stored)].contains { whole, other in
                 let national = other.drop { $0 == UInt8(ascii: "0") }

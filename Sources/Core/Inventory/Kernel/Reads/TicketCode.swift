@@ -96,6 +96,7 @@ extension KernelView {
         else { return nil }
         // A code has only the low bits of the order's number, so each number with those is tried.
         let period = TicketCode.numberPeriod
+        // `first / period * period` rounds down to a multiple of the period.
         for number in stride(
             from: first / period * period + code.orderNumber, through: last, by: Int(period))
         {
@@ -120,7 +121,7 @@ package struct OrderNumber: Hashable, Sendable {
     /// Reads it in any case, and with the letters that people mistake for digits.
     package init?(typed text: String) {
         let digits = text.lowercased().filter { !"- #".contains($0) }
-            .flatMap { ($0 == "o" ? "0" : $0 == "i" || $0 == "l" ? "1" : $0).utf8 }
+            .flatMap { ($0 == "o" ? "0" : ($0 == "i" || $0 == "l") ? "1" : $0).utf8 }
         guard digits.count == 8, let bits = digits.withUnsafeBufferPointer(Base32.number) else {
             return nil
         }

@@ -29,8 +29,9 @@ extension EventShard {
         var row = EventRow(
             number: events.endIndex.number, content: command,
             seatCount: UInt32(layout.seatCount), createdAt: now, revision: .zero)
-        // An event normally gets `terms` at its first change. Prices for single rows need the same
-        // feature level as terms, so such an event has them from the start.
+        // An event normally gets `terms` at its first change. At startup, `levelOfRows` takes terms
+        // as proof of feature level 7. Prices for single rows of seats need that level, so such an
+        // event has terms from the start.
         if command.prices.haveRows(of: layout) { row.terms = EventTerms(revision: .zero) }
         row.takeInitialTerms()
         prepareCreation(of: &row, at: now)
@@ -73,7 +74,7 @@ extension EventShard {
             }
             // `conflict` says how the seat is taken, and is nil for a free seat.
             let conflict = conflict(at: seat, ofEvent: index, at: now)
-            if conflict != command.target.sameState
+            if conflict != command.target.conflictIfUnchanged
                 || events[index].pools.number(of: seat) != pool
             {
                 changesNothing = false
@@ -106,7 +107,7 @@ extension EventShard {
         var moved: [(seat: SeatIndex, from: UInt8)] = []
         var changedCount = 0
         for seat in command.seats
-        where conflict(at: seat, ofEvent: index, at: now) != command.target.sameState
+        where conflict(at: seat, ofEvent: index, at: now) != command.target.conflictIfUnchanged
             || events[index].pools.number(of: seat) != plan.pool
         {
             freeLapsed(seat, ofEvent: index, at: now)
@@ -133,7 +134,7 @@ extension SetBlocked.Target {
     }
 
     /// The result of `conflict(at:)` for a seat that already has this state.
-    fileprivate var sameState: SeatConflict.State? {
+    fileprivate var conflictIfUnchanged: SeatConflict.State? {
         switch self {
         case .available: nil
         case .blocked: .blocked

@@ -8,8 +8,9 @@ import Primitives
 /// a step that comes late or twice does no harm. A step has a budget, because a million holds may
 /// expire together, and the node's thread must still send its heartbeats.
 ///
-/// The step also says how long ended holds are remembered. Outcomes depend on whether a key is
-/// still known, so nodes must not use their own settings.
+/// The step also says how long ended holds are remembered. A retry's answer depends on whether its
+/// idempotency key is still remembered, so all nodes must use the same time, and not their own
+/// settings.
 extension EventShard {
     /// Sets a hold's expiry timer. A hold whose payment is open has none, because it doesn't expire
     /// until the payment has ended.
@@ -144,7 +145,8 @@ extension EventShard {
         }
     }
 
-    /// Forgets the tokens of payments that were settled at a feature level that kept them.
+    /// Erases the payment tokens that settled payments still have, because older feature levels
+    /// didn't erase them on settling.
     private mutating func forgetSpentTokens(atMost limit: UInt32) {
         for payment in spentTokens.removeFirst(atMost: Int(limit)) {
             updatePayment(payment) { $0.token = "" }
@@ -218,6 +220,8 @@ struct ShardTimer: Comparable, Sendable {
     ///   - number: the number of the hold or payment.
     ///   - slot: a hold's position in its shard's slab.
     init(time: WallTime, kind: Kind, number: UInt64, slot: HoldSlot) {
+        // The 48 bits of `number` straddle the halves: its top 16 end `first`, and its low 32 begin
+        // `second`.
         let time = min(UInt64(clamping: time.rawValue), 1 << 46 - 1)
         let first = time << 18 | UInt64(kind.rawValue) << 16 | number >> 32 & 0xFFFF
         let second = number << 32 | UInt64(UInt32(slot.position))

@@ -78,8 +78,9 @@ extension EventShard {
             credits.append(
                 OrderCredit(paymentNumber: fund.payment.number, amount: fund.amount - excess))
         }
-        // Credits are taken from the end. A refund must reach the same payment with or without this
-        // exchange, because the repair after a restore may leave the exchange out.
+        // The funds came in the order in which a refund takes them, but `take` begins with the last
+        // credit. Reversing keeps that order, so a later refund reaches the same payment as without
+        // this exchange. That matters if a restore from a backup loses the exchange.
         if Mutant.refundOrderReversed.isPlanted { return credits }
         if level.keepsRefundOrder { credits.reverse() }
         return credits

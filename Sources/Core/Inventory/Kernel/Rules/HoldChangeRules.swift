@@ -40,7 +40,8 @@ extension EventShard {
         var extensions: UInt8
         /// The seats that stay, in their order, and then the added ones.
         var seats: [SeatIndex]
-        /// Seats that the hold must remember in addition to those it was requested with.
+        /// Seats that amendments have added. The hold remembers them, so that a repeated request to
+        /// release one isn't refused as unknown.
         var furtherSeats: [SeatIndex] = []
         /// Seats that are released now and were added after the hold was created.
         var releasedAddedSeats: [SeatIndex] = []
@@ -78,7 +79,7 @@ extension EventShard {
         }
         let row = holds.row(at: slot)
         if let record, let earlier = row.amendments.first(where: { $0.keyHash == record.keyHash }) {
-            // A retry has the same body. Older members ignored fares, so it may match without them.
+            // A retry has the same body. Older nodes ignored `fares`, so it may match without them.
             var withoutFares = command
             withoutFares.fares = []
             return earlier == record || earlier.bodyHash == KeyDigest.ofBody(withoutFares)
@@ -174,9 +175,10 @@ extension EventShard {
         }
     }
 
-    /// Checks that the added seats are on sale. Public seats go by the public sale's opening, so a
-    /// hold can still gain them after its presale has closed. A seat that an exchange keeps is
-    /// already the buyer's, so it needn't be on sale.
+    /// Checks that the added seats are on sale. If they are all public, the public sale's opening
+    /// applies, and not that of the hold's pool. So a presale hold can still gain public seats
+    /// after its presale has closed. A seat that an exchange keeps is already the buyer's, so it
+    /// needn't be on sale.
     private func checkOpening(
         ofAdded seats: [SeatIndex], keeping kept: [SeatIndex], for pool: UInt8,
         ofEvent index: EventIndex, at now: WallTime

@@ -7,7 +7,8 @@ struct HoldPlan {
     var ttl: Milliseconds
     /// The command's user and key, with the seats that the hold gets.
     var details: HoldDetails
-    /// The pool that the seats may belong to; 0 for public seats.
+    /// The set of seats for some buyers, such as a presale, that the hold may take from; 0 for
+    /// public seats.
     var pool: UInt8 = 0
     /// The options as the hold remembers them, if it has any.
     @Rare var terms: OptionTerms?
@@ -95,7 +96,8 @@ extension EventShard {
             number: holds.lastNumber + 1, eventNumber: events[index].row.number, for: command,
             plan.details, createdAt: now, expiresAt: now + plan.ttl,
             amount: amount - (plan.terms?.amountGivenBack ?? 0))
-        // `amendments` also stores digests that belong to the hold's creation.
+        // Despite its name, `amendments` also stores digests from the hold's creation, such as that
+        // of its options, which `isRepeat` compares.
         if let records = plan.terms?.amendmentRecords, !records.isEmpty { row.amendments = records }
         if let featureRecord { row.amendments.append(featureRecord) }
         if let amounts = command.amounts { setPrices(amounts, of: row) }
@@ -129,10 +131,9 @@ extension EventShard {
         let listPrices = seats.map {
             events[hold.eventIndex].content?.price(of: [$0], atHold: hold.number) ?? 0
         }
-        // Compares the hold's prices with the request's. The list prices stand in for either side
-        // that has no prices from a seller.
-        return sellersPrices.map { Array($0.prefix(seats.count)) } ?? listPrices == command.amounts
-            ?? listPrices
+        let heldPrices = sellersPrices.map { Array($0.prefix(seats.count)) } ?? listPrices
+        let requestedPrices = command.amounts ?? listPrices
+        return heldPrices == requestedPrices
     }
 }
 

@@ -78,11 +78,14 @@ extension EventShard {
     {
         if row.hasPledged(anyOf: seats) { return .optionRefused(.seatsPledged) }
         guard let amount else { return nil }
-        let paid =
-            row.status != .confirmed
-            ? 0
-            : seats.count == row.seats.count
-                ? row.amount : price(of: seats, ofHold: row.holdNumber, event: row.eventIndex)
+        let paid: Int64 =
+            if row.status != .confirmed {
+                0
+            } else if seats.count == row.seats.count {
+                row.amount
+            } else {
+                price(of: seats, ofHold: row.holdNumber, event: row.eventIndex)
+            }
         return 0...max(0, paid) ~= amount ? nil : .refundTooHigh(max: paid)
     }
 

@@ -25,7 +25,8 @@ extension EventShard {
             expecting: command.expectedAmount, lacksProvider: lacksProvider, at: now)
     }
 
-    /// Decides whether a purchase with this key starts the payment or repeats an answer.
+    /// Decides whether a purchase with this idempotency key starts the payment or repeats an
+    /// answer.
     func decidePurchase(
         of hold: HoldID, key: String, _ payment: PaymentID, _ order: OrderID,
         expecting amount: Int64?, lacksProvider: Bool = false, at now: WallTime

@@ -7,7 +7,8 @@ struct ReturnedSeats {
     var worth: Int64
     /// Seats that were bought in their place.
     var others: [SeatIndex] = []
-    /// Set for a goodwill refund, which gives no seat back. It is the digest of the request's key.
+    /// Set for a goodwill refund, which gives no seat back. It is the digest of the request's
+    /// idempotency key.
     var goodwill: UInt128?
 }
 

@@ -19,8 +19,9 @@ extension EventShard {
         var row = RefundRow(
             number: refunds.endIndex.number, id: id, paymentNumber: payment.number, amount: amount,
             status: .due, reason: reason.rawValue, createdAt: now, settledAt: nil, reference: "")
-        // An order without terms was never part of an exchange, so its payments only refund its own
-        // seats, and the row needn't say whose they are.
+        // An order gets `terms` when its payments begin to hold money for another order, in an
+        // exchange. Without terms, they only refund its own seats, so the row needn't name the
+        // order.
         if level.keepsLedger, orders[orderIndex(ofPayment: payment)].row.terms != nil {
             row.beneficiary = beneficiary?.number
         }
@@ -75,7 +76,8 @@ extension EventShard {
             switch command.status {
             case .succeeded:
                 row.failedAt == nil
-                    && (row.status == .due || isSettledOtherwise(row) && !hasMovement(.refund, row))
+                    && (row.status == .due
+                        || isSettledWithoutProvider(row) && !hasMovement(.refund, row))
             case .failed: row.failedAt == nil
             // This report names a lost dispute. It only confirms the refund if the dispute has
             // covered all of it.
@@ -85,7 +87,7 @@ extension EventShard {
             // confirmed, but the payout must still be recorded.
             case .paidOut:
                 row.status == .due
-                    || isSettledOtherwise(row) && !hasMovement(.payout, row)
+                    || isSettledWithoutProvider(row) && !hasMovement(.payout, row)
                         && command.reference != row.reference
             case .delayed:
                 row.status == .due && row.failedAt == nil && row.wait ?? .provider != command.wait
@@ -112,13 +114,13 @@ extension EventShard {
     }
 
     /// Whether the refund was already paid out by somebody else. It is false if the report only
-    /// repeats the first payout's report. Tills that share an API key are told apart by their
-    /// references.
+    /// repeats the first payout's report. Box office tills that share an API key are told apart by
+    /// their references.
     private func isSecondPayout(_ report: ObserveRefund, of row: RefundRow) -> Bool {
         if Mutant.paidOutTwice.isPlanted { return false }
         guard report.status == .paidOut, let requestingKey, let first = movement(.payout, of: row)
         else { return false }
-        // A movement only names its key if that isn't the payment's seller.
+        // A movement only names its API key if that isn't the payment's seller.
         let payer = first.seller ?? payments[row.paymentIndex].row.seller ?? requestingKey
         let isSameKey = Owner(payer).name.hasSameUTF8(as: Owner(requestingKey).name)
         if !isSameKey { return true }
@@ -130,7 +132,7 @@ extension EventShard {
         _ command: ObserveRefund, _ index: RefundIndex, at now: WallTime
     ) -> Outcome {
         let row = refunds[index].row
-        let isSettled = isSettledOtherwise(row)
+        let isSettled = isSettledWithoutProvider(row)
         let money = movement(for: command, index, at: now)
         // `post` makes the change, and adds `money` to the ledger.
         post(money, to: row.paymentIndex) { shard in
@@ -171,7 +173,8 @@ extension EventShard {
         }
     }
 
-    /// The ledger's row for the money that moves with this report. Nil if none moves.
+    /// The *movement*, or item in the ledger, for the money that moves with this report. Nil if
+    /// none moves.
     private func movement(
         for command: ObserveRefund, _ index: RefundIndex, at now: WallTime
     ) -> Movement? {
@@ -208,9 +211,10 @@ extension EventShard {
         return rest > 0 ? rest : row.amount
     }
 
-    /// Whether a person or a bank has given the buyer the money. The provider may still be working
-    /// on the refund, and its reports then only concern the ledger.
-    private func isSettledOtherwise(_ row: RefundRow) -> Bool {
+    /// Whether the refund is confirmed, but by a person's payout or a lost dispute, and not by the
+    /// provider. The provider may still be working on the refund, and its reports then only concern
+    /// the ledger.
+    private func isSettledWithoutProvider(_ row: RefundRow) -> Bool {
         level.keepsLedger && row.status == .confirmed && !needsPassingOn(row)
             && (hasMovement(.payout, row) || hasMovement(.refundReturned, row)
                 || !hasMovement(.refund, row))

@@ -9,7 +9,8 @@ extension EventShard {
     func isWithinSeatLimit(
         _ seats: Int, of user: String, _ max: UInt32, eventIndex: EventIndex, at now: WallTime
     ) -> Bool {
-        // The limit may have been lowered since the user got the seats that they exchange.
+        // An exchange that adds no seats is always allowed, even if the user is over a limit that
+        // was lowered later.
         if seats <= 0, level.countsExchanges { return true }
         guard let claims = events[eventIndex].claimsByUser[KeyHash.of(.user, user)] else {
             return seats <= max
@@ -57,8 +58,8 @@ extension EventShard {
             slots.append(slot)
         }
         // Adds the exchanges, which may not claim any seat yet. The slots are sorted, so that each
-        // is appended to its user's list instead of inserted. A box office has many claims.
-        // office has many claims.
+        // is appended to its user's list instead of inserted. That matters for a box office, which
+        // has many claims.
         slots = Set(slots).union(openExchanges(ofEvent: index)).sorted()
         var claims: [UInt128: UserClaims] = [:]
         claims.reserveCapacity(slots.count)

@@ -47,7 +47,8 @@ struct SeatPrices: Sendable {
         ofSection section: Int, upTo amount: Int64, under own: SeatPrices?, in layout: Layout
     ) -> [Range<Int>] {
         func isAffordable(_ row: Int) -> Bool {
-            own?.price(ofRow: row, in: section) ?? price(ofRow: row, in: section) ?? 0 <= amount
+            let rowPrice = own?.price(ofRow: row, in: section) ?? price(ofRow: row, in: section)
+            return (rowPrice ?? 0) <= amount
         }
         let all = layout.rows(ofSection: section)
         if rows.isEmpty, own?.rows.isEmpty ?? true {
@@ -74,7 +75,7 @@ struct SeatPrices: Sendable {
 }
 
 extension Layout {
-    /// Whether a price with this id may apply to more than one row.
+    /// Whether a price with this id is for a section, or for all sections, and not for a row.
     func isPriced(asSection id: [UInt8]) -> Bool {
         id == PriceList.all || sectionsByID[SeatPrefix(bytes: id)] != nil
     }

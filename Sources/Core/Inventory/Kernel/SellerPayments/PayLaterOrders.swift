@@ -2,11 +2,11 @@ import Primitives
 
 /// A *pay-later order* keeps its seats until its guest pays at a *till*, which is a seller's
 /// checkout, such as the box office. It has an open payment that any till may collect, and whose
-/// deadline follows the show.
+/// deadline follows the event.
 ///
-/// For example, a guest reserves two seats for a show that ends at 22:00. They can pay until then,
-/// unless the payment was given an earlier deadline. If the show moves, the deadline moves with it,
-/// but never beyond the one that the payment was given.
+/// For example, a guest reserves two seats for an event that ends at 22:00. They can pay until
+/// then, unless the payment was given an earlier deadline. If the event moves, the deadline moves
+/// with it, but never beyond the one that the payment was given.
 extension EventShard {
     /// Makes a new payment that of a pay-later order.
     mutating func reserve(_ index: PaymentIndex, at now: WallTime) {
@@ -53,7 +53,7 @@ extension EventShard {
         appendToFeed(.orderReleased, ofOrder: orderIndex(ofPayment: index), at: now)
     }
 
-    /// Why a till must not take the money of a pay-later order. Nil unless its show is cancelled.
+    /// Why a till must not take the money of a pay-later order. Nil unless its event is cancelled.
     func refusal(toCollect index: PaymentIndex) -> Refusal? {
         let order = orders[orderIndex(ofPayment: index)].row
         guard level.managesPayLaterOrders, payments[index].row.reservedUntil != nil,
@@ -81,7 +81,7 @@ extension EventShard {
         guard let limit = row.reservedUntil else { return }
         let event = events[orders[orderIndex(ofPayment: index)].row.eventIndex].row
         var end = event.payLaterDeadline ?? limit
-        // The show's date has passed, but its sale hasn't ended, so it may be about to get a new
+        // The event's date has passed, but its sale hasn't ended, so it may be about to get a new
         // date. The order waits another day.
         if end <= now, event.terms?.status.isFinal != true { end = now + .seconds(86_400) }
         updatePayment(index) { $0.deadline = min(limit, max(now, end)) }
@@ -105,11 +105,11 @@ extension EventShard {
 }
 
 extension EventRow {
-    /// The assumed length of a show without an end. Its start can't be the deadline, because
+    /// The assumed length of an event without an end. Its start can't be the deadline, because
     /// latecomers pay at the entrance.
     private static let usualLength = Milliseconds.seconds(6 * 3_600)
 
-    /// When the event's pay-later orders expire. Nil while the show is postponed, or its date is
+    /// When the event's pay-later orders expire. Nil while the event is postponed, or its date is
     /// probably mistyped.
     fileprivate var payLaterDeadline: WallTime? {
         if terms?.status == .cancelled { return .zero }

@@ -99,7 +99,8 @@ extension EventShard {
         } else if case .holdReleased = refusal {
             cause = .holdReleased
         } else {
-            // An archived event stays archived.
+            // The remaining refusal is that the event is archived. That can't change, so it needn't
+            // be recorded.
             return .refuse(refusal)
         }
         return .perform(.refuse(index, refusal, cause))

@@ -32,7 +32,7 @@ extension EventShard {
         return decision
     }
 
-    /// Whether a payment for the hold has the same key.
+    /// Whether a payment for the hold has the same idempotency key.
     private func isRepeated(_ command: BookPaid) -> Bool {
         guard let slot = findHold(command.hold) else { return false }
         let hold = holds.row(at: slot)
@@ -175,8 +175,9 @@ extension EventShard {
         _ index: PaymentIndex, as report: SettlePayment, at now: WallTime
     ) {
         recordTill(of: index, method: report.method)
-        // An earlier report of a failure may have left its reference. A repetition of this report
-        // would then look like another till's.
+        // An earlier report of a failure may have left its reference, which `settle` keeps if this
+        // report has none. `isRepeated` compares references, so it would then take a retry of this
+        // report for another seller's.
         var forgetsReference = level.hasFinalReports
         plant(.failedReferenceKept) { forgetsReference = false }
         if forgetsReference { updatePayment(index) { $0.reference = "" } }

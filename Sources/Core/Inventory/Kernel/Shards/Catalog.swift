@@ -21,7 +21,7 @@ struct Catalog: Sendable {
         }
     }
     private var entries: [Entry] = []
-    /// No show lasts longer, so one that is running at some time began at most this much earlier.
+    /// No event lasts longer, so one that is running at some time began at most this much earlier.
     private var durationMax = Milliseconds.zero
 
     mutating func insert(_ event: CreateEvent) {

@@ -21,7 +21,8 @@ struct EventShard: Rules, Sendable {
     var clock = WallTime.zero
     /// The sum of the rows' `RowHash`es, updated with every change.
     var digest: UInt64 = 0
-    /// The same sum for the ended holds, which are excluded from `digest`.
+    /// The same sum for the ended holds, which `digest` leaves out. It only goes into the checksum
+    /// of the shard's file.
     var excludedDigest: UInt64 = 0
 
     /// Only a purge removes events.

@@ -41,7 +41,8 @@ struct HoldTermsTable: Sendable {
         }
     }
 
-    /// Faster than the plain subscript, but may be nil for a row that only has annotations.
+    /// The row, unless it is plain. A plain row has only annotations, which no rule depends on, so
+    /// rules use this subscript to avoid unpacking it.
     subscript(forRules number: UInt64) -> HoldTermsRow? {
         guard case .other(let row)? = box(ofHold: number) else { return nil }
         return row
@@ -102,7 +103,8 @@ private struct AddedFieldCount: AddedFieldVisitor {
 
 extension HoldTermsRow {
     /// Whether `plainBytes` can store the whole row. It counts the optional fields that are set,
-    /// and subtracts those that the bytes include. So a field that is added later can't get lost.
+    /// and subtracts those that the bytes include. Nothing may be left, so a field that a later
+    /// version adds makes the row not plain, and can't get lost.
     fileprivate var isPlain: Bool {
         var (row, others) = (self, AddedFieldCount())
         row.visitAddedFields(&others)

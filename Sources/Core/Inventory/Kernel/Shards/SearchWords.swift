@@ -92,6 +92,7 @@ extension Unicode.Scalar {
             case 0xFF66...0xFF9F: Self.wideKatakana[Int(value - 0xFF66)].value
             default: value
             }
+        // Each katakana is 0x60 after its hiragana.
         return Unicode.Scalar(0x30A1...0x30F6 ~= number ? number - 0x60 : number) ?? self
     }
 
@@ -121,6 +122,8 @@ struct SearchableName: Sendable {
     private mutating func append(_ words: [String]) {
         for word in words {
             bytes.append(Self.space)
+            // Letters that `mayBeginWord` take three or more bytes, of which the first is at least
+            // 0xE0.
             guard !word.utf8.allSatisfy({ $0 < 0xE0 }) else {
                 bytes += word.utf8
                 continue

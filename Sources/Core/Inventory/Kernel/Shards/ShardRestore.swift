@@ -62,7 +62,8 @@ extension EventShard {
     }
 
     /// Whether the row with this number may come next in a table that has `count` positions.
-    /// Numbers must rise, and only numbers up to `gone` may be missing.
+    /// Numbers must rise, and only numbers up to `gone` may be missing. For example, if `gone` is
+    /// 5, row 3 may be followed by row 4, 5 or 6, but not by row 7.
     private func follows(_ number: UInt64, _ count: Int, gone: UInt64) -> Bool {
         number > count && (number == UInt64(count) + 1 || number - 1 <= gone)
     }

@@ -17,6 +17,7 @@ struct PublishedVenue: Sendable {
 struct SystemShard: Sendable {
     var appliedIndex = LogIndex.zero
     var clock = WallTime.zero
+    /// The sum of the rows' hashes, by which nodes compare their states.
     private(set) var digest: UInt64 = 0
     /// The same sum for everything that `digest` leaves out: parts of unpublished venues, the
     /// indexes at which venues were published, webhooks, and former histories.
@@ -314,8 +315,8 @@ struct SystemShard: Sendable {
             remaining -= 1
             imports.removeAll { $0.venue == pending.venue }
             excludedDigest &-= pending.hash
-            // A write deletes rows before it adds new ones, so unwritten parts must be dropped
-            // here.
+            // A write to the file deletes rows before it adds new ones. So parts that are still
+            // unwritten must be dropped here, or they would be added after the deletion.
             changes.venueParts.removeAll { $0.venue == pending.venue }
             changes.forgottenVenueParts.append(pending.venue)
         }

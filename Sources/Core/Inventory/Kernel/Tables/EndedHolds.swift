@@ -9,7 +9,8 @@ struct EndedHolds: Sendable {
     /// one index can find both kinds of holds. The highest position is never used.
     static let firstPosition = 1 << 31
 
-    // A position counts units of four bytes, in a ring of pieces.
+    // A position counts *words* of four bytes, in a ring of pieces. For example, the hold at byte
+    // 40 of piece 2 has the position `firstPosition + 2 * pieceWords + 10`.
     private static let wordBytes = 4
     private static let pieceWords = 1 << 14
     private static let pieceCountMax = firstPosition / pieceWords
@@ -68,6 +69,7 @@ struct EndedHolds: Sendable {
         let (hold, end) = read(slot) { reader throws(ByteReaderError) in
             (try reader.hold(), reader.offset)
         }
+        // The next hold begins at the next whole word.
         start = (end + Self.wordBytes - 1) / Self.wordBytes * Self.wordBytes
         if let oldest = full.first, start == oldest.count {
             _ = full.popFirst()
@@ -91,8 +93,8 @@ struct EndedHolds: Sendable {
     ) -> Value {
         let (piece, word) = (slot.position - Self.firstPosition).quotientAndRemainder(
             dividingBy: Self.pieceWords)
-        let position = (piece - oldestPiece + Self.pieceCountMax) % Self.pieceCountMax
-        let bytes = position < full.count ? full[position] : newest.bytes
+        let piecesAfterOldest = (piece - oldestPiece + Self.pieceCountMax) % Self.pieceCountMax
+        let bytes = piecesAfterOldest < full.count ? full[piecesAfterOldest] : newest.bytes
         var reader = ByteReader(bytes, range: word * Self.wordBytes..<bytes.count)
         do throws(ByteReaderError) {
             return try body(&reader)

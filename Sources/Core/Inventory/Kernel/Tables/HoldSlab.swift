@@ -1,8 +1,8 @@
 import Primitives
 
-/// A shard's holds, found by id and by key. A hold that may still change has a slot, which is
-/// reused once the hold is gone. A hold that can't change any more is packed, and its position is
-/// after all slots. Numbers are never reused.
+/// A shard's holds, found by id and by idempotency key. A hold that may still change has a slot,
+/// which is reused once the hold is gone. A hold that can't change any more is packed, and its
+/// position is after all slots. Numbers are never reused.
 struct HoldSlab: Sendable {
     private var records = ChunkedArray<HoldSlot, HoldRecord>()
     private var free: [HoldSlot] = []

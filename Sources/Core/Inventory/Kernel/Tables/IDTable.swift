@@ -56,7 +56,7 @@ struct IDTable<Index: TableIndex>: Sendable {
 /// One part of an `IDTable`, which is a hash table of its own.
 private struct Segment: Sendable {
     struct Entry: Equatable, Sendable {
-        /// The bits of the hash that were not used to choose the segment.
+        /// The 32 bits of the hash that follow the six that choose the segment.
         let hash: UInt32
         private let number: UInt32
         static let vacant = Entry(hash: 0, number: .max)
@@ -141,7 +141,8 @@ private struct Segment: Sendable {
         if entries.count > 64, count < entries.count / 8 { resize(to: entries.count / 4) }
     }
 
-    /// Spreads hashes evenly over any number of entries.
+    /// The entry at which a search for the hash begins. It scales the hash from 0..<2³² to
+    /// 0..<`entries.count`, so the count needn't be a power of two.
     private func home(_ hash: UInt32) -> Int { (Int(hash) &* entries.count) &>> 32 }
 
     private func next(_ index: Int) -> Int { index + 1 == entries.count ? 0 : index + 1 }

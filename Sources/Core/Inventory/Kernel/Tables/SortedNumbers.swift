@@ -27,7 +27,7 @@ struct SortedNumbers<Number: Comparable & Sendable>: Sendable {
         return 1
     }
 
-    /// Moves the numbers on the shorter side.
+    /// Closes the gap by moving the numbers on its shorter side.
     /// - Returns: the change in the set's size, which is never positive.
     mutating func remove(_ number: Number) -> Int {
         let index = insertionIndex(of: number)
@@ -48,8 +48,8 @@ struct SortedNumbers<Number: Comparable & Sendable>: Sendable {
         return lowest
     }
 
-    /// At least as many numbers were removed as have to move now, so a removal's average cost is
-    /// constant.
+    /// Drops the lowest numbers by advancing `first`. The array is only compacted once half of it
+    /// is unused, so a removal's average cost is constant.
     private mutating func discardFirst(_ count: Int) {
         first += count
         guard first * 2 >= slots.count else { return }
@@ -90,7 +90,7 @@ struct NumbersByUser<Number: Comparable & Sendable>: Sendable {
 }
 
 extension Dictionary {
-    /// A dictionary never gives memory back by itself.
+    /// Rebuilds a mostly empty dictionary, because it never gives memory back by itself.
     mutating func shrinkIfSparse() {
         guard capacity > 64, count < capacity / 8 else { return }
         self = Dictionary(uniqueKeysWithValues: map { ($0.key, $0.value) })

@@ -37,8 +37,8 @@ struct SparseChunk<Record> {
 }
 
 /// Records whose positions never change and are never reused, and of which any may be missing. A
-/// missing record takes only two bits. That matters because the evicted orders of archived events
-/// lie between those of live ones.
+/// chunk without records takes 16 bytes, which is two bits for each position. That matters because
+/// the evicted orders of archived events lie between those of live ones.
 struct SparseTable<Index: TableIndex, Record> {
     private typealias Chunk = SparseChunk<Record>
 
