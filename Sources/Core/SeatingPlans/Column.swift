@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Primitives
 
-/// The meaning of a column in a table of seats, recognised by the names that people give it. For
+/// The role of a column in a table of seats, recognised by the names that people give it. For
 /// example, `Row`, `Reihe` and `row_number` all name `.row`.
 enum Column: String, CaseIterable {
     case section
@@ -84,13 +84,13 @@ enum Column: String, CaseIterable {
         }
     }
 
-    /// How certain it is that a name means its column, from the most certain to the least. If
-    /// several cells name a column, the most certain one wins.
+    /// How certain it is that a name means its role, from the most certain to the least. So a lower
+    /// rank is better. If several columns suggest one role, `TableHeader` picks the lowest rank.
     enum Rank: Comparable {
         /// `usual` is one of `names`. `other` is a translation or a compound.
         case usual, other
         /// A database's name, such as `section_code` or `num_fila`.
-        case derived
+        case databaseName
         /// A database's key, such as `section_id`, which may be a number that only the database
         /// knows.
         case key
@@ -101,7 +101,9 @@ enum Column: String, CaseIterable {
         /// A database's key that may mean something else, such as `level_id` or `seat_id`.
         case ambiguousKey
 
-        var isFromDatabase: Bool { [.derived, .key, .ambiguousCode, .ambiguousKey].contains(self) }
+        var isFromDatabase: Bool {
+            [.databaseName, .key, .ambiguousCode, .ambiguousKey].contains(self)
+        }
     }
 
     private static let byName: [String: (column: Column, rank: Rank)] = {
@@ -116,7 +118,7 @@ enum Column: String, CaseIterable {
                 all[String(name)] = (column, .ambiguous)
             }
             for name in column.databaseNames.split(separator: " ") {
-                all[String(name)] = (column, .derived)
+                all[String(name)] = (column, .databaseName)
             }
             for name in column.names { all["\(name)"] = (column, .usual) }
         }
@@ -128,7 +130,7 @@ enum Column: String, CaseIterable {
     static func named(by text: String) -> (column: Column, rank: Rank)? {
         let meanings = text.prefix { $0 != "(" }.split { "/|".contains($0) }.map {
             let name = letters(of: String($0))
-            return byName[name] ?? derived(from: name)
+            return byName[name] ?? namedWithAffixes(name)
         }
         // All languages in the cell must name the same column. The least certain rank counts.
         guard meanings.allSatisfy({ $0?.column == meanings[0]?.column }) else { return nil }
@@ -136,25 +138,28 @@ enum Column: String, CaseIterable {
     }
 
     /// Recognises a section, row or seat whose name has a database's prefix or suffix.
-    private static func derived(from name: String) -> (column: Column, rank: Rank)? {
+    private static func namedWithAffixes(_ name: String) -> (column: Column, rank: Rank)? {
         for (stem, isKey) in NameAffixes.stems(of: name) {
             guard let (column, rank) = byName[stem], [.section, .row, .seat].contains(column)
             else { continue }
-            // `id_number` names no seat, but `seats.number` does.
+            // An ambiguous stem such as `number` means a seat only after "seat": `seats.number`
+            // does, but `id_number` doesn't.
             if column == .seat, rank == .ambiguous, !name.hasPrefix("seat") { continue }
             // A `seat_category` or a `ticket_tier` is a price, or a kind of seat.
             if ["categ", "kateg", "tier"].contains(where: stem.hasPrefix) { continue }
             let ambiguousRank: Rank = isKey ? .ambiguousKey : .ambiguousCode
-            // A `zone_id` may be a price too, so any other name of a section is better.
+            // A `zone_id` may be a price zone instead of a part of the hall, so it gets a poor
+            // rank.
             if stem == "zone" { return (column, ambiguousRank) }
-            // A `seat_code` often repeats the section and the row.
+            // So does a `seat_code`, because it often includes the section and the row: `S1-A-12`.
             let isCode = isKey || name.contains("code") || name.contains("slug")
             if rank == .ambiguous || isCode && column == .seat { return (column, ambiguousRank) }
-            return (column, isKey ? .key : .derived)
+            return (column, isKey ? .key : .databaseName)
         }
         return nil
     }
 
+    /// Whether the word is a known name for this role, as `Reihe` is for `.row`.
     static func isName(_ word: String, of column: Column) -> Bool {
         byName[letters(of: word)]?.column == column
     }
@@ -188,7 +193,7 @@ enum NameAffixes {
     private static let prefixes = [""] + keys + numbers + labels + tables
     /// German joins words with an s, as in `Bereichs-ID`.
     private static let suffixes = [""] + (keys + numbers + labels).flatMap { [$0, "s" + $0] }
-    /// Plurals of rows and seats end like this.
+    /// The endings of plurals such as seats, posti, Plätze, Reihen, stoelen and plaatsen.
     private static let plurals = ["s", "posti", "ze", "hen", "len", "sen"]
 
     /// Each way to read a name as a stem with affixes, and whether those affixes make it a key. For

@@ -14,13 +14,14 @@ extension TableHeader {
     /// without it.
     func withoutNeedlessKeys(in text: [UInt8]) -> TableHeader {
         guard isDoubtful(.section) else { return self }
-        // Returning `self` keeps the doubtful column, whose values are called keys here. In
-        // `keyless`, the sections come from another column, if there is one, whose values are
-        // called names.
+        // Compare two readings. `self` takes the sections from the doubtful column, whose values
+        // are called keys here. `keyless` takes them from another column such as `Level`, if there
+        // is one, whose values are called names. The loop returns `self` at the first sign that the
+        // keys are needed.
         let keyless = ignoring(.section)
-        let hasPrices = keyless.hasCategories
+        let namesArePrices = keyless.hasCategories
         var name = ""
-        var keys: [[String?]: String] = [:]
+        var keyByLocation: [[String?]: String] = [:]
         var seats: Set<[String?]> = []
         var records = DelimitedText(text, separator: source.separator)
         while let record = records.next() {
@@ -31,31 +32,37 @@ extension TableHeader {
             name = keyless.value(of: .section, in: record) ?? name
             guard let key = value(of: .section, in: record) else { continue }
             // Keep a readable key if there is no name, or only a price category's number.
-            if key.isReadable, hasPrices ? !name.isReadable : name.isEmpty { return self }
+            if key.isReadable, namesArePrices ? !name.isReadable : name.isEmpty { return self }
             let (row, seat) = (value(of: .row, in: record), value(of: .seat, in: record))
-            // Keep the keys if a seat is listed for two prices, because it would become two seats.
-            if hasPrices, seat != nil, !seats.insert([key, row, seat]).inserted { return self }
-            // A level's name tells buyers where to go, unless two of its rows have the same name.
-            // A price's name doesn't, so a readable key is better wherever it says more.
-            let namesLocation = !name.isEmpty && !(hasPrices && key.isReadable)
+            // Keep the keys if a seat is listed twice, as for Adult and Child. With these prices as
+            // the sections, it would become two seats.
+            if namesArePrices, seat != nil, !seats.insert([key, row, seat]).inserted {
+                return self
+            }
+            // Keep the keys if two of them share a location, because only they can tell its seats
+            // apart. A location is usually a name and a row: the name Balcony may have two keys, as
+            // long as row A has only one. It is the name alone if that is empty, or if it is a
+            // price beside a readable key, because the keys then say more than the name.
+            let namesLocation = !name.isEmpty && !(namesArePrices && key.isReadable)
             let location = namesLocation ? [name, row] : [name]
-            // Keep the keys if two of them share a location, which only they can tell apart.
-            if let former = keys.updateValue(key, forKey: location), former != key { return self }
+            if let former = keyByLocation.updateValue(key, forKey: location), former != key {
+                return self
+            }
         }
         return keyless
     }
 
-    /// The sets of columns to leave out when reading a refused table again, beginning with the
-    /// smallest.
+    /// If the table is refused, `TableReader` reads it again without each of these sets of columns
+    /// in turn. The smallest set is first.
     var doubtfulColumns: [[Column]] {
         // Keep the sections' names if no other column identifies the sections.
         let names: [Column] = columns[.section] == nil ? [] : [.sectionName]
         let details = (names + [.color, .standing, .quantity]).filter(isDoubtful)
-        // The second attempt also drops the section's key, if a column such as `Level` can replace
-        // it.
-        let hasNames = isDoubtful(.section) && ignoring(.section).columns[.section] != nil
-        let hasLevels = hasNames && !overridesCategories
-        return [details, hasLevels ? details + [.section] : []].filter { !$0.isEmpty }
+        // The second set also has the sections' keys, if a column such as `Level` can replace them.
+        // A column of price categories can't.
+        let hasReplacement = isDoubtful(.section) && ignoring(.section).columns[.section] != nil
+        let canDropSectionKeys = hasReplacement && !overridesCategories
+        return [details, canDropSectionKeys ? details + [.section] : []].filter { !$0.isEmpty }
     }
 
     /// The indexes of all columns that have a database's name for a section.

@@ -3,7 +3,8 @@ package struct DecimalNumber {
     private var isNegative = false
     /// The digits, without the sign and the decimal point.
     private var digits: [UInt8] = []
-    /// The number of digits before the decimal point. Beyond both ends, there are zeros.
+    /// The position of the decimal point in `digits`, after the exponent is applied. It may lie
+    /// outside them: `1.2E5` has the digits 1 and 2, and the position 6.
     private var pointIndex = 0
 
     /// Nil if the text isn't a number, or has an exponent of more than three digits.

@@ -6,7 +6,8 @@
 struct DescribingColumns {
     private static let columnsMax = 32
     private var columns: [DescribingColumn]
-    /// By a section's id: whether it is a word for wheelchair places, as a category may be.
+    /// Caches whether each section's id means wheelchair places. Some tables use a price category,
+    /// such as "Wheelchair", as the section.
     private var accessibleSections: [String: Bool] = [:]
 
     init(of header: TableHeader) {
@@ -35,17 +36,20 @@ struct DescribingColumns {
         return isAccessible
     }
 
-    /// Reads a line of standing places. They have no traits, but they may be in another hall.
+    /// Reads a line of standing places. Such a line matters only to a column that names halls,
+    /// because a table that mixes several halls gets a note.
     mutating func readHall(of line: TableLine) {
         for index in columns.indices { columns[index].readHall(of: line) }
     }
 }
 
-/// The findings for one such column.
+/// The findings for one column that has no role. A trait (`SeatTrait`) is a property of seats that
+/// matters to their sale, and a loss is the text that tells the user what ignoring it costs.
 private struct DescribingColumn {
     /// Values which say that a seat is for sale, so nothing is lost by ignoring them.
     private static let onSale: Set = ["available", "free", "open", "active", "ok", "frei"]
-    /// A column with more different texts than this has names or keys, which are costly to search.
+    /// The most values to search for traits. A column with more different values than this has
+    /// names or ids, and each search is costly.
     private static let textsMax = 200
 
     let name: String
@@ -58,7 +62,7 @@ private struct DescribingColumn {
     private let traitOfName: (trait: SeatTrait, isPlain: Bool)?
     /// The losses that already have a note.
     private var losses: Set<String> = []
-    /// The first value in each section, and in each row.
+    /// In a column of prices, the first value in each section, and in each row of seats.
     private var firstValues: [[String]: String] = [:]
     /// A cache of the trait that each value mentions.
     private var mentions: [String: (trait: SeatTrait, isPlain: Bool)?] = [:]
@@ -82,14 +86,16 @@ private struct DescribingColumn {
         let value = cell(of: line)
         // A hall's name says nothing about its seats, even if it is "Main House".
         guard !varying.namesHalls, let (trait, isPlain) = meaning(of: value) else {
-            compare(line, section: section, rows: rows)
+            recordDifferences(line, section: section, rows: rows)
             return false
         }
-        // The column `Accessible` takes priority if it says anything but no. Empty counts as no.
+        // If the column `Accessible` has a yes or a list of seats, it has already marked them, so
+        // nothing is lost.
         if trait == .wheelchair, AccessibleWords.yesOrNo(line[.accessible]) != false {
             return false
         }
-        // Beside several seats, a remark or a number may mean only some of them.
+        // In a line with several seats, `Remark: wheelchair` or `Wheelchair: 1` may mean only some
+        // of them. `Wheelchair: yes` means all.
         let meansAll = seats == 1 || traitOfName != nil && !value.isDigits
         guard trait == .wheelchair, isPlain, meansAll, line[.accessible].isEmpty else {
             recordLoss(trait.loss, line)
@@ -124,11 +130,12 @@ private struct DescribingColumn {
     }
 
     /// Adds a note if prices or marks differ between seats that will be sold alike.
-    private mutating func compare(_ line: TableLine, section: String, rows: [String]) {
+    private mutating func recordDifferences(_ line: TableLine, section: String, rows: [String]) {
         let value = cell(of: line).looseForm
         guard traitOfName?.trait == .price else {
             varying.read(value, section: section, row: rows.first ?? "")
-            // A lone letter or digit may be part of a numbering.
+            // A yes marks these seats as special in an unknown way. `x` or `1` doesn't count,
+            // because it may be a part of a numbering.
             if value.count > 1, AccessibleWords.yesOrNo(value) == true {
                 recordLoss("these seats are sold like the others; a section sets them apart", line)
             }

@@ -63,7 +63,8 @@ struct FileText {
         var text = String.UnicodeScalarView()
         for (offset, byte) in file.enumerated() {
             let code = 0x80...0x9F ~= byte ? letters[Int(byte) - 0x80] : 0
-            // "Ã¼" is an "ü" in UTF-8. A file with both was put together from two.
+            // C3 and a byte from 80 to BF are an accented letter in UTF-8. The file as a whole
+            // isn't UTF-8, so it was put together from files with two encodings.
             let isUTF8 =
                 byte == 0xC3 && file.dropFirst(offset + 1).first.map { 0x80...0xBF ~= $0 } == true
             guard !isUTF8, let scalar = Unicode.Scalar(code == 0 ? UInt16(byte) : code) else {
@@ -105,8 +106,9 @@ extension String {
     /// Whether the text has so many combining marks in a row that it would be slow to process.
     ///
     /// Normalizing a text sorts the marks on each letter, in quadratic time. The limit is that of
-    /// `JSONReader`. Invisible characters count, because removing them brings marks together.
-    /// Flags count, too, because a search finds each flag's start by counting those before it.
+    /// `JSONReader`. Invisible characters count, because removing them brings marks together. Flag
+    /// emoji count, too: each is a pair of letters, so a search finds where one starts only by
+    /// counting all those before it.
     fileprivate var hasTooManyMarks: Bool {
         var marks = 0
         return unicodeScalars.contains { scalar in

@@ -7,7 +7,7 @@ struct HeaderLine {
     /// The line's number from 1, or 0 if the table has no header.
     let number: Int
     let cells: [String]
-    /// The index of each column that the user chose.
+    /// For each role that the user has assigned, the index of its column.
     private(set) var chosen: [Column: Int] = [:]
     /// The indexes of the columns that aren't read at all.
     private(set) var ignored: Set<Int> = []
@@ -66,16 +66,18 @@ struct HeaderLine {
         }
     }
 
-    /// The indexes of cells that stand above an empty column and are remarks rather than names:
-    /// `120 seats`, `Seats:`, `Seats` before `120`, or any cell beyond a column without a name.
+    /// The indexes of header cells that are remarks rather than columns' names. In
+    /// `Row,Seat,,Total: 120`, that is the last cell. A remark has nothing below it, and either has
+    /// a number (`120 seats`), ends in a colon, stands before a number, or stands beyond an empty
+    /// cell.
     func remarks(in text: [UInt8]) -> [Int] {
-        let gap =
+        let firstGap =
             cells.indices.drop { cells[$0].isEmpty }.first { cells[$0].isEmpty } ?? cells.count
         var remarks = Set(
             cells.indices.filter { index in
                 let next = cells.dropFirst(index + 1).first ?? ""
                 return !cells[index].isEmpty && !isOverridden(index)
-                    && (index > gap || cells[index].hasNumberInName || cells[index].last == ":"
+                    && (index > firstGap || cells[index].hasNumberInName || cells[index].last == ":"
                         || !next.isEmpty && next.isDigits)
             })
         // A candidate is a real name after all if its column has other text below it.
@@ -131,11 +133,13 @@ struct HeaderLine {
                 guard !given.isEmpty || names.contains(where: { $0.rank < .ambiguous }) else {
                     continue
                 }
-                // `A,1,wheelchair` is a seat too, if the user has said which column has the seats.
+                // In a table that may have no header, `A,1,wheelchair` is a seat too, although
+                // `wheelchair` is a known name.
                 if mayBeAbsent, count < 2, given.isEmpty, cells.contains(where: \.hasNumberInName) {
                     continue
                 }
-                // A single name may be a title. The header is then the line with more cells.
+                // The line with the most roles wins. A line with only one may be a title such as
+                // "Seats", so among those, the line with the most cells wins.
                 let score = (count, count == 1 ? record.cells.count : 0)
                 if score > best?.score ?? (0, 0) { best = (score, record, separator) }
             }
@@ -149,7 +153,8 @@ struct HeaderLine {
     private static func byPosition(in text: [UInt8], ofSeats index: Int)
         -> (DelimitedText.Record, UInt8)?
     {
-        // The comma loses a tie, because it also separates the seats of a list.
+        // Choose the separator that splits the most lines. `max` keeps the first of equals, so
+        // reversing makes the comma lose a tie, as it should in `A;1,3,5`.
         let tables = separators.reversed().map { separator in
             (separator, firstRecords(of: text, separator).filter { $0.cells.count > 1 })
         }

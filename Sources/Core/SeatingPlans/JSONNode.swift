@@ -26,8 +26,8 @@ struct JSONNode {
         return Elements(values: values, path: path(of: key))
     }
 
-    /// Makes each element's path only when it is read, because a path takes fifty times as much
-    /// memory as `0,`.
+    /// An array's elements. Each one's path is made only when it is read, because a path takes
+    /// fifty times as much memory as a short element such as `0,` takes in the file.
     struct Elements: RandomAccessCollection {
         var values: [JSONValue] = []
         var path = ""

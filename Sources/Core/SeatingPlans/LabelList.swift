@@ -22,23 +22,24 @@ enum LabelList {
         var rest = tokens[...]
         while let token = rest.popFirst() {
             if token != dots {
-                guard !mayKeepStep(token, of: run) else {
+                guard !mayContinueInTwos(token, of: run) else {
                     throw SeatCell.ParseError(
                         "may count in ones or in twos; write 5-11 or 1-11 odd")
                 }
                 labels.append(.text(token))
-                if let number = single(token) { run.append(number) } else { run = [] }
+                if let number = singleNumber(token) { run.append(number) } else { run = [] }
                 continue
             }
             // The dots need a single number on each side.
-            guard let from = run.last, let last = rest.popFirst().flatMap(single) else {
+            guard let from = run.last, let last = rest.popFirst().flatMap(singleNumber) else {
                 throw SeatCell.ParseError(
                     "has entries that are left out; list them, or write the first numbers and the "
                         + "last, such as 1, 3, ..., 11")
             }
             let steps = Set(zip(run, run.dropFirst()).map { $1.value - $0.value })
             let distance = last.value - from.value
-            // `1, ..., 12` counts in ones. In a longer list, one number doesn't determine the step.
+            // `1, ..., 12` counts in ones. A longer list must show its step with at least two
+            // numbers before the dots. Otherwise the step is 0, which is refused below.
             let step = tokens.count == 3 ? distance.signum() : steps.first ?? 0
             guard steps.count <= 1, step != 0, distance.isMultiple(of: step), distance / step > 0,
                 run.allSatisfy({ $0.stem == last.stem })
@@ -61,7 +62,7 @@ enum LabelList {
             let pieces = (entry == ".." ? dots : entry.replacing("...", with: dots))
                 .split(separator: "…", omittingEmptySubsequences: false)
                 .map { String($0).normalized }
-            if pieces.count == 2, pieces.contains("") || tokens.last.flatMap(single) != nil {
+            if pieces.count == 2, pieces.contains("") || tokens.last.flatMap(singleNumber) != nil {
                 tokens += [pieces[0], dots, pieces[1]].filter { !$0.isEmpty }
             } else {
                 tokens.append(entry)
@@ -72,7 +73,7 @@ enum LabelList {
 
     /// Whether the entry is a range that may continue a count in twos, like the last one of `1, 3,
     /// 5 to 11`. That is ambiguous.
-    private static func mayKeepStep(_ entry: String, of run: [SeatNumber]) -> Bool {
+    private static func mayContinueInTwos(_ entry: String, of run: [SeatNumber]) -> Bool {
         guard !entry.isDigits, !entry.contains(where: "-–".contains),
             let start = Int(entry.prefix(while: \.isNumber))
         else { return false }
@@ -80,7 +81,7 @@ enum LabelList {
     }
 
     /// The entry's number. Nil for a range or a word.
-    private static func single(_ entry: String) -> SeatNumber? {
+    private static func singleNumber(_ entry: String) -> SeatNumber? {
         SeatNumber(entry).flatMap { $0.stem.contains(where: \.isNumber) ? nil : $0 }
     }
 }

@@ -25,6 +25,7 @@ struct LabelRange {
         }
         let distance = try first.distance(to: last)
         let direction = distance < 0 ? -1 : 1
+        // `remainder` is 1 for "odd" and 0 for "even". If the first number doesn't fit, skip it:
         // `2-9 odd` begins at 3.
         let skipsFirst = remainder.map { $0 != first.value % 2 } ?? false
         guard !skipsFirst || distance != 0 else {
@@ -56,19 +57,20 @@ struct LabelRange {
             words.remove(at: index)
             remainder = parity
         }
+        // Drop the words that aren't a part of the labels, as in `from seat 1 to seat 12`.
         if words.count > 1, !beginsWithPrefix(words) {
             if SeatWords.from.contains(bare(words[0])) { words.removeFirst() }
             words.removeAll { $0.allSatisfy { !$0.isNumber } && Column.isName($0, of: .seat) }
         }
-        // Find a word such as "to" or the French "a". A capital letter alone doesn't count, because
-        // it is a prefix: `A 1 - A 12`.
+        // Replace a word such as "to" or the French "a" with dots. The capital A in `A 1 - A 12`
+        // doesn't count, because it is a prefix.
         let link = words.indices.dropFirst().dropLast().first {
             words[$0] != words[0]
                 && SeatWords.to.contains(words[$0].count == 1 ? words[$0] : words[$0].lowercased())
         }
         if let link { words[link] = ".." }
         let joined = String(words.joined(separator: " ").map { "–—−~〜→".contains($0) ? "-" : $0 })
-        // A prefix may contain a dash, so the dash comes last: `L-1..L-12`.
+        // Try the plain dash last, because a label may contain one, as in `L-1..L-12`.
         let mark = ["...", "…", "..", "->", "--", "-"].first { joined.contains($0) } ?? "-"
         let ends = joined.split(separator: mark, omittingEmptySubsequences: false)
         return (ends.map { String($0).normalized }, remainder)

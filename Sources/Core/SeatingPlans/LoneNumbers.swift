@@ -8,8 +8,9 @@ struct LoneNumbers {
         /// The lone numbers of its lines.
         var numbers: [Int] = []
 
-        /// 1 if the row is evidently written seat by seat, -1 if its numbers look like counts, and
-        /// 0 if it is unclear. `10` and `11` may be two seats, or the lengths of two halves.
+        /// The row's evidence: 1 if its numbers are seats (`1`, `2`, `3`), -1 if they look like
+        /// counts (`20` alone), and 0 if it is unclear. `10` and `11` may be two seats, or the
+        /// lengths of two halves.
         var vote: Int {
             let sorted = numbers.sorted()
             guard sorted.last ?? 0 > 1 else { return 0 }
@@ -22,6 +23,8 @@ struct LoneNumbers {
 
     /// By section and row.
     private var rows: [[String]: Row] = [:]
+    /// Whether a line has a range or a list. Such a table describes whole rows, so a lone number in
+    /// it is probably a count.
     private var hasLineOfSeveralSeats = false
     /// Whether the column's name, such as `seat_number`, rules counts out.
     private let columnHasLabels: Bool
@@ -55,8 +58,10 @@ struct LoneNumbers {
 
     /// Whether the lone numbers are seats, as they are in a table with a line for each seat.
     ///
-    /// If the rows' votes tie, no number may be higher than the count of all numbers, as in `A,1`,
-    /// `A,2`, `B,3`. The numbers are also seats if the hall is numbered straight through.
+    /// They are never seats if another line has a range or a list. Otherwise they are seats if the
+    /// column's name says so, if they run from 1 through the whole hall, or if the rows' votes are
+    /// in favour. If the votes tie, no number may be higher than the count of all numbers, as in
+    /// `A,1`, `A,2`, `B,3`.
     private var numbersAreSeats: Bool {
         guard !hasLineOfSeveralSeats else { return false }
         let balance = rows.values.map(\.vote).reduce(0, +)

@@ -6,8 +6,8 @@ struct MissingValues {
 
     init(in text: [UInt8], _ header: TableHeader) {
         self.header = header
-        // Also check a column such as `Level`, which replaces a database's section key if that is
-        // ignored.
+        // Besides the columns in use, check one such as `Level`. It supplies the sections if
+        // `TableReader` later drops a column such as `section_id`.
         let indexes = Set(
             [Column.section, .sectionName, .row, .color].compactMap { header.columns[$0] }
                 + [header.ignoring(.section).columns[.section]].compactMap(\.self))

@@ -54,8 +54,9 @@ struct Neighbours {
     }
 
     /// Returns the row with an aisle in each gap that another section fills.
-    /// - Parameter sameID: each section's row with the same id. If such a row shares no label
-    ///   with this one, it is probably the same row at another price.
+    /// - Parameter sameID: the rows with this id in all sections. One that shares a label with this
+    ///   row is another physical row, so it can't fill a gap. One that shares none is probably the
+    ///   rest of this row, at another price.
     private mutating func addingAisles(_ row: PlanRow, name: String, among sameID: RowsWithSameID?)
         -> PlanRow
     {
@@ -91,7 +92,8 @@ private struct Gap {
     /// The row's usual difference between neighbours: 1, or 2 if it has only odd or even numbers
     /// here.
     let step: Int
-    /// Whether the row may be numbered from the centre, but is too short to show it: `1, 2, 4`.
+    /// Whether the row may have odd numbers on one side and even ones on the other, but is too
+    /// short to show it: `1, 2, 4`.
     let mayCountInTwos: Bool
 
     /// The first label that is left out.
@@ -109,7 +111,8 @@ extension PlanRow {
         let parityChanges = zip(parities, parities.dropFirst()).count { $0 != $1 }
         let inTwos = Self.indexesCountingInTwos(values)
         return numbers.indices.dropFirst().compactMap { index in
-            // The even numbers of the hall's other side don't lie between odd ones.
+            // Where a row counts in twos, 1 and 3 are neighbours, because seat 2 is on the hall's
+            // other side.
             let step = parityChanges == 0 || inTwos.contains(index) ? 2 : 1
             guard let one = numbers[index - 1], let other = numbers[index],
                 abs(other.value - one.value) > step, one.stem == other.stem
@@ -131,7 +134,8 @@ extension PlanRow {
     /// In `1, 2, 4, 6, 8`, these are the seats 4, 6 and 8. In `1, 2, 4, 6, 7`, there are none,
     /// because a side reaches the end of the row or an aisle.
     private static func indexesCountingInTwos(_ values: [Int?]) -> Set<Int> {
-        // The difference of each seat to the one before it.
+        // The difference of each seat to the one before it, with nil at both ends. `1, 2, 4` gives
+        // `[nil, 1, 2, nil]`.
         let steps: [Int?] =
             [nil]
             + zip(values, values.dropFirst()).map { one, other in
@@ -141,6 +145,8 @@ extension PlanRow {
         // Stretches of even differences. A nil difference marks an aisle or the row's end.
         let runs = steps.indices.split { steps[$0]?.isMultiple(of: 2) != true }
         let sides = runs.filter { run in
+            // A side reaches an end of the row or an aisle. It also needs two steps of 2, unless
+            // the row counts both up and down in twos, as in `3, 1, 2, 4`.
             let reachesEnd = steps[run.startIndex - 1] == nil || steps[run.endIndex] == nil
             return reachesEnd && (runsBothWays || run.count { steps[$0]?.magnitude == 2 } > 1)
         }
@@ -151,13 +157,14 @@ extension PlanRow {
 /// An index of the rows that have the same id in several sections, by their seats' labels. There
 /// may be a thousand such rows, so they aren't compared in pairs.
 private struct RowsWithSameID {
-    /// A set of rows, with a bit for each.
+    /// A set of rows. Row `n` is bit `n % 64` of element `n / 64`.
     typealias Rows = [UInt64]
 
     private let noRows: Rows
     /// The rows that have only odd or only even numbers.
     private var oneSided: Rows
-    /// Indexes only the labels that lists contain or skip, because no others are looked up.
+    /// The rows that have each label. A row is stored as a list of labels or as a range, and only
+    /// lists can have gaps. So only the labels that a list contains or skips are indexed.
     private var rowsByLabel: [String: Rows] = [:]
 
     init(_ rows: [PlanRow]) {
@@ -171,6 +178,7 @@ private struct RowsWithSameID {
                 rowsByLabel[label] = noRows
             }
         }
+        // Add each row that is a range to the indexed labels that it covers.
         let sorted = Set(rowsByLabel.keys.compactMap { UInt32($0) }).sorted()
         for (index, row) in rows.enumerated() {
             guard case .range(let range) = row.seats else { continue }
@@ -193,6 +201,8 @@ private struct RowsWithSameID {
 
     /// Whether a row other than the excluded ones has the gap's first missing seat.
     func fills(_ gap: Gap, besides excluded: Rows) -> Bool {
+        // In `1, 2, 4`, seat 3 may be on the hall's other side. So a row with only odd or only even
+        // numbers doesn't fill that gap.
         let excluded = gap.mayCountInTwos ? zip(excluded, oneSided).map { $0 | $1 } : excluded
         return zip(rowsByLabel[gap.missing] ?? [], excluded).contains { $0 & ~$1 != 0 }
     }

@@ -28,11 +28,11 @@ struct PlanBuilder {
     private var placeCount = 0
     /// The number of seats that must be listed one by one, because their labels aren't a range of
     /// plain numbers.
-    private var listedCount = 0
-    /// All seats' ids, each tagged with an index in `claims`.
+    private var listedSeatCount = 0
+    /// All seats' ids so far, for finding duplicates. Each id's tag is an index in `seatLocations`.
     private var seatIDs = SeatSet()
     /// Where in the file each group of seats was added.
-    private var claims: [PlanError.Location] = []
+    private var seatLocations: [PlanError.Location] = []
 
     mutating func recordError(
         _ message: String, value: String? = nil, at location: PlanError.Location
@@ -64,12 +64,14 @@ struct PlanBuilder {
             if let reason = PlanLimits.invalidReason(in: labels) {
                 return recordError("the seat \(reason)", value: labels[0], at: location)
             }
-            if labels.range == nil { listedCount += labels.count }
+            if labels.range == nil { listedSeatCount += labels.count }
         }
         // Check for duplicate seats, unless there are too many labels. Comparing those would take
         // long, and `plan(name:)` refuses them anyway.
         let prefix = section.id.isEmpty ? "\(row)-" : "\(section.id)-\(row)-"
-        guard listedCount > PlanLimits.labels || claim(runs, prefix: prefix, at: location) else {
+        guard
+            listedSeatCount > PlanLimits.labels || registerSeats(runs, prefix: prefix, at: location)
+        else {
             return
         }
         if let known = sections[index].rowIndexes[row] {
@@ -100,7 +102,7 @@ struct PlanBuilder {
                     + "another one", value: section.id, at: location)
         }
         let numbers = LabelRun(from: 1, count: count)
-        guard claim([numbers], prefix: "\(section.id)-", at: location) else { return }
+        guard registerSeats([numbers], prefix: "\(section.id)-", at: location) else { return }
         sections[index].standing = count
     }
 
@@ -150,14 +152,15 @@ struct PlanBuilder {
         return index
     }
 
-    /// Records the seats' ids. False if some occurred before.
-    private mutating func claim(
+    /// Records the seats' ids. If an id is too long or has occurred before, it records an error and
+    /// returns false.
+    private mutating func registerSeats(
         _ runs: [LabelRun], prefix: String, at location: PlanError.Location
     ) -> Bool {
         let space = PlanLimits.textBytes - prefix.utf8.count
         var repeated: SeatSet.Repetition?
         var count = 0
-        claims.append(location)
+        seatLocations.append(location)
         for labels in runs {
             if let label = labels.ends.first(where: { $0.utf8.count > space }) {
                 recordError(
@@ -165,13 +168,13 @@ struct PlanBuilder {
                     value: prefix + label, at: location)
                 return false
             }
-            let repetition = seatIDs.insert(labels, prefix: prefix, tag: claims.count - 1)
+            let repetition = seatIDs.insert(labels, prefix: prefix, tag: seatLocations.count - 1)
             count += repetition?.count ?? 0
             repeated = repeated ?? repetition
         }
         guard let repeated else { return true }
         let others = count > 1 ? ", as do \(count - 1) more of these seats" : ""
-        let old = claims[repeated.tag]
+        let old = seatLocations[repeated.tag]
         let earlier = old == location ? "appears twice" : "already appears in \(old)"
         recordError("the seat \(repeated.id) \(earlier)\(others)\(repetitionAdvice)", at: location)
         return false

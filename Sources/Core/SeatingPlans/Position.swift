@@ -54,6 +54,7 @@ struct Position {
                 guard hundredths % 100 != 0 else {
                     return .integer(thousandths.signum() * hundredths / 100)
                 }
+                // Adding 100 and dropping the 1 keeps a leading zero, as in `05`.
                 let decimals = String(100 + hundredths % 100).dropFirst()
                 return .number("\(thousandths < 0 ? "-" : "")\(hundredths / 100).\(decimals)")
             })

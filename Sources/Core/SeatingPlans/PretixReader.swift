@@ -144,8 +144,9 @@ struct PretixReader {
         }
     }
 
-    /// Whether a name is short enough. If it isn't, an error is recorded. This can't wait for the
-    /// builder, because each seat is looked up by its names.
+    /// Whether a name is short enough. If it isn't, an error is recorded. `PlanBuilder` checks this
+    /// too, but only after `rows(colors:)` has hashed the name once for each seat, which is slow
+    /// for a huge name.
     private mutating func isShort(_ name: String, _ kind: String, _ row: JSONNode) -> Bool {
         guard name.utf8.count > PlanLimits.textBytes,
             let reason = PlanLimits.invalidReason(in: name)

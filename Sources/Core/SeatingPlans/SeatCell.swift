@@ -38,7 +38,9 @@ struct SeatCell {
             String($0).normalized
         }
         if parts.count > 1, parts.last?.isEmpty == true { parts.removeLast() }
-        // 12,0 and 1,234 may be numbers. With a blank after the comma they are seats.
+        // `12,0` and `1,234` may each be one number, with a decimal comma or a thousands separator.
+        // `99,100` is two seats because they are close, and so is anything with a blank after the
+        // comma.
         if parts.count == 2, !cell.contains(", "), let first = Int(parts[0]),
             let second = Int(parts[1]),
             second == 0 || parts[1].utf8.count == 3 && second - first >= 100
@@ -75,7 +77,7 @@ struct SeatCell {
             throw ParseError("needs commas between seats, such as 1,3,5")
         }
         let labels = try LabelRange(part)?.labels ?? LabelRun(part.idText)
-        // The labels of a range differ only in their numbers.
+        // Checking the first label is enough, because the others differ only in their numbers.
         if try SeatLabel.check(labels[0]) == .doubtful {
             doubtfulLabel = doubtfulLabel ?? labels[0]
         }

@@ -1,5 +1,6 @@
-/// Recognises a column of seats that holds codes such as `R01-S01` or `3-1`, `3-2`. They look like
-/// bad or overlapping ranges, so each line would get an error with advice that doesn't help.
+/// Improves the errors for a refused table whose seats are codes such as `R01-S01`, or `3-1` and
+/// `3-2` for row 3. `SeatCell` takes these for bad or overlapping ranges, so each line gets an
+/// error with advice that doesn't help. This type replaces them with one error.
 struct SeatCodes {
     private let header: TableHeader
     private let errors: [PlanError]
@@ -38,9 +39,9 @@ struct SeatCodes {
         let previous = previousInRow.updateValue(seat, forKey: [line[.section], line[.row]])
         guard seatErrors[line.number] != nil else { return }
         codes.append((line.number, cell, seat))
-        // Codes count up by one or two. If the cells are valid ranges, the count must also begin at
-        // 0 or 1, as in `3-1` or `3-101`. `1-11` above `1-12` is more likely a row of two sections
-        // that weren't recognised.
+        // Within a row, codes count up by one or two. But `1-11` above `1-12` is more likely two
+        // real ranges, of two sections that weren't recognised. So if the cells are valid ranges,
+        // the count must also begin at 0 or 1, as in `3-1` or `3-101`.
         if let previous, previous.stem == seat.stem, 1...2 ~= seat.value - previous.value,
             previous.value % 100 <= 1 || isUnreadable(line.number)
         {
@@ -48,8 +49,9 @@ struct SeatCodes {
         }
     }
 
-    /// Whether the line's cell couldn't be parsed, as opposed to repeating a seat. Only the first
-    /// kind of error quotes a value.
+    /// Whether the line's cell couldn't be parsed, as opposed to repeating a seat. `TableLine`
+    /// quotes the cell as its error's `value`, and `PlanBuilder`'s error for a repeated seat has
+    /// none.
     private func isUnreadable(_ line: Int) -> Bool {
         seatErrors[line].map { errors[$0].value != nil } ?? false
     }

@@ -83,6 +83,7 @@ enum SeatLabel {
         guard !lead.isTotalLabel, !SeatWords.remarks.contains(lead) else { return nil }
         // A word of a range, such as "from" or "to".
         let isLink = SeatWords.from.contains(lead) || SeatWords.to.contains(lead)
+        // A name begins with a capital, or with a word for a seat such as "chair".
         let isNoun =
             first.first?.isLowercase != true || SeatWords.kinds.contains(lead)
             || Column.isName(lead, of: .seat)
@@ -98,11 +99,12 @@ enum SeatLabel {
         guard first.count == 1 || !isLink,
             afterNumber.allSatisfy({ $0.first?.isLowercase != true || isCode($0) })
         else { return nil }
+        // `a 1` and `Box 1` are usual, but `box 1` may be a remark.
         return first.count == 1 || first.first?.isLowercase != true ? .usual : .doubtful
     }
 
-    /// Whether the word is one that counts seats or tells them apart: `b`, `AB`, `AAA`, `VIII`,
-    /// `left`.
+    /// Whether the word tells seats apart: one letter up to three times (`b`, `AAA`), two capitals
+    /// (`AB`), a Roman numeral (`VIII`), or a position (`left`).
     private static func isCode(_ word: Substring) -> Bool {
         guard word.allSatisfy(\.isLetter), !["NA", "GA", "xx", "xxx"].contains(word) else {
             return false

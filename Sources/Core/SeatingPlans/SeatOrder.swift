@@ -11,10 +11,12 @@ struct PlacedSeat {
     var spacing: Int128?
 }
 
-/// The seats of one row in the order in which people pass them. There is an aisle where the gap is
-/// more than one and a half times the usual one. A row may consist only of seats that are far
-/// apart, so there is also an aisle where about another seat would fit in, and where the gap is
-/// more than three times the plan's usual one.
+/// Returns the seats of one row in the order in which people pass them, with an aisle in each wide
+/// gap. A gap is wide if it exceeds any of these:
+/// - 1.5 times the usual gap between these seats.
+/// - 1.8 times the usual gap of the row as it was drawn, so that about another seat would fit in.
+///   This finds the gap between two seats that are the only ones of their price category.
+/// - 3 times the usual gap of the whole plan.
 /// - Parameter spacing: the square of the plan's usual distance.
 func inOrder(_ seats: [PlacedSeat], spacing: Int128) -> [RowPlace] {
     let sorted = sortedAlongRow(seats)
@@ -25,8 +27,7 @@ func inOrder(_ seats: [PlacedSeat], spacing: Int128) -> [RowPlace] {
         if index > 0 {
             let drawn = max(seat.spacing ?? spacing, sorted[index - 1].spacing ?? spacing)
             let distance = distances[index - 1]
-            // Compare with 1.5 times this row's usual gap, 1.8 times that of the row as it was
-            // drawn, and 3 times the plan's. The factors are squared: 9/4, 81/25 and 9.
+            // The distances are squared, so the three factors are too: 9/4, 81/25 and 9.
             if 4 * distance > 9 * usual || 25 * distance > 81 * drawn || distance > 9 * spacing {
                 places.append(.aisle)
             }

@@ -17,8 +17,10 @@ struct SeatSet {
     /// Up to 64 ids with the same stem, whose numbers differ only in their lowest six bits.
     private struct Block: Hashable {
         let stem: Int
-        /// The number of digits if there are leading zeros, otherwise 0. -1 without a number.
+        /// The number of digits if there are leading zeros, so that `07` differs from `7`.
+        /// Otherwise 0, and -1 for an id without a number.
         let width: Int
+        /// The block's lowest number, a multiple of 64.
         let number: Int
     }
 
@@ -74,18 +76,20 @@ struct SeatSet {
     private static func forEachBlock(
         of labels: LabelRun, stem: Int, _ visit: (Block, UInt64, Range<Int>) -> Void
     ) {
-        // Numbers below this one have leading zeros.
-        let padded = labels.width == 0 ? 0 : (1..<labels.width).reduce(1) { power, _ in power * 10 }
+        // Numbers below this one have leading zeros: 100 for a width of 3.
+        let firstUnpadded =
+            labels.width == 0 ? 0 : (1..<labels.width).reduce(1) { power, _ in power * 10 }
         var index = 0
         while index < labels.count {
             guard let number = labels.number(at: index) else {
                 return visit(Block(stem: stem, width: -1, number: 0), 1, 0..<1)
             }
-            let (base, isPadded) = (number / 64 * 64, number < padded)
+            let (base, isPadded) = (number / 64 * 64, number < firstUnpadded)
             // The block covers `low..<high`. Padded and unpadded numbers are in separate blocks.
-            let low = isPadded ? base : max(base, padded)
-            let high = isPadded ? min(base + 64, padded) : base + 64
-            // The run's labels at `index..<end` fit into this block.
+            let low = isPadded ? base : max(base, firstUnpadded)
+            let high = isPadded ? min(base + 64, firstUnpadded) : base + 64
+            // `space` is the distance to the block's edge, in the run's direction. The run's labels
+            // at `index..<end` lie within it.
             let space = labels.step > 0 ? high - 1 - number : number - low
             let end = min(labels.count, index + space / abs(labels.step) + 1)
             // Consecutive numbers are a mask of consecutive bits, which needs no loop.

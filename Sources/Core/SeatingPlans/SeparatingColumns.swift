@@ -17,9 +17,9 @@ struct SeparatingColumns {
     private let header: TableHeader
     private var columns: [(index: Int, namesFloors: Bool)] = []
     /// By column, section and row: how many seats have each value.
-    private var values: [[String]: [String: Int]] = [:]
+    private var seatCounts: [[String]: [String: Int]] = [:]
     /// By column, section and row: the first value that enough seats share to form a group.
-    private var grouped: [[String]: String] = [:]
+    private var firstGroupValues: [[String]: String] = [:]
 
     init(of header: TableHeader) {
         self.header = header
@@ -39,8 +39,9 @@ struct SeparatingColumns {
             || values.contains { SeatTrait.mentioned(in: $0).map { $0.trait != .price } == true }
     }
 
-    /// A column that names floors must have one value for each section. Any other is only suspect
-    /// if it divides a row into groups of seats, and doesn't look like prices or other traits.
+    /// Throws if a column divides seats that the plan would sell together. A column that names
+    /// floors does so if it has two values in one section. Any other column does so if two of its
+    /// values each cover at least two seats of one row, unless the values describe the seats.
     mutating func read(
         _ line: TableLine, section: String, rows: [String], seats: Int
     ) throws(TableLine.LineError) {
@@ -51,13 +52,13 @@ struct SeparatingColumns {
                 namesFloors || value.count == 1 || value.contains(where: \.isLetter)
             else { continue }
             let key = ["\(index)", section] + (namesFloors ? [] : rows.prefix(1))
-            let before = values[key]?[value] ?? 0
-            values[key, default: [:]][value] = before + seats
+            let before = seatCounts[key]?[value] ?? 0
+            seatCounts[key, default: [:]][value] = before + seats
             let groupSizeMin = namesFloors ? 1 : 2
             let formsNewGroup = before < groupSizeMin && before + seats >= groupSizeMin
             guard formsNewGroup else { continue }
-            guard let first = grouped[key] else {
-                grouped[key] = line.cells[index]
+            guard let first = firstGroupValues[key] else {
+                firstGroupValues[key] = line.cells[index]
                 continue
             }
             // This is the second group, so the column divides the seats. Stop watching it, because

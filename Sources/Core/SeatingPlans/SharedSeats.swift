@@ -13,11 +13,12 @@ struct SharedSeats {
 
     /// Whether the sections come from a column such as Category.
     private let hasPrices: Bool
-    /// The indexes of other columns that say where a seat is, and their latest values.
-    private let keyIndexes: [Int]
-    private var keys: [String]
-    /// By section and row.
-    private var keysOfRows: [[String]: [String]] = [:]
+    /// The indexes of the other columns that say which part of the hall a seat is in, such as
+    /// `section_id` beside `Category`, and the latest value in each.
+    private let locationIndexes: [Int]
+    private var locations: [String]
+    /// The values of those columns, by section and row.
+    private var locationsOfRows: [[String]: [String]] = [:]
 
     init(of header: TableHeader) {
         let names = header.cells.map(Column.named)
@@ -27,29 +28,30 @@ struct SharedSeats {
         }
         let section = header.columns[.section]
         let hasPrices = section.map(namesPrices) ?? false
-        // A level or a zone may be a price too, but only a database's key can show that.
+        // A column named `Level` or `Zone` may hold prices too. That is suspected only if a
+        // database's column, such as `section_id`, also says where the seats are.
         let mayHavePrices =
             section.map {
                 names[$0]?.rank == .ambiguous || header.cells[$0].looseForm.hasPrefix("zon")
             }
             ?? false
         self.hasPrices = hasPrices
-        keyIndexes = names.indices.filter { index in
+        locationIndexes = names.indices.filter { index in
             guard let name = names[index], [.section, .sectionName].contains(name.column),
                 index != section, !namesPrices(index)
             else { return false }
             return hasPrices || mayHavePrices && name.rank.isFromDatabase
         }
-        keys = keyIndexes.map { _ in "" }
+        locations = locationIndexes.map { _ in "" }
     }
 
     mutating func read(_ line: TableLine, section: String, rows: [String]) {
-        guard !keys.isEmpty else { return }
-        for (slot, index) in keyIndexes.enumerated() where index < line.cells.count {
-            let key = line.cells[index]
-            if !key.isEmpty, !key.isMissingValue { keys[slot] = key.excerpt.looseForm }
+        guard !locations.isEmpty else { return }
+        for (slot, index) in locationIndexes.enumerated() where index < line.cells.count {
+            let cell = line.cells[index]
+            if !cell.isEmpty, !cell.isMissingValue { locations[slot] = cell.excerpt.looseForm }
         }
-        for row in rows { keysOfRows[[section, row]] = keys }
+        for row in rows { locationsOfRows[[section, row]] = locations }
     }
 
     /// The note about such seats, or nil if there are none.
@@ -63,7 +65,7 @@ struct SharedSeats {
             for row in rows {
                 let key =
                     [area, row.id.looseForm.unpadded]
-                    + keysOfRows[[section.id, row.id], default: []]
+                    + locationsOfRows[[section.id, row.id], default: []]
                 let index = groupIndexes[key, default: groups.count]
                 groupIndexes[key] = index
                 if index == groups.count { groups.append([]) }
@@ -98,12 +100,12 @@ struct SharedSeats {
 
     /// A key that is equal for all sections that may be the same part of the hall.
     private func area(of section: PlanSection) -> String {
-        // If the sections are prices and other columns give the location, the name is irrelevant.
-        // If only one of these holds, compare the names' words for a location, such as "rear" or
-        // "balcony", which `remoteness` sums up. Otherwise, compare names without words like
-        // "child".
-        if hasPrices, !keys.isEmpty { return "" }
-        if hasPrices || !keys.isEmpty { return "\(section.remoteness)" }
+        // If the sections are prices and other columns give the location, the section's name is
+        // irrelevant. If only one of these holds, compare just the words for a location:
+        // `remoteness` is a score for words such as "rear" and "balcony", so "Balcony A" and
+        // "Balcony B" get the same. Otherwise, compare the ids without words like "child".
+        if hasPrices, !locations.isEmpty { return "" }
+        if hasPrices || !locations.isEmpty { return "\(section.remoteness)" }
         let words = section.id.lowercased().split { !$0.isLetter && !$0.isNumber }
         return words.filter { !Self.ticketTypes.contains($0) }.joined(separator: " ")
     }

@@ -63,7 +63,8 @@ package struct Spreadsheet<Role: Hashable> {
 
     private mutating func read(_ record: DelimitedText.Record) {
         let cells = record.cells.map { cell in
-            // An apostrophe protects a cell from spreadsheets, except in a name such as 't Hooft.
+            // `cellText` removes a leading apostrophe, which people type to stop a spreadsheet from
+            // changing a cell. A name such as 't Hooft must keep it.
             let isName =
                 cell.hasPrefix("'") && cell.contains(" ")
                 && cell.dropFirst().first?.isLetter == true
@@ -111,12 +112,14 @@ package struct Spreadsheet<Role: Hashable> {
         return text.contains(".") ? text : groups.joined()
     }
 
-    /// Gives a header's cell one of these roles if a seating plan would, and the name is certain.
+    /// Returns the role of a header's cell if it clearly names a section, a row or a seat, by the
+    /// same names as in a seating plan (`Column`).
     package static func meaning(of cell: String, section: Role, row: Role, seat: Role) -> Meaning? {
         guard let name = Column.named(by: cell), name.rank < .ambiguous else { return nil }
         let roles: [Column: Role] = [
             .section: section, .sectionName: section, .row: row, .seat: seat,
         ]
+        // The lowest rank wins: a usual name, then any other, and last a column of sections' names.
         return roles[name.column].map {
             ($0, name.column == .sectionName ? 2 : name.rank == .usual ? 0 : 1)
         }

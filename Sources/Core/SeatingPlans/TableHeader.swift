@@ -1,44 +1,51 @@
 import Primitives
 
-/// Decides which column of a table has the sections, the rows, the seats and so on, from the names
-/// in its header line.
+/// Gives the columns of a table of seats their roles, such as section, row or seat, by the names in
+/// the header line. The type `Column` is such a role. `Column.named(by:)` says which role a name
+/// suggests, and how certain that is (its rank).
 ///
-/// For example, in `Level,Block,Row,Seat`, both `Level` and `Block` may name the section. `Block`
-/// is the more certain name, so it wins, and `Level` is unread.
+/// For example, in `Level,Block,Row,Seat`, both `Level` and `Block` suggest the section. `Block` is
+/// the more certain name, so it gets the role, and `Level` is unread.
+///
+/// A table that was exported from a database has names such as `section_id`. Its values may be
+/// numbers that mean nothing to buyers, so `TableReader` may take such a role away again.
 struct TableHeader {
     let source: HeaderLine
-    /// The index of each column.
+    /// For each role, the index of the column that has it.
     private(set) var columns: [Column: Int] = [:]
-    /// Cells that name no column, or a column that another cell names better.
+    /// The names of the columns that have no role.
     private(set) var unread: [String] = []
-    /// The indices of unread columns whose names suggest the last seat of a range.
+    /// The indexes of unread columns whose names suggest the last seat of a range, such as `To`.
     private(set) var rangeEnds: [Int] = []
-    /// Whether lines with a missing value as their section form a section without a name.
+    /// Whether lines whose section is a placeholder such as `NULL` form a section without a name.
     var allowsMissingSections = false
 
     private static let rangeEndWords = SeatWords.to.union(SeatWords.last).map(Column.letters)
 
     var cells: [String] { source.cells }
     var hasSections: Bool { columns[sectionColumn] != nil }
-    /// The column that the sections' ids come from.
+    /// The role that supplies the sections' ids. Their names serve as ids if no column has ids.
     var sectionColumn: Column { columns[.section] == nil ? .sectionName : .section }
 
     func name(at index: Int) -> String {
         cells[index].isEmpty ? "column \(index + 1)" : cells[index]
     }
 
-    /// Whether the column has a database's name, so the table may not be written for this reader.
+    /// Whether the column with this role has a database's name, such as `section_id`.
     func isFromDatabase(_ column: Column) -> Bool {
         columns[column].flatMap { Column.named(by: cells[$0]) }?.rank.isFromDatabase ?? false
     }
 
-    /// Whether the column was chosen only for its database's name, so it may be given up again.
+    /// Whether the role was guessed from a database's name, and not chosen by the user.
     func isDoubtful(_ column: Column) -> Bool {
         isFromDatabase(column) && source.chosen[column] == nil
     }
 
-    /// How each column is read. Columns without a name or a role appear only if they are `filled`.
-    /// - Parameter marking: the indexes of other columns that marked wheelchair places.
+    /// Reports to the user how each column is read.
+    /// - Parameter filled: the indexes of columns that have values. A column without a name or a
+    ///   role is reported only if it is among them.
+    /// - Parameter marking: the indexes of columns without a role in which `DescribingColumns` has
+    ///   found wheelchair places.
     func readings(filled: Set<Int> = [], marking: [Int] = []) -> [ColumnReading] {
         cells.indices.compactMap { index in
             var column = Column.allCases.first { columns[$0] == index }
@@ -52,18 +59,19 @@ struct TableHeader {
         }
     }
 
-    /// The header without this column. A cell such as `Level` may take its place.
+    /// Takes this role away from its column. A column with an ambiguous name for the role, such as
+    /// `Level` for the section, gets it instead.
     func ignoring(_ column: Column) -> TableHeader {
         guard let index = columns[column] else { return self }
         var header = self
-        header.columns[column] = ambiguousCell(for: column)
+        header.columns[column] = ambiguousColumnIndex(for: column)
         header.unread.append(cells[index])
         if let other = header.columns[column] { header.unread.removeAll { $0 == cells[other] } }
         return header
     }
 
-    /// The index of an unused cell with an ambiguous name for the column, such as `Level`.
-    private func ambiguousCell(for column: Column) -> Int? {
+    /// The index of a column without a role whose name may mean this role, such as `Level`.
+    private func ambiguousColumnIndex(for column: Column) -> Int? {
         cells.indices.first {
             let name = Column.named(by: cells[$0])
             return name?.column == column && name?.rank == .ambiguous
@@ -72,7 +80,7 @@ struct TableHeader {
         }
     }
 
-    /// Notes about sections, rows and seats that may be named by a database's keys.
+    /// Warns the user that tickets may show a database's ids as the section, row or seat.
     var notes: [String] {
         [(Column.section, "Section"), (.row, "Row"), (.seat, "Seat")].compactMap { column, name in
             guard isDoubtful(column), let cell = columns[column].map({ cells[$0] }),
@@ -84,7 +92,8 @@ struct TableHeader {
         }
     }
 
-    /// Whether the rows' column has its Czech or Slovak name. In these languages, "a" means "and".
+    /// Whether a column has the Czech or Slovak name for a row. If so, `TableLine` refuses seats
+    /// such as `1 a 12`, because "a" means "and" in these languages, but "to" in others.
     let isCzech: Bool
 
     init(_ source: HeaderLine) throws(PlanErrors) {
@@ -99,6 +108,7 @@ struct TableHeader {
                 let name = Column.allCases.lazy.filter({ [columns] in columns[$0] == nil })
                     .compactMap({ $0.similar(to: cell) }).first
             {
+                // The name is probably a misspelling of a role that no column has.
                 errors.append(makeError(cell, "is unknown; did you mean \"\(name)\"?"))
             } else {
                 unread.append(cell)
@@ -124,7 +134,8 @@ struct TableHeader {
         }
     }
 
-    /// Gives each column to the cell that names it best. Returns errors for cells that tie.
+    /// Gives each role to the column whose name has the most certain rank. Returns an error for
+    /// each tie, such as two columns named `Row`.
     private mutating func assignColumns() -> [PlanError] {
         var errors: [PlanError] = []
         let names = cells.indices.map {
@@ -137,21 +148,24 @@ struct TableHeader {
             let indexes = names.indices.filter {
                 names[$0]?.column == column && names[$0]?.rank == rank
             }
-            // An `area_id` beside a `section_id` is a group of sections.
+            // In a tie, prefer a name with "section", because an `area_id` beside a `section_id` is
+            // a group of sections.
             let section = indexes.first { Column.letters(of: cells[$0]).contains("section") }
             columns[column] = section ?? indexes[0]
             let advice =
                 "means the same as \"\(cells[indexes[0]].excerpt)\"; rename or remove one of them"
-            // A tie is only an error between names that people write, not between a database's.
-            for index in indexes.dropFirst() where rank < .derived {
+            // A tie is an error only between certain names that people write, which are the first
+            // two ranks.
+            for index in indexes.dropFirst() where rank <= .other {
                 errors.append(makeError(cells[index], advice))
             }
         }
-        // "Rang" is a tier in German, but a row in French. Use it as the row if the seats' column
-        // has a French name, and there is no better row.
+        // "Rang" is a tier in German, so it usually names the section. But it is a row in French.
+        // Use it as the row if the seats' column has a French name, and the rows have no column
+        // yet, or only one such as `row_id`.
         let words = cells.map(Column.letters)
-        let hasRow = columns[.row].map { names[$0]?.rank != .key } ?? false
-        if !hasRow, let rang = words.firstIndex(of: "rang"), !source.isOverridden(rang),
+        let hasGoodRowColumn = columns[.row].map { names[$0]?.rank != .key } ?? false
+        if !hasGoodRowColumn, let rang = words.firstIndex(of: "rang"), !source.isOverridden(rang),
             let seat = columns[.seat],
             ["place", "siege", "fauteuil", "numero"].contains(where: words[seat].hasPrefix)
         {
@@ -162,9 +176,11 @@ struct TableHeader {
                 }
             }
         }
-        // Prices and seat ids use the section's id, so a `section_name` is better than a key.
+        // A section's id becomes a part of each seat's id, so it should be readable. If the table
+        // has both `section_id` and `section_name`, drop `section_id`. The ids then come from a
+        // column such as `Level`, or else from the names (see `sectionColumn`).
         if isDoubtful(.section), columns[.sectionName] != nil, !isFromDatabase(.sectionName) {
-            columns[.section] = ambiguousCell(for: .section)
+            columns[.section] = ambiguousColumnIndex(for: .section)
         }
         return errors
     }

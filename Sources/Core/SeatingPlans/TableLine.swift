@@ -1,6 +1,7 @@
 import Primitives
 
-/// One line of a table of seats, whose cells are read by their columns' meanings.
+/// One line of a table of seats. `line[.row]` is its cell in the column to which `TableHeader` has
+/// given that role. In this file, a row is always a row of seats.
 struct TableLine {
     /// Why a line can't be read.
     struct LineError: Error {
@@ -73,7 +74,7 @@ struct TableLine {
         }
     }
 
-    /// The id of the section.
+    /// The cell's text as a valid id, such as a section's.
     func id(_ column: Column) throws(LineError) -> String {
         try checked(try requiredID(column), column)
     }
@@ -92,6 +93,7 @@ struct TableLine {
         if let reason = runs.lazy.compactMap({ PlanLimits.invalidReason(in: $0) }).first {
             throw makeError(.row, "the row \(reason)")
         }
+        // Only the rows that ranges add count, because the others have their own text in the file.
         do { try budget.spend(rows: count - runs.count) } catch {
             throw makeError(.row, error.message)
         }
@@ -129,6 +131,7 @@ struct TableLine {
                     .row, "has no seats, because no column is named Seat\(advice ?? "")")
             }
             if let advice { throw makeError(.seat, "is empty\(advice)") }
+            // A long name without seats, such as `Balcony`, may be a heading for a section.
             let mayBeSection = !header.hasSections && self[.row].count > 3
             throw makeError(.seat, "is empty" + (mayBeSection ? "; \(Self.sectionAdvice)" : ""))
         }
@@ -151,6 +154,7 @@ struct TableLine {
         if text(.quantity) != nil, try count(.quantity) != seatCount {
             throw makeError(.quantity, "doesn't match this line's number of seats, \(seatCount)")
         }
+        // The line's runs of seats are added again for each row after the first.
         do { try budget.spend(seats: seats.places.runs.count * max(0, rows.count - 1)) } catch {
             throw makeError(.seat, error.message)
         }

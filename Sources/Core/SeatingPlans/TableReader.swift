@@ -26,8 +26,8 @@ struct TableReader {
     }
 
     private let header: TableHeader
-    /// Whether a line may have no section. A database leaves the key empty if the hall has no
-    /// sections.
+    /// Whether a line may have no section. That is allowed for a database's column such as
+    /// `section_id`, which is empty if the hall has no sections.
     private let mayLackSection: Bool
     private var builder = PlanBuilder()
     /// Limits the work that ranges such as `1-20000` cause.
@@ -44,15 +44,16 @@ struct TableReader {
     private var separating: SeparatingColumns
     private var describing: DescribingColumns
     private var shared: SharedSeats
-    /// The first line with an empty key that has no section above it.
+    /// The first line whose section is empty, and that has no section above it.
     private var lineWithoutSection: Int?
     /// Lines that belong to the section above them.
     private var linesBelow: [Int] = []
     /// Labels that may also be remarks, with their lines.
     private var doubtfulLabels: [String] = []
 
-    /// Reads the table. If it is refused, this tries again without the columns that may have been
-    /// misread. A table that works is never read another way, so these retries rename no seats.
+    /// Reads the table. If it is refused, this tries again without the header cells that are only
+    /// remarks, such as `120 seats`. All retries in this file happen only after a refusal, so they
+    /// never change the seat ids of a table that works.
     static func read(_ text: [UInt8], overrides: [ColumnOverride]) throws(PlanErrors) -> Table {
         let line: HeaderLine
         do { line = try HeaderLine(in: text, overrides: overrides) } catch {
@@ -76,7 +77,8 @@ struct TableReader {
             guard missing.areInSectionKeys(of: header) else { throw error }
             header.allowsMissingSections = true
             table = try readDroppingDoubtfulColumns(text, header)
-            // Version 0.3.0 ignored the keys. A table that it could read keeps those seat ids.
+            // Version 0.3.0 ignored columns such as `section_id`. If the table can be read without
+            // them, prefer that reading, so that the file still gives the same seat ids.
             if header.isDoubtful(header.sectionColumn),
                 let keyless = try? TableHeader(line.ignoring(header.sectionKeys)),
                 let former = try? readDroppingDoubtfulColumns(text, keyless)
@@ -96,11 +98,13 @@ struct TableReader {
         do { return try readLines(text, header) } catch {
             for doubtful in header.doubtfulColumns {
                 let simpler = doubtful.reduce(header) { $0.ignoring($1) }
-                // A joined table repeats the `seat_count` of a row or a hall beside each seat. If
-                // every row has only one seat, the count is probably the row's missing seats.
+                // A `seat_count` that doesn't match its line may be the total of a row or a hall,
+                // repeated beside each seat. Then it can be dropped. But if every row has only one
+                // seat without it, it probably counts seats that aren't listed, so the table stays
+                // refused.
                 guard var table = try? readLines(text, simpler),
                     !doubtful.contains(.quantity)
-                        || table.plan.sections.contains(where: \.hasNeighbours)
+                        || table.plan.sections.contains(where: \.hasRowOfSeveralSeats)
                 else { continue }
                 table.notes += header.losses(without: doubtful)
                 return table
@@ -120,6 +124,7 @@ struct TableReader {
         }
         let columns = header.readings(
             filled: Set(reader.unnamed.filled), marking: reader.describing.used)
+        // Repair rows and seats that were sorted as text, and then add aisles where numbers jump.
         let order: TextOrder
         do { order = TextOrder(in: try reader.finish()) } catch {
             throw error.with(columns: columns)
@@ -213,24 +218,24 @@ struct TableReader {
     private mutating func addSeats(
         of line: TableLine, to section: PlanBuilder.SectionText
     ) throws(TableLine.LineError) {
-        let names = try line.rows(&budget)
-        for row in names { try requireOneSpelling(of: row, in: [section.id], line, .row) }
+        let rows = try line.rows(&budget)
+        for row in rows { try requireOneSpelling(of: row, in: [section.id], line, .row) }
         // Tell `loneNumbers` about the line even after an error, so that it doesn't mistake another
         // line for the row's only one.
         var found: SeatCell?
-        defer { loneNumbers.read(line, seats: found, rows: names.map { [section.id, $0] }) }
-        let seats = try line.seats(inEachOf: names, &budget)
+        defer { loneNumbers.read(line, seats: found, rows: rows.map { [section.id, $0] }) }
+        let seats = try line.seats(inEachOf: rows, &budget)
         found = seats
-        try separating.read(line, section: section.id, rows: names, seats: seats.places.seatCount)
-        shared.read(line, section: section.id, rows: names)
+        try separating.read(line, section: section.id, rows: rows, seats: seats.places.seatCount)
+        shared.read(line, section: section.id, rows: rows)
         if let label = seats.doubtfulLabel {
             doubtfulLabels.append("\"\(label)\" in line \(line.number)")
         }
         var places = seats.places
-        if describing.read(line, section: section.id, rows: names, seats: places.seatCount) {
+        if describing.read(line, section: section.id, rows: rows, seats: places.seatCount) {
             places.markAllAccessible()
         }
-        for row in names {
+        for row in rows {
             builder.add(places, toRow: row, of: section, at: line.location(.seat))
         }
     }
@@ -294,7 +299,7 @@ struct TableReader {
 }
 
 extension PlanSection {
-    fileprivate var hasNeighbours: Bool {
+    fileprivate var hasRowOfSeveralSeats: Bool {
         guard case .rows(let rows) = content else { return false }
         return rows.contains { $0.counts.seats > 1 }
     }

@@ -5,7 +5,7 @@ struct TextOrder {
     private var hasMovedRows = false
     private var hasMovedSeats = false
     /// Whether rows seem to be sorted as A, AA, B.
-    private var hasTwinLetters = false
+    private var hasAABeforeB = false
 
     init(in plan: SeatingPlan) {
         self.plan = plan
@@ -16,7 +16,7 @@ struct TextOrder {
                 rows = order.map { rows[$0] }
                 hasMovedRows = true
             }
-            hasTwinLetters = hasTwinLetters || Self.mixesLetters(ids)
+            hasAABeforeB = hasAABeforeB || Self.sortsAABeforeB(ids)
             let ordered = rows.map { orderSeats(of: $0) }
             self.plan.sections[index].content = .rows(ordered)
         }
@@ -28,7 +28,7 @@ struct TextOrder {
         return [
             hasMovedRows ? "rows \(moved)" : nil, hasMovedSeats ? "seats \(moved)" : nil,
             // Row AA is in front of row A in some halls, and behind row Z in others.
-            hasTwinLetters ? "rows seem to be sorted as text, with AA before B\(kept)" : nil,
+            hasAABeforeB ? "rows seem to be sorted as text, with AA before B\(kept)" : nil,
             Self.byNumber(plan.sections.map(\.id)) == nil
                 ? nil : "sections seem to be sorted as text, with 10 before 2\(kept)",
         ].compactMap(\.self)
@@ -46,7 +46,7 @@ struct TextOrder {
         zip(labels, labels.dropFirst()).allSatisfy { $0 < $1 }
     }
 
-    private static func mixesLetters(_ ids: [String]) -> Bool {
+    private static func sortsAABeforeB(_ ids: [String]) -> Bool {
         isSorted(ids)
             && zip(ids, ids.dropFirst().dropLast()).contains { $0 == "A" && $1 == "AA" }
     }
@@ -54,12 +54,14 @@ struct TextOrder {
     /// The labels' indexes in numerical order. Nil unless sorting as text has mixed them up.
     private static func byNumber(_ labels: [String]) -> [Int]? {
         guard isSorted(labels) else { return nil }
+        // Each key is the text before the number, the number, and the label's index.
         let keys = labels.enumerated().map { index, label in
             let stem = label.prefix { !$0.isNumber }
             return (stem, Int(label[stem.endIndex...].prefix(while: \.isNumber)) ?? 0, index)
         }
         let steps = zip(keys, keys.dropFirst())
-        // 10, 9 is in the order of texts too, but counts down.
+        // Require a step down and a step up, as in `1, 10, 2`. `10, 9` alone is sorted as text too,
+        // but may be a row that counts down.
         guard steps.contains(where: { $0.0 == $1.0 && $0.1 > $1.1 }),
             steps.contains(where: { $0 < $1 })
         else { return nil }

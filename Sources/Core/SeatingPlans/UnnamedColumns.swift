@@ -41,16 +41,18 @@ struct UnnamedColumns {
     /// ignored.
     private func advice(for cells: [String], at index: Int) -> String? {
         let hasNoWords = cells.allSatisfy { !$0.contains(where: \.isLetter) }
+        // Numbers right after the seats are probably a list such as `1,3,5` that lacks its quotes.
         if header.columns[.seat] == index - 1, hasNoWords {
             return "put a list of seats in quotes, such as \"1,3,5\""
         }
         guard !header.hasSections else { return nil }
-        let different = Set(cells).count
+        let distinctCount = Set(cells).count
         // Before the seats' column, anything but line numbers may be a section. After it, only
         // words that fill every line may be.
+        let isBeforeSeats = index < header.columns[.seat] ?? 0
+        let areLineNumbers = hasNoWords && distinctCount == lineCount
         let mayBeSections =
-            index < header.columns[.seat] ?? 0
-            ? !(hasNoWords && different == lineCount) : !hasNoWords && cells.count == lineCount
-        return different > 1 && mayBeSections ? "name it Section" : nil
+            isBeforeSeats ? !areLineNumbers : !hasNoWords && cells.count == lineCount
+        return distinctCount > 1 && mayBeSections ? "name it Section" : nil
     }
 }

@@ -1,5 +1,6 @@
-/// Watches an ignored column of a table whose values mention no `SeatTrait`. If they differ within
-/// a section, or name several halls, the user gets a note on what is lost.
+/// Watches an ignored column in a table of seats. If its values differ within a section, or name
+/// several halls, the user gets a note on what is lost. `DescribingColumns` handles values with a
+/// known meaning, such as "restricted view", and passes only the others on to this type.
 ///
 /// For example, a column `Entrance` with the values North and South in one section leads to the
 /// note that tickets name no entrance.
@@ -29,13 +30,14 @@ struct VaryingColumn {
         "sala", "zaal", "cinema", "building", "raum", "spielstatte",
     ]
 
-    /// The loss that the column's name stands for.
+    /// What is lost if the values differ, if the column's name reveals that, as `Entrance` does.
     private let namedLoss: String?
+    /// Whether the values may name parts of the hall. False for remarks and timestamps.
     private let mayNameParts: Bool
     let namesHalls: Bool
-    /// The first value in each row, by section.
+    /// The first value in each row of seats, by section and row.
     private var values: [String: [String: String]] = [:]
-    private var variesInARow = false
+    private var variesWithinRow = false
 
     init(named name: String) {
         let words = name.plainWords
@@ -50,9 +52,9 @@ struct VaryingColumn {
     }
 
     mutating func read(_ value: String, section: String, row: String) {
-        guard !value.isEmpty, !variesInARow else { return }
+        guard !value.isEmpty, !variesWithinRow else { return }
         if let first = values[section]?[row] {
-            variesInARow = first != value
+            variesWithinRow = first != value
         } else {
             values[section, default: [:]][row] = value
         }
@@ -60,10 +62,10 @@ struct VaryingColumn {
 
     /// The end of the note, or nil if nothing is lost.
     var loss: String? {
-        if namesHalls, variesInARow || Set(values.values.flatMap(\.values)).count > 1 {
+        if namesHalls, variesWithinRow || Set(values.values.flatMap(\.values)).count > 1 {
             return Self.mergedHalls
         }
-        if variesInARow { return namedLoss }
+        if variesWithinRow { return namedLoss }
         // The rows' values, for each section whose rows differ.
         let divided = values.values.map(\.values).filter { Set($0).count > 1 }
         if namedLoss != nil { return divided.isEmpty ? nil : namedLoss }

@@ -21,8 +21,8 @@ package struct EventStream: Sendable {
     /// How many changes are kept, so that clients that were disconnected for some seconds can
     /// continue where they were.
     private static let changesMax = 256
-    /// The kept changes may take this many bytes, or one for each seat if that is more. Beyond
-    /// that, sending the whole map is cheaper.
+    /// The kept changes may always take this many bytes. A larger event may keep one byte for each
+    /// seat, which is the size of its whole map. Beyond that, sending the map is cheaper.
     private static let changeBytesMin = 4_096
 
     /// Clients that are further behind are disconnected. This is enough for the largest map and
@@ -44,7 +44,8 @@ package struct EventStream: Sendable {
     mutating func beginning(after known: EventVersion?) -> [UInt8] {
         var piece = Array("retry: 3000\n\n".utf8)
         let first = changes.first?.from ?? version.revision
-        // Revisions can be compared only within one history. A restore begins a new history.
+        // A restore from a backup begins a new history, in which the same revision may mean another
+        // state. So revisions can be compared only within one history.
         if let known, known.history == version.history,
             first <= known.revision, known.revision <= version.revision
         {
@@ -74,7 +75,8 @@ package struct EventStream: Sendable {
             return snapshot() + featureMessages()
         }
         var piece = view.event.revision > before.event.revision ? changes(to: view) : []
-        // A change of the venue's time zone or address gives the event no new revision.
+        // A change of the venue's time zone or address gives the event no new revision, so the line
+        // above has missed it. Clients still need the event's new document.
         if view.event.revision == before.event.revision,
             view.event.venueLocation != before.event.venueLocation
         {

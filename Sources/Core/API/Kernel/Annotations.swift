@@ -176,9 +176,10 @@ private struct HolderBody: RequestBody {
         TicketHolder(name: name?.visible.nilIfEmpty, email: email, language: language)
     }
 
-    /// Drops an invalid email address with a warning, and keeps the rest of the holder. The whole
-    /// holder is rejected instead if it has no name, so that nothing would be left, or if it is a
-    /// change. An address that earlier versions accepted never causes a rejection.
+    /// Drops an invalid email address with a warning, and keeps the rest of the holder. In two
+    /// cases, the whole holder is rejected instead: if it has no name, because nothing would be
+    /// left, and if it changes an existing holder, whose good address would be lost. Neither
+    /// applies to an address that earlier versions accepted.
     mutating func checkAddress(_ body: inout BodyReader, isChange: Bool) {
         guard let typed = email else { return }
         email = EmailAddress(typed)?.text

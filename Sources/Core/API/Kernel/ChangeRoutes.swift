@@ -83,6 +83,7 @@ extension NamedSchema {
         fields.optional("moved_to", change.movedTo)
         fields.optional("event", change.event, .event)
         fields.optional("seat_ids", seats)
+        // Blocking and unblocking share the type `seats.blocked`, so this flag tells them apart.
         fields.optional("blocked", seats == nil ? nil : change.kind == .seatsBlocked)
         fields.ifTrue("tickets_changed", change.changesTickets)
         fields.optional("former_starts_at", change.formerStart)

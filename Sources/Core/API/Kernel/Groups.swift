@@ -29,8 +29,8 @@ extension NamedSchema {
 }
 
 extension APIConfiguration {
-    /// Whether the group exists, and isn't this node's. If a group doesn't exist, the core finds
-    /// nothing with its ids.
+    /// Whether this is another group at the same address. False for a group that doesn't exist, so
+    /// that such an id goes on to the core, and gets 404 like any unknown id.
     func isOther(_ group: GroupID?) -> Bool {
         group.map { $0 != self.group && $0.rawValue < groupCount } ?? false
     }

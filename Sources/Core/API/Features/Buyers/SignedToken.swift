@@ -10,8 +10,8 @@ final class SignedToken {
     private let validFrom: WallTime
     private let validUntil: WallTime
     private let buyer: Buyer
-    /// Restricts the token to an organization or an event. Nil for most tokens, because holds
-    /// without a requester are cheaper.
+    /// The restriction to an organization or an event, which the core enforces. Nil for an
+    /// unrestricted token, because a hold is cheaper without that check.
     @Rare private var requester: Requester?
 
     /// How long before its `nbf` a token is accepted, because a shop's clock may be ahead.
@@ -41,7 +41,6 @@ final class SignedToken {
         validFrom = start
         validUntil = end
         buyer = Buyer(user: user, isSigned: true)
-        // Only a token that is restricted to an organization or an event needs a `requester`.
         guard secret.organization != nil || event != nil else { return }
         requester = Requester(
             name: secret.id, organization: secret.organization, event: event, maySell: false,
@@ -54,9 +53,9 @@ final class SignedToken {
         return Credential(role: .buyer, issued: requester, buyer: buyer)
     }
 
-    /// Reads a claim's time, in seconds or milliseconds. RFC 7519 asks for seconds, but
-    /// JavaScript's and Java's clocks give milliseconds. Read as seconds, those would be 30,000
-    /// years ahead.
+    /// Reads a claim's time. RFC 7519 asks for seconds, but JavaScript's and Java's clocks give
+    /// milliseconds. A number from 10¹² on is taken as milliseconds, because as seconds it would be
+    /// 30,000 years ahead.
     private static func time(_ claim: JSONValue?) -> WallTime? {
         var number = claim?.integer
         if case .number(let text)? = claim { number = wholePart(of: text) }

@@ -17,6 +17,8 @@ extension RouteGroup {
                 let event: EventID = try request.id(.event)
                 let body = try request.body(AdmissionBody())
                 var scan = body.single.scan
+                // A scan's id lets the core recognise a retry. The idempotency key can serve as
+                // that id.
                 if scan.id == nil { scan.id = try request.incoming.idempotencyKey()?.text }
                 let command = AdmitGuests(
                     event: event, scans: body.batch?.map(\.fields.scan) ?? [scan],
@@ -61,7 +63,8 @@ extension RouteGroup {
                         "q", .text(bytesMin: 0, bytesMax: QueryParameters.searchBytesMax)), .cursor,
                 ], answers: [.json(.ok, .foundTicketPage)], refusals: [.forbidden, .eventArchived]
             ) { request, _ throws(Problem) in
-                // The response has tickets' codes, so a door key must be limited to one event.
+                // The response has tickets' codes, and a code is enough to get in. So a scanner's
+                // API key may search only if it is limited to one event.
                 let isDoorKeyForAllEvents =
                     request.incoming.role == .door && request.incoming.issued?.event == nil
                 guard !isDoorKeyForAllEvents else {

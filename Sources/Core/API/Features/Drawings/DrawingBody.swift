@@ -9,6 +9,7 @@ import SeatingPlans
 /// written.
 struct DrawingBody: RequestBody {
     fileprivate static let shapesMax = PlanLimits.shapes
+    /// The most sections and rows together that a venue can have.
     private static let idsMax = Layout.sectionCountMax + Layout.rowCountMax
     private static var tooLarge: Problem {
         Problem(.limitExceeded, field: "seats", "is larger than any venue")
@@ -46,7 +47,8 @@ struct DrawingBody: RequestBody {
 
     /// Returns the write that stores the drawing. It has the JSON in parts, and the number of
     /// points for each row, which the core compares with the venue's layout.
-    /// - Parameter seen: the hash of the drawing that may be replaced, or nil for any.
+    /// - Parameter seen: the hash of the drawing that the client has seen. The write fails if the
+    ///   venue has another one by now. Nil replaces any drawing.
     func drawing(of venue: VenueID, seen: UInt128?) throws(Problem) -> NewDrawing {
         let document = document
         guard document.count <= ImportVenuePart.layoutBytesMax else { throw Self.tooLarge }

@@ -4,7 +4,7 @@ import NodeCore
 import Primitives
 
 extension RouteGroup {
-    /// The route for an event's audit log, which shows which key has changed the event or its
+    /// The route for an event's audit log, which shows which API key has changed the event or its
     /// orders.
     static let eventLog = RouteGroup(
         routes: [

@@ -38,7 +38,8 @@ extension RouteGroup {
                     throw KeyRefusal.notFound.problem
                 }
                 // Several clusters (groups) may share an address. A key's public id names its
-                // group, but every cluster stores its keys under the first group's id. See `shown`.
+                // group, but its stored id always has `GroupID.first`. `shown` below converts the
+                // other way.
                 key.group = .first
                 return .write(.keys(.revoke(RevokeKey(key: key))))
             },
@@ -123,7 +124,8 @@ private struct KeyBody: RequestBody {
         guard key.isVisible(to: ownOrganization) else {
             throw Problem(.forbidden, field: "organization", "must be your own organization")
         }
-        // Only the roles `operator` and `monitoring` can neither buy nor admit guests.
+        // The roles for the whole cluster are `operator` and `monitoring`. They are the only ones
+        // that can neither buy nor admit guests.
         let isClusterRole = !role.permits(.buyer) && role != .door
         guard key.organization == nil || !isClusterRole else {
             throw .unprocessable(

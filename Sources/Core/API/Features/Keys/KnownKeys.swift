@@ -57,7 +57,7 @@ package struct KnownKeys {
 }
 
 extension IssueKey {
-    /// The role as the API shows it.
+    /// The role as the API shows it. The key for the repair after a restore counts as an admin key.
     var roleName: String { isForRepair ? KeyRole.admin.rawValue : role }
 }
 
@@ -65,13 +65,14 @@ extension IssueKey {
 struct Credential {
     var caller = Caller.anonymous
     var role: KeyRole?
-    /// Nil unless the cluster has issued the key, or the core has to restrict a token.
+    /// The caller's name and restrictions, which the core enforces. Set for a key from `POST
+    /// /keys`, and for a token that is limited to an organization or an event. Otherwise nil.
     var issued: Requester?
     var buyer: Buyer?
     /// Whether the key is unknown, but may be so new that this node doesn't know it yet. The
     /// request then only waits until the node has caught up with the leader, and is admitted again.
     var isUnconfirmed = false
-    /// Whether the key is that of the repair after a restore.
+    /// Whether this is the special key with which an operator repairs a cluster after a restore.
     var isRepair = false
 }
 
@@ -84,7 +85,8 @@ extension Incoming {
         case .administer: return operation
         case .read(let read, let consistency):
             guard let issued else { return operation }
-            // On some routes, a key that is limited to one event may also read about others.
+            // A key or token may be limited to one event. Routes that aren't about one event, such
+            // as reading a venue, lift that limit.
             let requester = route.grants.contains(.otherEvents) ? issued.forAllEvents : issued
             return .read(.by(requester, read), consistency)
         case .write(let write):

@@ -7,9 +7,9 @@ import Primitives
 // may list refunds that were already paid. For example, if the backup is from 12:00 and a refund
 // was paid at 12:05, that refund is due again, and a shop that acted on it would pay twice.
 //
-// So as long as the special key for the repair exists, the cluster's sales are open only to that
-// key and to the door. Others get 503, because clients give up at a 401, and return a buyer's money
-// at a 409.
+// So the operator creates a special API key for the repair. As long as it exists, only that key and
+// the scanners at the door may use the sales. Others get 503, which clients retry. They would give
+// up after a 401, and would return a buyer's money after a 409.
 
 extension Route {
     /// Throws unless this call may be made while the cluster is under repair.

@@ -15,12 +15,13 @@ package struct WebPages: Sendable {
 
     /// By path below `/pages`.
     private let pages: [String: Page]
-    /// The script with the URLs of all nodes. If monitoring needs a key, only callers with such a
-    /// key get this list. The policy of the operator's page then can't name the nodes, so that page
-    /// restricts itself to them once it has the list.
-    private let members: Page
+    /// The script with the URLs of all nodes. If monitoring needs an API key, only callers with
+    /// such a key get it. The Content Security Policy is public, so it can't name the nodes then.
+    /// Instead, it lets the operator's page call any host, and the page restricts itself to the
+    /// nodes once it has the list.
+    private let nodeListScript: Page
     /// The URLs of the nodes that all pages may call. Empty if monitoring needs a key.
-    private let openMembers: [String]
+    private let publicNodeURLs: [String]
     /// Hashes of the buyer page's inline content, by the policy directive that must allow it.
     private let buyerHashes: [String: [String]]
     private let policy: HTTPHeaderValue
@@ -30,7 +31,7 @@ package struct WebPages: Sendable {
     /// Nil until the payment program has sent it.
     package var paymentForm: PaymentForm?
 
-    private static let membersPath = "common/nodes.js"
+    private static let nodeListPath = "common/nodes.js"
     private static let settingsPath = "common/settings.js"
     fileprivate static let operatorPath = "operator/index.html"
     fileprivate static let buyerPath = "buyer/index.html"
@@ -48,10 +49,10 @@ package struct WebPages: Sendable {
         // If monitoring needs no key, everybody may know the nodes' URLs.
         let isOpen = configuration.openMonitoring
         let urls = configuration.members.map(\.httpURL)
-        members = Self.list(urls)
+        nodeListScript = Self.list(urls)
         var pages = Dictionary(
             files.map { ($0.path, Page($0.bytes, $0.path)) }, uniquingKeysWith: { $1 })
-        pages[Self.membersPath] = isOpen ? members : Self.list([])
+        pages[Self.nodeListPath] = isOpen ? nodeListScript : Self.list([])
         let settings = """
             export const isOpenSale = \(configuration.openSales);
             export const areReadsOpen = \(configuration.openReads);
@@ -66,10 +67,10 @@ package struct WebPages: Sendable {
             : configuration.corsOrigins.compactMap(\.policySource)
         let frameHashes = shops.isEmpty ? [:] : Self.join(Self.framePath, in: &pages)
         self.pages = pages
-        openMembers = isOpen ? urls : []
-        policy = Self.policy(calling: openMembers)
+        publicNodeURLs = isOpen ? urls : []
+        policy = Self.policy(calling: publicNodeURLs)
         operatorPolicy = isOpen ? policy : Self.policy(calling: ["http:", "https:"])
-        framePolicy = Self.policy(calling: openMembers, hashes: frameHashes, framedBy: shops)
+        framePolicy = Self.policy(calling: publicNodeURLs, hashes: frameHashes, framedBy: shops)
     }
 
     /// Puts a page's scripts and styles into it, and returns their hashes.
@@ -85,7 +86,7 @@ package struct WebPages: Sendable {
     private static func list(_ nodes: [String]) -> Page {
         var bytes = Array("export const nodes = ".utf8)
         JSONValue.array(nodes.map { .string($0) }).appendJSON(to: &bytes)
-        return Page(bytes, membersPath)
+        return Page(bytes, nodeListPath)
     }
 
     /// Builds a Content Security Policy.
@@ -119,7 +120,7 @@ package struct WebPages: Sendable {
         switch path {
         case Self.operatorPath: operatorPolicy
         case Self.framePath: framePolicy
-        case Self.buyerPath: Self.policy(calling: openMembers, paymentForm, hashes: buyerHashes)
+        case Self.buyerPath: Self.policy(calling: publicNodeURLs, paymentForm, hashes: buyerHashes)
         default: policy
         }
     }
@@ -131,8 +132,8 @@ package struct WebPages: Sendable {
     package func response(to incoming: Incoming) -> HTTPResponse {
         if incoming.endpoint == .readPaymentForm { return formResponse(to: incoming) }
         let path = incoming.pagePath
-        let getsMemberList = path == Self.membersPath && mayKnowMembers(incoming)
-        guard let page = getsMemberList ? members : pages[path] else {
+        let getsNodeList = path == Self.nodeListPath && mayKnowNodes(incoming)
+        guard let page = getsNodeList ? nodeListScript : pages[path] else {
             return incoming.problemResponse(Problem(.notFound, "There is nothing at this path."))
         }
         let isUnchanged =
@@ -184,7 +185,7 @@ package struct WebPages: Sendable {
     }
 
     /// Whether the request has a key for monitoring the whole cluster, not an organization's key.
-    private func mayKnowMembers(_ incoming: Incoming) -> Bool {
+    private func mayKnowNodes(_ incoming: Incoming) -> Bool {
         guard let text = incoming.head.fields.first("authorization")?.bearerToken else {
             return false
         }

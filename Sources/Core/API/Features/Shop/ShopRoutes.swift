@@ -13,7 +13,8 @@ extension RouteGroup {
                 body: .json(.shopRequest), answers: [.json(.ok, .shop)], refusals: [.limitExceeded]
             ) { request, _ throws(Problem) in
                 var body = try request.body(ShopBody())
-                // An empty string stands for no organization, and for a language set to `null`.
+                // In the command, an empty organization means that the API key has none. An empty
+                // language means that the request has removed it with `null`.
                 body.shop.organization = request.incoming.organization ?? ""
                 body.shop.requiresEmail = body.requiresEmail ?? false
                 body.shop.language = body.language.map { $0 ?? "" }

@@ -98,8 +98,9 @@ extension Rendering {
     func wish(_ wish: WishView, _ replay: Replay) -> HTTPResponse {
         let isNew = incoming.endpoint == .makeWish
         var shown = wish
-        // Only sellers and the wish's creator see the holder. Others could get the wish's id from
-        // its order, which may have been handed to another person.
+        // The holder is a person's name and email address, so only sellers and the request that
+        // created the wish get it. Knowing the wish's id isn't enough, because it can be learned
+        // from the wish's order, which may have been handed to another person.
         let isByCreator = isNew && replay == .first
         shown.holder = incoming.isBySeller || isByCreator ? wish.holder : nil
         return incoming.json(isNew ? .created : .ok, .wish, shown) { headers in

@@ -28,7 +28,9 @@ struct BodyReader {
         var key: JSONKey?
         /// Whether no field has read that value yet.
         var isValuePending = false
-        /// The index of the next required field, and a bit for each required field that was read.
+        /// Required fields are numbered in the order in which `visitFields` lists them.
+        /// `requiredIndex` counts them during a visit, and `requiredSeen` has a bit for each one
+        /// that was read.
         var requiredIndex: UInt64 = 0
         var requiredSeen: UInt64 = 0
         /// Whether the object ended without all its required fields.
@@ -96,8 +98,9 @@ struct BodyReader {
                 ignored.nest(from: ignoredBefore, in: key.text)
             }
         }
-        // If the object was empty or a required field's bit is missing, visit the fields once more,
-        // so that the first missing one reports itself.
+        // If a required field's bit is missing, visit the fields once more, so that the first
+        // missing one reports itself. An empty object needs that too, because its fields were never
+        // counted.
         let isEmpty = progress.key == nil
         let allRequiredBits: UInt64 = (1 << progress.requiredIndex) - 1
         guard isEmpty || progress.requiredSeen != allRequiredBits else { return }
@@ -203,7 +206,8 @@ struct BodyReader {
     /// Nil if the value can't be read.
     private mutating func read<Kind: FieldKind>(_ kind: Kind, isFirst: Bool) -> Kind.Value? {
         do {
-            // The key occurs twice. `refuseDuplicate` throws for any argument that isn't nil.
+            // If the key occurs twice, throw. `refuseDuplicate` takes the earlier value, and throws
+            // unless that is nil, so any value will do.
             if !isFirst { try json.refuseDuplicate(true) }
             if progress.isLenient { return readIfValid(kind) }
             hasValue = true

@@ -27,6 +27,7 @@ struct DecodingState: Sendable {
     /// Set if `expected_amount` isn't a JSON integer. See `AmountComparison`.
     var comparison: AmountComparison?
     /// How many times the request was decoded again after a final answer from the core.
+    /// `Incoming.callID` includes it, so that the leader doesn't take the new command for a retry.
     var round: UInt32 = 0
 }
 
@@ -75,7 +76,8 @@ extension Incoming {
         }
         switch answer {
         case .outcome(.refused(.fareInvalid(let error))):
-            // If the event has ticket types, the client meant one of them, so it gets the error.
+            // An unknown ticket type is ignored only if the event has no types at all, because
+            // `tickets` may then be a shop's own field. Otherwise the client gets the error.
             if case .unknownType(_, let known) = error, !known.isEmpty { return nil }
             return ignoringFares(for: error.problem)
         case .unknownSeats(let positions, .key(let field)):
@@ -100,7 +102,7 @@ extension Incoming {
     private func ignoringFares(for problem: Problem) -> Incoming? {
         // The top-level field: `tickets` for an error in `tickets.A-1`.
         let name = String(problem.errors.first?.field.prefix { $0 != "." } ?? "")
-        // A change to a hold may lose either field, but a new hold only `tickets`.
+        // A change to a hold may ignore either field. A new hold may ignore only `tickets`.
         guard endpoint == .amendHold || (endpoint == .hold && name == "tickets") else { return nil }
         var incoming = self
         return incoming.ignore(name, for: problem) ? incoming : nil

@@ -19,6 +19,7 @@ struct LooseAmount {
     func matches(_ amount: Int64, _ currency: String) -> Bool {
         let (digits, decimals) = (fraction ?? "", currencyDecimals(currency))
         guard digits.dropFirst(decimals).allSatisfy({ $0 == "0" }) else { return false }
+        // The fraction, padded to the currency's decimals: `50` for 15.5 EUR.
         let minor = (digits + String(repeating: "0", count: decimals)).prefix(decimals)
         let matchesInMinorUnit = whole == amount && minor.allSatisfy { $0 == "0" }
         let matchesInMajorUnit = Int64("\(whole)\(minor)") == amount
@@ -35,6 +36,7 @@ extension LooseAmount {
             let rest = text.drop { $0.isCurrencySymbol || $0 == " " }
             let digits = rest.prefix { $0.isNumber || "-.,".contains($0) }
             let parts = digits.split { $0 == "." || $0 == "," }
+            // Allow only as much text after the number as a currency's code takes.
             guard rest.count - digits.count <= " EUR".count,
                 let whole = parts.first.flatMap({ Int64($0) })
             else { return nil }

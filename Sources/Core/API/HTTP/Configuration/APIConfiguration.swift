@@ -28,7 +28,7 @@ package struct APIConfiguration: Equatable, Sendable {
     package var watched: [WatchedProgram] = []
     /// Whether buyers need no key.
     package var openSales = false
-    /// Whether the routes that grant `openReads` need no key.
+    /// Whether venues, events, seat maps and orders can be read without a key (`Grants.openReads`).
     package var openReads = false
     /// Origins whose pages may make buyers' calls, besides this API's own.
     package var corsOrigins: [WebOrigin] = []
@@ -54,9 +54,9 @@ package struct APIConfiguration: Equatable, Sendable {
     package var stalenessMax: Milliseconds
     /// How long caches may keep a seat map: 5…15.
     package var seatMapMaxAgeSeconds: Int = 5
-    /// How much longer caches may serve a seat map while they fetch a newer one. This is longer
-    /// than a proxy waits for a silent node, because all buyers' requests would otherwise reach the
-    /// other nodes in the meantime.
+    /// How much longer caches may serve a seat map while they fetch a newer one. It must exceed the
+    /// time that a proxy waits for a silent node. Otherwise the cached map would expire during that
+    /// wait, and all buyers' requests would reach the other nodes.
     package var seatMapStaleSeconds: Int = 3
     /// The shortest time between two renderings of an event's map.
     package var seatMapInterval: Milliseconds = Milliseconds(100)

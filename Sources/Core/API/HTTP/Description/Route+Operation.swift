@@ -57,8 +57,8 @@ extension Route {
     private func security(_ configuration: APIConfiguration) -> [JSONValue] {
         let key: JSONValue = .members([("key", .array([]))])
         if configuration.needsKey(for: self) { return [key] }
-        // If buyers need no key, it is optional, because a seller's key still allows more.
-        // In OpenAPI, an empty object is the alternative of sending no key.
+        // Some routes need no key, but allow more with one: a buyer's route with a seller's key,
+        // and `GET /health`. In OpenAPI, an empty object is the alternative of sending no key.
         return access == .buyer || endpoint == .listProblems ? [.object([]), key] : []
     }
 

@@ -20,8 +20,8 @@ package final class SeatCharge: Sendable {
 
     fileprivate let charges: [CallQuotas.Charge]
     fileprivate let count: Int
-    /// Recorded once the request succeeds, so that a retry passes even if the quota is empty by
-    /// then.
+    /// A fact for `HoldFacts` that identifies this request. It is recorded once the request
+    /// succeeds, so that a retry is recognised, and passes even if the quota is empty by then.
     fileprivate let retryPass: Fact?
     /// Set for a wish that found the quota empty. Such a wish may still join the waiting list.
     private let refusal: Problem?
@@ -34,7 +34,8 @@ package final class SeatCharge: Sendable {
         )
     }
 
-    /// Returns the operation for the core. A wish beyond the quota is marked as such.
+    /// Returns the operation for the core. A wish beyond the quota is marked, so that the core
+    /// rejects it if it would get seats at once.
     package func limiting(_ operation: Operation) -> Operation {
         guard refusal != nil, case .write(.feature(.wishes(.make(var wish)))) = operation else {
             return operation
@@ -43,7 +44,7 @@ package final class SeatCharge: Sendable {
         return .write(.feature(.wishes(.make(wish))))
     }
 
-    /// The problem that replaces the core's answer, if any.
+    /// The 429 for such a wish, if the core has rejected it for that reason. Otherwise nil.
     package func refusal(after answer: Answer) -> Problem? {
         if case .outcome(.refused(.feature(.wishes(.beyondQuota)))) = answer {
             refusal
@@ -79,9 +80,9 @@ extension CallQuotas {
                 return nil
             }
             retryPass = (requestKey, .creation, now.nanoseconds)
-            // Remember whose hold this is, so that `charges` below finds the user's quota. The
-            // check of the call's own limit did that too, but a request that has since waited for a
-            // leader has a new hold id.
+            // Remember whose hold this is, so that `charges` below finds the user's quota.
+            // `take(_:of:from:at:)` did that too. But if the request has since waited for a leader,
+            // it was decoded again, and has a new random hold id.
             recordUser(new.user, of: hold, incoming)
         } else if case .write(.amendHold(let change)) = operation {
             (hold, count) = (change.hold, change.addSeats.count)

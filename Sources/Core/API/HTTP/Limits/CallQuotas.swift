@@ -3,10 +3,11 @@ import Inventory
 package import NodeCore
 package import Primitives
 
-/// Applies the configured rate limits to requests. A request is checked twice. When its head has
-/// arrived, it counts against its address or key in its broad class. When its body is decoded, it
-/// counts against its user and its narrow class. So a request that the second check rejects has
-/// still used up a little of its broad class.
+/// Applies the configured rate limits to requests. Each route has a `CallClass`, and a narrow class
+/// such as `joins` is a part of a broad one such as `queue`. A request is checked twice. When its
+/// head has arrived, it counts against its address or API key in its broad class. When its body is
+/// decoded, it counts against its user and its narrow class. So a request that the second check
+/// rejects has still used up a little of its broad class.
 ///
 /// For example, joining a waiting room first counts as `queue` for the address, and then as `joins`
 /// for both the user and the address.
@@ -16,11 +17,12 @@ package struct CallQuotas: Sendable {
 
     let rules: CallRules
     var buckets: CallBuckets
-    /// Nil unless commits, payments or seats are limited.
+    /// What is remembered about recent holds, such as their users. Nil unless commits, payments or
+    /// seats are limited. A commit is the request that pays for a hold.
     var holdFacts: HoldFacts?
 
     /// Nil if there are no limits.
-    /// - Parameter key: at least 16 random bytes.
+    /// - Parameter key: at least 16 random bytes, which seed the hashes.
     package init?(_ rules: CallRules, key: [UInt8]) {
         guard !rules.limits.isEmpty else { return nil }
         self.rules = rules.limitingDoor()
@@ -214,9 +216,10 @@ extension Answer {
     package var isForReportWithoutEffect: Bool {
         switch self {
         case .outcome(.refused), .outcome(.paidOut(_, .replayed)): true
-        // A replay has no effect, unless the order is an exchange from another event (`move`). A
-        // late payment for such an order is booked by steps that run before the report's own
-        // command, so even its first report looks like a replay.
+        // A replay has no effect, with one exception. If the order is an exchange from another
+        // event (`move`), a late payment is booked by steps that run before the report's own
+        // command. That command then finds the payment booked, so even a first report is answered
+        // as a replay.
         case .outcome(.order(let order, .replayed)): order.terms?.move == nil
         default: false
         }
@@ -224,13 +227,15 @@ extension Answer {
 }
 
 extension Incoming {
-    /// Whether the call's address may still count once its body is decoded.
+    /// Whether the call has no API key and is in a narrow class, so that the second check needs its
+    /// address.
     package var isLimitedAfterDecoding: Bool {
         caller == .anonymous && endpoint.callClass != endpoint.callClass?.broad
     }
 
-    /// Whether a later call can give back what this one takes from its address's quota. An edge may
-    /// send the two to different nodes, but both reach the leader.
+    /// Whether the leader counts this call against its address, instead of the node that received
+    /// it. A later payment gives back what a hold or an attempt has taken. The two requests may
+    /// arrive at different nodes, so only the leader sees both.
     package var isCountedByLeader: Bool {
         endpoint.callClass == .holds || endpoint.callClass == .payments
     }

@@ -70,7 +70,8 @@ struct HoldFacts: Sendable {
         hash.update(UInt64(truncatingIfNeeded: hold.bits))
         hash.update(number)
         let code = Array(text.utf8).withUnsafeBytes { hash.finish($0) }
-        // The hash's high half picks the set of slots, and its low half identifies the fact.
+        // The hash's high half picks the set of slots, and its low half identifies the fact. The
+        // table's size is a power of two, so the mask gives a multiple of `slotsPerSet` within it.
         let first = Int(truncatingIfNeeded: code >> 64) & (facts.count - Self.slotsPerSet)
         return (first..<first + Self.slotsPerSet, UInt64(truncatingIfNeeded: code))
     }

@@ -36,8 +36,8 @@ extension Incoming {
                 .idempotencyKeyReused,
                 "This idempotency key was already used for a different request.")
         case .idempotencyInProgress: inProgress("payment request for this hold")
-        // Two imports with the same key have mixed their parts. Neither is published, so the client
-        // should try again.
+        // A large venue is stored in parts. Two requests with the same idempotency key have mixed
+        // their parts, so neither has created the venue, and the client should try again.
         case .layoutIncomplete: inProgress("import with this key")
         case .paymentPending:
             Problem(.paymentPending, "A payment for this hold is in progress.")
@@ -141,8 +141,8 @@ extension Incoming {
         return problem
     }
 
-    /// The problem for an exceeded limit. A limit on a hold is about the buyer's seats, unless
-    /// `errors` names a field.
+    /// The problem for an exceeded limit. All limits share one code, and clients take it to mean
+    /// too many seats. So the other limits on a hold name a field in `errors`.
     private func exceeded(_ limit: Limit) -> Problem {
         var problem = Problem(.limitExceeded, limit.message)
         let error: (field: String, message: String)? =

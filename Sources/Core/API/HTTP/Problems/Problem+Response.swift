@@ -37,8 +37,8 @@ extension Problem {
         fields.optional("instance", instance)
         fields.always("code", code.rawValue, as: .oneOf(ProblemCode.self))
         fields.always("request_id", request)
-        // `available` is described with the members below, because `optional` would cost every
-        // other problem a function call.
+        // A plain `if` is faster than `fields.optional`, but hides the field from the schema. So
+        // `available` is also listed among the members below.
         if let available { fields.always("available", available) }
         fields.optional("reason", reason, as: .oneOf(DeclineCause.self))
         fields.members(

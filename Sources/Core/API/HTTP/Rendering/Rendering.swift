@@ -64,8 +64,8 @@ struct Rendering {
     }
 
     private func response(_ outcome: Outcome) -> HTTPResponse {
-        // Providers repeat a webhook if the answer is an error. This one has arrived, whatever the
-        // rules decide.
+        // A payment provider repeats a webhook until it gets a success. So acknowledge it even if
+        // the core has refused it, because a repetition would change nothing.
         if incoming.endpoint == .webhook { return incoming.webhookReceipt }
         switch outcome {
         case .done, .refundsDue: return done
@@ -80,7 +80,8 @@ struct Rendering {
         case .paidOut(let amount, _):
             return incoming.json(.ok, .paidOut, (incoming.parameter, amount))
         case .refused(let refusal):
-            // A "not found" answers a read too, so it reports the data's staleness like any read.
+            // A read's "not found" may be due to old data, so it gets `Holdfast-Staleness-Ms` like
+            // any other read.
             var response = incoming.problemResponse(incoming.problem(refusal))
             addRevision(nil, to: &response.headers)
             return response

@@ -186,7 +186,8 @@ extension ResponseRenderer {
 }
 
 extension APIConfiguration {
-    /// Shared caches get less time, because the pages' polling adds to a map's age.
+    /// Browsers may keep a map for `seatMapMaxAgeSeconds`, which is at least 5. Shared caches get 4
+    /// s less, because the time that a map spends there adds to the time until a page polls again.
     fileprivate var seatMapCacheControl: HTTPHeaderValue {
         let shared = hasPublicCatalog ? "s-maxage=\(seatMapMaxAgeSeconds - 4), " : ""
         return cacheControl(

@@ -76,14 +76,15 @@ struct IdempotencyKey {
         }
     }
 
-    /// Whether a key in the body is the same.
+    /// Whether an idempotency key in the body is the same as this header.
     func matches(_ key: String) -> Bool {
         [text, quoted].contains { $0?.utf8.elementsEqual(key.utf8) == true }
     }
 
-    /// Builds the operation for this key. Version 0.1 stored a quoted key with its quotes. So for a
-    /// quoted key, the core first looks for a stored result under that form, and otherwise runs the
-    /// operation with the plain key.
+    /// Builds the operation for this idempotency key. Version 0.1 stored it with its quotes, and a
+    /// retry must find that result even after an upgrade. So if the header has quotes, the core
+    /// first looks for a stored result under the quoted form, and otherwise runs the operation
+    /// without them.
     func operation(
         _ make: (_ key: String) throws(Problem) -> WriteOperation
     ) throws(Problem) -> WriteOperation {

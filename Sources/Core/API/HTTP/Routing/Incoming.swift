@@ -59,17 +59,18 @@ package struct Incoming: Sendable {
     var role: KeyRole? { call.credential.role }
     /// The user that a buyer's token proves. Nil without a token.
     var buyer: Buyer? { call.credential.buyer }
-    /// The caller with their restrictions. Nil for keys from the configuration file, and for tokens
-    /// that aren't restricted to an organization or an event.
+    /// The caller's name and restrictions, for a key from `POST /keys` or a token that is limited
+    /// to an organization or an event. Nil for keys from the configuration file and for other
+    /// tokens.
     package var issued: Requester? { call.credential.issued }
     package var organization: String? { issued?.organization }
     /// Whether this node doesn't know the request's key, which may have just been issued. The node
     /// then catches up with the leader, and admits the request again.
     package var hasUnconfirmedKey: Bool { call.credential.isUnconfirmed }
     var secret: String? { call.secret }
-    /// Whether the caller takes money itself, or has a role that includes this.
+    /// Whether the caller's key has the role seller, organizer or admin.
     var isBySeller: Bool { role?.permits(.seller) ?? false }
-    /// Whether the caller may give one user's seats to another.
+    /// Whether the caller's key has the role organizer or admin.
     var isByOrganizer: Bool { role?.permits(.organizer) ?? false }
     /// The path's variable segment, decoded.
     var parameter: String { call.parameter.wrappedValue }
@@ -80,7 +81,7 @@ package struct Incoming: Sendable {
     var seatMapForm = SeatMapForm.full
     /// Whether the client accepts an event from a cache.
     var acceptsCached = false
-    /// Whether a list of events has to compare their names.
+    /// Whether a list of events has a search text, so that their names have to be compared.
     package internal(set) var isSearch = false
     var wantsOrderHistory = false
     /// How long a reader of the feed waits for the next change. Set by decoding.
@@ -184,23 +185,24 @@ extension Incoming {
     /// The call that this request is an attempt of. Nil for reads and holds, and for requests
     /// without `Holdfast-Call`.
     ///
-    /// The digest covers the request and its key. So a caller who reuses an id by mistake, or
-    /// learns somebody else's, doesn't get the answer to another request.
+    /// The id also covers the request and its API key. So a caller who reuses a `Holdfast-Call` by
+    /// mistake, or learns somebody else's, doesn't get the answer to another request.
     package func callID(body: [UInt8]) -> CallID? {
         guard endpoint != .hold, endpoint.method != .get,
             let id = head.fields.first("holdfast-call"), !id.isEmpty
         else { return nil }
-        // The round is part of the id, because a request that is decoded again must not get the
-        // answer that the leader remembers for its first decoding.
+        // `round` counts how often the request was decoded again, for example without a field that
+        // the core rejected. It is part of the id, because the leader would otherwise repeat its
+        // answer to the first decoding.
         var hash = StableHash(seed: UInt64(endpoint.rawValue) | UInt64(decoding.round) << 32)
         id.withUnsafeBytes { hash.combine($0) }
         let high = hash.value
         head.pathAndQuery.withUnsafeBytes { hash.combine($0) }
-        // The last 64 bytes identify the caller: keys are shorter, and a token ends with its
+        // The last 64 bytes identify the caller: API keys are shorter, and a token ends with its
         // signature.
         head.fields.first("authorization")?.suffix(64).withUnsafeBytes { hash.combine($0) }
-        // For a change to a hold, the key is left out, because a proxy makes up a new one for each
-        // request that has none.
+        // For a change to a hold, the idempotency key is left out, because a proxy makes up a new
+        // one for each request that has none.
         if endpoint != .amendHold {
             head.fields.first("idempotency-key")?.withUnsafeBytes { hash.combine($0) }
         }

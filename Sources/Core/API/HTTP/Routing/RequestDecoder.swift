@@ -37,7 +37,8 @@ package final class RequestDecoder: Sendable {
         let requestID = tag ?? RequestTag(of: head, random: random)
         do {
             let incoming = try incoming(for: head, requestID, isUnderRepair: isUnderRepair, keys)
-            // A key that this node doesn't know yet never gets a route's higher limit.
+            // An unconfirmed key is unknown here, but may have just been issued. It may also be a
+            // stranger's guess, so it never gets a route's higher limit.
             let limit =
                 incoming.hasUnconfirmedKey
                 ? configuration.bodyBytesMax : bodyBytesMax(of: incoming.endpoint)
@@ -111,9 +112,9 @@ package final class RequestDecoder: Sendable {
     /// Always forwarded are:
     /// - webhooks, because payment providers treat a 3xx as a failure;
     /// - a node's own removal, because a leader must hand over before it is removed;
-    /// - everything, if the leader isn't at the address in this node's configuration file. The
-    ///   log's addresses are set with an operator's key, and a client that follows a redirect sends
-    ///   its own key, a hold's id or a payment's token there.
+    /// - everything, if the leader's address in the log differs from that in this node's
+    ///   configuration file. Anybody with an operator's key can set the log's addresses, and a
+    ///   redirect would send clients' keys, hold ids and payment tokens there.
     package func shouldForward(_ incoming: Incoming, bodyBytes: Int, to hint: LeaderHint) -> Bool {
         let removesThisNode =
             incoming.endpoint == .removeMember
@@ -193,9 +194,10 @@ package final class RequestDecoder: Sendable {
             }
             found = Credential(caller: .holder(of: key.name), role: key.role)
         } else if isPublic {
-            // Anybody may call a public route, so a key matters in two cases only. An
-            // organization's key gets only that organization's answers. And one file of the web
-            // pages lists the nodes, for keys that may know them.
+            // Anybody may call a public route, so an API key is ignored, except in two cases. If it
+            // belongs to an organization and the route is about an id or the cluster, the caller is
+            // kept to that organization. And one file of the web pages lists the nodes, but only
+            // for keys that may know them (`WebPages`).
             guard KnownKeys.mayHaveIssued(text),
                 let issued = try? keys()?.credential(of: text),
                 route.endpoint == .readPageFile

@@ -55,7 +55,8 @@ struct Grants: OptionSet {
     static let doorKeys = Grants(rawValue: 1)
     /// A buyer's token, for the token's own user.
     static let ownUser = Grants(rawValue: 2)
-    /// A token or door key that is limited to one event, although the read isn't about that event.
+    /// A token or door key that is limited to one event. Without this grant, it may only read that
+    /// event, and not, for example, a venue or a list of events.
     static let otherEvents = Grants(rawValue: 4)
     /// Callers without a key, if `open_reads` is set. The answer is the same for all buyers, or is
     /// the order that a mail links to.

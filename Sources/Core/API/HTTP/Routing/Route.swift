@@ -100,13 +100,15 @@ final class Route: Sendable {
 extension Route {
     var isRead: Bool { traits.contains(.read) }
 
-    /// Whether the call may keep a thread busy for milliseconds, without changing anything.
+    /// Whether the call only reads, but may keep a thread busy for milliseconds. The server runs
+    /// such calls in turns between other work.
     var isScheduled: Bool {
         traits.contains(.largeResponse) && method == .get
             && (isRead || limit != nil || access == .monitoring)
     }
 
-    /// Whether the response is a list that is built anew for each request, not a cached document.
+    /// Whether the response is a list that is built anew for each request, not a cached document. A
+    /// thread works on fewer such requests at once (`Endpoint.readsAtOnceMax`).
     var isList: Bool {
         // Routes for buyers and the public serve cached documents, unless they have pages.
         (access != .buyer && access != .open) || query.contains { "\($0.name)" == "limit" }

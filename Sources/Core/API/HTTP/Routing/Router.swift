@@ -38,7 +38,8 @@ struct Router: Sendable {
     ) -> Result {
         var node = 0
         var parameter = ArraySlice<UInt8>()
-        // The path `/` has no segment, so start beyond its end.
+        // `start` is the index after a segment's slash. The path `/` has no segment, so start
+        // beyond its end, which skips the loop.
         var start = path.count == 1 && path[0] == UInt8(ascii: "/") ? 2 : 1
         while start <= path.count {
             var end = start

@@ -62,7 +62,8 @@ extension RouteGroup {
                 // Earlier versions ignored `listed`, so any value but `any` is still ignored.
                 events.hasUnlisted = (try? query.text("listed")) == "any"
                 if !events.hasUnlisted { return try request.read(.events(events), query) }
-                // `listed=any` also shows unlisted events, which only staff may see.
+                // `listed=any` also shows unlisted events, which only staff may see. The roles that
+                // permit `.door` are door, organizer and admin.
                 guard request.incoming.role?.permits(.door) == true else {
                     throw Problem(
                         .forbidden, field: "listed",
@@ -70,7 +71,8 @@ extension RouteGroup {
                 }
                 // A key that is limited to one event gets only that event.
                 events.only = request.incoming.issued?.event
-                // Unlisted events must not reach a cache, and no cache keeps a linearizable read.
+                // Unlisted events must not reach a cache. `Rendering.conditional` marks the
+                // response to a linearizable read as `no-store`.
                 request.incoming.consistency = .linearizable
                 return .submit(.read(.events(events), .linearizable))
             },

@@ -5,7 +5,7 @@ import Primitives
 
 /// The body of `POST /events`, which creates an event.
 struct EventBody: RequestBody {
-    /// The widest TTL limits that an event may ask for.
+    /// The widest limits that an event may set for the lifetime (TTL) of its holds.
     let bounds: HoldTTL
     private var name = ""
     private var venue = ""
@@ -66,8 +66,9 @@ struct EventBody: RequestBody {
     }
 
     /// A hash that tells a retry from another request with the same idempotency key. It is the same
-    /// for two requests with the same values, in whatever order. It leaves out `terms`, which the
-    /// core adds in `storedHash`.
+    /// for two requests with the same values, in whatever order. It leaves out the fields that
+    /// later versions added, so that it still matches the hashes that earlier versions stored.
+    /// `CreateEvent.storedHash` mixes in `terms`, the end and the ticket types.
     private func hash(at venue: VenueID) -> UInt128 {
         var writer = ByteWriter(capacity: 256)
         writer.string(name)
@@ -88,8 +89,8 @@ struct EventBody: RequestBody {
             writer.string(price.section)
             writer.i64(price.amount)
         }
-        for seconds in [ttl?.min, ttl?.default, ttl?.max, maxSeatsPerUser] {
-            writer.i64(seconds.map { Int64($0) } ?? -1)
+        for number in [ttl?.min, ttl?.default, ttl?.max, maxSeatsPerUser] {
+            writer.i64(number.map { Int64($0) } ?? -1)
         }
         return SHA256.first128(writer.bytes)
     }

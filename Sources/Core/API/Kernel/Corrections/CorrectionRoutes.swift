@@ -17,14 +17,16 @@ extension RouteGroup {
                 let order: OrderID = try request.id(.order)
                 let key = try request.incoming.requiredIdempotencyKey()
                 let body = request.bytes.isEmpty ? ReissueBody() : try request.body(ReissueBody())
-                // A reissue takes the whole order, so a body that names only some seats is
-                // rejected. To check that, the order is read first, and the request is then decoded
-                // again.
+                // A reissue takes all seats, so a body that names only some is rejected. The check
+                // needs the order's seats. The first time, it returns a read of the order. Once
+                // that is answered, this closure runs again, and the check throws or returns nil
+                // (see `DecodingState`).
                 if let orderRead = try request.checkOrReadOrder(
                     body.seats, of: order, for: body.user)
                 {
                     return orderRead
                 }
+                // `beside:` puts the new ids into the same shard as the old order.
                 let reissue = Reissue(
                     order: OrderID(beside: order, bits: random()),
                     hold: HoldID(beside: order, bits: random()), user: body.user,
@@ -53,6 +55,7 @@ extension RouteGroup {
 private struct ReissueBody: RequestBody {
     var user: String?
     var annotations = AnnotationFields()
+    /// Any seats that the body names, although this route has no field for seats.
     var seats = WholeOrderCheck()
 
     mutating func visitFields(_ fields: inout BodyReader) {

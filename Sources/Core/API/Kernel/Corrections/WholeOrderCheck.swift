@@ -33,8 +33,9 @@ struct WholeOrderCheck {
 }
 
 extension Request {
-    /// Throws if the request names only some of the order's seats. That takes the order, so the
-    /// first call may ask for it instead, and the request is then decoded again.
+    /// Throws if the request names only some of the order's seats. The check needs the order, so
+    /// the first call may return a read of it instead. The request is then decoded again, and the
+    /// second call finds the order in `decoding.lookup`.
     /// - Parameter user: the user who gets the order. If the order stays with its user, only
     ///   `seat_ids` and `seat_id` are checked, not other mentions of seats.
     /// - Returns: the read of the order, which the route must submit first. Nil if it can go on.

@@ -5,7 +5,7 @@ import Primitives
 
 /// The body of `PATCH /events/{id}`, with which an organizer changes, pauses or cancels an event.
 struct EventChangeBody: RequestBody {
-    /// The widest TTL limits that an event may ask for.
+    /// The widest limits that an event may set for the lifetime (TTL) of its holds.
     let bounds: HoldTTL
     var change: AmendEvent
     private var ttl: TTLBody?
@@ -47,8 +47,8 @@ struct EventChangeBody: RequestBody {
         else { return }
         // A number counts as a limit only in a field that is named exactly `refund`.
         if case .amount = limit, field.name != "refund" { return }
-        // The orders' prices aren't known here, so compare with the lowest possible price, 1. Only
-        // a partial refund and an amount of 0 are below it.
+        // The orders' prices aren't known here, so reject only a limit that is below every price.
+        // The lowest price is 1, which leaves a refund of 0 or of a part.
         if limit.isBelow(1) { fieldThatLimitsRefunds = field.name }
     }
 
@@ -106,19 +106,20 @@ extension Request {
         // A retry is harmless with or without an idempotency key, so only the key's form is
         // checked.
         _ = try incoming.idempotencyKey()
-        // Set if the core has rejected `cancel_at`, and the request is now decoded again without
-        // it. If that leaves nothing to change, the client gets the error after all.
+        // If `cancel_at` is in the past, the core rejects it, and the request is decoded again with
+        // that field ignored (see `DecodingState`). `refusal` is then set. If nothing else is left
+        // to change, the client gets the error after all.
         let refusal = incoming.decoding.ignored.invalidValueProblem("cancel_at")
-        let change = try body(EventChangeBody(of: event, bounds: configuration.holdTTL))
-        if let refusal, change.command(seen: nil) == AmendEvent(event: event) { throw refusal }
+        let sent = try body(EventChangeBody(of: event, bounds: configuration.holdTTL))
+        if let refusal, sent.command(seen: nil) == AmendEvent(event: event) { throw refusal }
         // `"status": "cancelled"` cancels at once, so a time in `cancel_at` is ignored with a
         // warning.
-        if change.change.status == .cancelled, case .some(.some) = change.change.cancelAt {
+        if sent.change.status == .cancelled, case .some(.some) = sent.change.cancelAt {
             let problem = Problem.unprocessable("cancel_at", "can't delay the status cancelled")
             guard incoming.ignore("cancel_at", for: problem) else { throw problem }
         }
         let (revision, history) = try incoming.expectedState()
-        return .amendEvent(change.command(seen: revision), seenIn: history)
+        return .amendEvent(sent.command(seen: revision), seenIn: history)
     }
 }
 

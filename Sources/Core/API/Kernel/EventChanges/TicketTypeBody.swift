@@ -45,7 +45,8 @@ private struct TicketTypeBody: RequestBody {
 struct TicketTypeList {
     var types: [TicketType] = []
     /// The ids of the types with `sellers_only` set to true, and of those where it is false or
-    /// `null`. A type that omits the field is in neither list.
+    /// `null`. A type that omits the field is in neither list, so a change to the event leaves its
+    /// flag as it is.
     var sellersTypes, publicTypes: [String]?
 }
 

@@ -27,8 +27,8 @@ package struct HealthBoard: Sendable {
     private let start: Instant
     /// The least recently posted come first.
     private var entries: [Entry] = []
-    /// The organizations that have live events, with nil for keys without an organization. Each of
-    /// them needs its own watched daemons, or ones that serve all organizations.
+    /// The organizations that have live events. Nil stands for events without an organization. Each
+    /// one needs its own watched daemons, or daemons that serve all organizations.
     package var organizations: [String?] = []
 
     /// How long a report counts. That is longer than a restart, and than several intervals between
@@ -37,8 +37,9 @@ package struct HealthBoard: Sendable {
     /// The most reports that are kept for one program of one organization. The limit is per
     /// organization, so that no key can push out another's reports.
     private static let copiesMax = 16
-    /// The source under which nodes report that they have seen a backup catch up. The backup
-    /// program's own report isn't enough evidence of that.
+    /// The source of a report that a node makes for the backup program. The node makes it when the
+    /// program's requests for the log show how recent the backup is. Only these reports count as
+    /// signs of life, because a backup program may be running and still be far behind.
     package static let matchedBackup = HealthReport.Source(program: "matched backup", name: "")
 
     package init(watching watched: [WatchedProgram], since start: Instant) {
@@ -48,8 +49,8 @@ package struct HealthBoard: Sendable {
     /// Keeps the report, unless its source has made a newer one.
     package mutating func post(_ report: HealthReport, isFirstHand: Bool, at now: Instant) {
         var report = report
-        // A standby webhook sender puts its state into its source's name, so compare sources
-        // without that part.
+        // A webhook sender's source includes its changing state (see `StandbyReport`). `identity`
+        // leaves that out, so that its new report replaces its old one.
         let identity = StandbyReport.identity(of: report.source)
         if let slot = entries.firstIndex(where: { $0.identity == identity }) {
             guard report.age <= entries[slot].age(at: now.monotonic) else { return }
@@ -87,8 +88,9 @@ package struct HealthBoard: Sendable {
         }
     }
 
-    /// The reports of webhook senders that use the caller's key. Old reports are included, because
-    /// their cursors are still true.
+    /// The reports of webhook senders that use the caller's API key. Old reports are included,
+    /// because a sender that takes over continues from the cursor in the silent sender's last
+    /// report.
     package func standbys(of caller: Caller, at now: MonotonicTime) -> [StandbyReport] {
         entries.compactMap { StandbyReport($0.report.source, age: $0.age(at: now), for: caller) }
     }

@@ -8,8 +8,8 @@ import Wire
 /// The settings that should be the same on all nodes. Nodes send each other a digest of each, in
 /// this order, so add new cases only at the end.
 package enum SharedSetting: String, CaseIterable, Sendable {
-    /// This one is never reported as a difference. It only shows whether the digests of the other
-    /// secrets can be compared.
+    /// This one is never reported as a difference. The digests of the other secrets are keyed with
+    /// it, so they can be compared only if it is the same on all nodes.
     case clusterSecret = "cluster_secret"
     case archiveAfterDays = "archive_after_days"
     case historyDays = "history_days"
@@ -36,6 +36,7 @@ package enum SharedSetting: String, CaseIterable, Sendable {
     /// Whether its digest is an HMAC under the cluster's secret.
     package var isSecret: Bool { [.clusterSecret, .apiKeys, .buyerTokens].contains(self) }
 
+    /// Whether it says how long data is kept. If nodes differ, the cluster uses the longest time.
     fileprivate var decidesDeletion: Bool {
         [.archiveAfterDays, .historyDays, .changesDays, .replayWindowSeconds].contains(self)
     }
@@ -95,6 +96,7 @@ extension Finding {
                 "Node \(own) hears no majority. If node \(node) is running, check the network of "
                 + "node \(own). Otherwise, see \"A dead node\" in the runbook."
         } else {
+            // `lacksTimes` means that the leader hasn't learned how long some node keeps data.
             let wait =
                 " Past events and old changes wait to be archived or deleted, because the leader "
                 + "doesn't know every member's settings."

@@ -18,7 +18,8 @@ struct HoldBody: RequestBody {
     /// Prices that a seller sets for single seats, in minor units.
     private(set) var amounts: [String: Int64]?
     private(set) var allotment = AllotmentFields()
-    /// The buyer's ticket from the waiting room.
+    /// The id that proves the buyer's place in the waiting room. It has nothing to do with
+    /// `tickets`.
     private(set) var ticket: String?
     /// The ticket type for each seat, such as `child`.
     var tickets: [String: String]?
@@ -57,7 +58,8 @@ struct HoldBody: RequestBody {
         }
         guard let amounts else { return }
         let seats = seats?.wrappedValue ?? []
-        // Search the amounts only if needed, because there may be thousands of them, but few seats.
+        // Reject an amount for a seat that wasn't requested. There may be thousands of amounts but
+        // few seats, so first check cheaply whether there can be such an amount.
         let mayNameOtherSeats =
             amounts.count > seats.count || !seats.allSatisfy { amounts[$0] != nil }
         guard mayNameOtherSeats, let seat = amounts.keys.filter({ !seats.contains($0) }).min()
@@ -77,7 +79,8 @@ struct HoldBody: RequestBody {
     }
 
     /// Nil for most holds, which only ask for seats by name.
-    /// - Parameter mayChangeHands: whether one user's seats may be exchanged for another's.
+    /// - Parameter mayChangeHands: whether the order in `exchange` may belong to another user than
+    ///   the new hold.
     func options(mayChangeHands: Bool) -> NewHoldOptions? {
         guard pick != nil || exchange != nil || allotment.name != nil || tickets != nil else {
             return nil

@@ -16,8 +16,8 @@ extension NamedSchema {
         // another.
         let (exchange, move) = (subject?.terms.exchange, subject?.terms.move)
         let seats = subject.flatMap { terms, layout in terms.exchange?.seats.map(layout.seatName) }
-        // Anyone who knows an order's id can read the order, so a buyer sees the id only if the
-        // exchanged order was their own.
+        // Anyone who knows an order's id can read the order. So a buyer sees the exchanged order's
+        // id only if it was their own, which means that the seats haven't changed hands.
         let isShown = fields.isForSeller || (exchange?.changesHands ?? move?.changesHands) == false
         fields.optional("order_id", isShown ? exchange?.order ?? move?.order : nil)
         fields.always("seat_ids", seats ?? move?.seats)

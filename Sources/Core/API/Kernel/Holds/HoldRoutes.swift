@@ -64,7 +64,8 @@ private struct HoldChangeBody: RequestBody {
     var tickets: [String: String]?
     var amounts: [String: Int64]?
     var annotations = AnnotationFields()
-    /// The members of `amounts`, if that field is ignored because some values aren't integers.
+    /// The members of `amounts`, if some values aren't integers, such as `"500"`. The field is then
+    /// ignored, unless `checkLooseAmounts` finds that it was meant to change a price.
     var looseAmounts: [JSONValue.Member] = []
 
     mutating func visitFields(_ fields: inout BodyReader) {
@@ -143,8 +144,8 @@ extension Request {
         for field in fields {
             mentions.inspect(field.key, field.value, refusal: .invalid(field.key, rule))
         }
-        // Comparing needs the hold's seats, so read the hold first, and then decode this request
-        // again.
+        // `mentions` has the fields that seem to name seats. Comparing them needs the hold's seats,
+        // so read the hold first. This function then runs again, and finds it in `lookup`.
         if !mentions.isEmpty {
             guard case .found(.hold(let hold, _)) = incoming.decoding.lookup else {
                 return readThenDecodeAgain(.hold(id))

@@ -41,8 +41,9 @@ struct PricedSeats {
 
     let seats: UnsafeBufferPointer<SeatIndex>
     let event: EventContent
-    /// The hold's number, which selects the event's prices at that time. Nil if the prices are no
-    /// longer known.
+    /// The hold's serial number in its event. An event's prices may change, and
+    /// `fare(of:atHold:own:)` uses this number to find those that applied to the hold. Nil if they
+    /// are no longer known.
     let hold: UInt64?
     /// The seats that have a price or a ticket type of their own.
     let ownFares: [Fare]
@@ -74,7 +75,7 @@ struct PricedSeats {
     /// - Parameter name: where `bytes` has the seat's name already.
     private func append(_ seat: SeatIndex, named name: Range<Int>, to bytes: inout [UInt8]) {
         let before: StaticString = #"{"seat_id":"#
-        let gap = bytes.count + before.utf8CodeUnitCount
+        let gapStart = bytes.count + before.utf8CodeUnitCount
         let fare = hold.map { event.fare(of: seat, atHold: $0, own: ownFares) }
         bytes.appendText(countMax: name.count + 64) { text in
             text.put(before)
@@ -83,7 +84,7 @@ struct PricedSeats {
             if let fare { text.put(decimal: fare.amount) }
         }
         bytes.withUnsafeMutableBufferPointer { all in
-            all.put(UnsafeBufferPointer(rebasing: all[name]), at: gap)
+            all.put(UnsafeBufferPointer(rebasing: all[name]), at: gapStart)
         }
         // The seat's price is no longer known.
         guard let fare else { return bytes.appendLiteral(#"null,"ticket_type":null}"#) }

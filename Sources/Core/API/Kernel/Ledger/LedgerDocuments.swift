@@ -29,7 +29,8 @@ extension NamedSchema {
     }
 
     static let openRefund = ResponseBody<OpenRefund>("OpenRefund") { refund, fields in
-        // Buyers must not learn that the shop's balance is too low, so they see `review` instead.
+        // `wait` is what the refund is waiting for. Buyers must not learn that the shop's balance
+        // at the provider is too low, so they see `review` instead.
         let wait = refund?.wait == .balance && !fields.isForSeller ? .review : refund?.wait
         fields.always("amount", refund?.amount)
         fields.always("waits_for", wait?.rawValue, as: .oneOf(RefundWait.self))

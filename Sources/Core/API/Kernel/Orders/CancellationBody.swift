@@ -54,10 +54,11 @@ extension Request {
         let id: OrderID = try id(.order)
         // A retry is harmless without an idempotency key, so only the key's form is checked.
         _ = try incoming.idempotencyKey()
-        let all = CancellationBody(seatsMax: configuration.seatsOfAnyRequestMax)
-        var wanted = bytes.isEmpty ? all : try body(all)
+        let emptyBody = CancellationBody(seatsMax: configuration.seatsOfAnyRequestMax)
+        var wanted = bytes.isEmpty ? emptyBody : try body(emptyBody)
         for field in parameterFields { wanted.limits.inspect(parameter: field.key, field.value) }
-        // If the request has the proper field, guesses from unknown fields don't matter.
+        // `limits` has what unknown fields seem to ask for, such as `quantity` or `amount`. Those
+        // guesses don't matter if the request also has the proper field, `seat_ids` or `refund`.
         if wanted.seats != nil { wanted.limits.seatCounts = [] }
         if wanted.refund != nil { wanted.limits.refundLimits = [] }
         // An unknown field, such as `amount`, may ask for less than this cancellation would do.

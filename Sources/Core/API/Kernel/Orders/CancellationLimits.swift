@@ -11,6 +11,7 @@ import Primitives
 /// rejected, because ignoring them would cancel both seats and refund 9000. `{"amount": 9000}` and
 /// `{"quantity": 2}` are ignored with a warning.
 struct CancellationLimits {
+    /// The fields that may name particular seats.
     private var mentions = SeatMentions()
     /// The fields that may ask for a number of seats, each with the error to give for it.
     var seatCounts: [(refusal: Problem, count: Int64)] = []
@@ -40,8 +41,9 @@ struct CancellationLimits {
         }
         if let number = value.text.flatMap({ Int64($0) }) {
             inspectSeats(key, .integer(number), parameter: value.text, refusal)
-            // `1` counts as true, and `0` stays as it is. Other numbers get a point, so that they
-            // may be in the major unit.
+            // `refund=1` counts as true, and `refund=0` as the amount 0. Other numbers get a point,
+            // because `isBelow` then also tries them in the major unit, so that `90` matches 9000
+            // cents.
             let refund: JSONValue =
                 value.asFlag.map { $0 ? .boolean(true) : value } ?? .number("\(number).0")
             inspectRefund(key, refund, refusal)
@@ -98,7 +100,7 @@ struct CancellationLimits {
     ) {
         let name = FieldName(key)
         if let limit = RefundLimit(name, value) { refundLimits.append((refusal("refund"), limit)) }
-        // Such as `"refund": {"amount": 500}`.
+        // Treat a nested field such as `"refund": {"amount": 500}` like `"refund_amount": 500`.
         guard case .object(let members) = value, name.has(anyOf: ["refund", "amount", "fee"])
         else { return }
         let outer = name.words.joined(separator: "_")
@@ -154,7 +156,8 @@ enum RefundLimit {
         let number = LooseAmount(value)
         let isPercent =
             name.has(anyOf: ["percent", "percentage", "pct"]) || value.text?.last == "%"
-        // Such as `refund_to`, which names an account.
+        // A name that ends in "to" or "in" isn't a limit. For example, `refund_to` names an
+        // account.
         guard !["to", "in"].contains(name.words.last) else { return nil }
         if let number, !isPercent, isRefund || name.has(anyOf: ["amount"]),
             name.has(only: Self.amountWords)

@@ -89,7 +89,8 @@ struct LedgerRow {
 
 extension OrderMoney {
     /// A row for each of the order's payments, followed by rows for its refunds. Payments without
-    /// money are left out, and so are refunds that a payment of another event makes.
+    /// money, such as for a free order, are left out. So are refunds that are passed on: after an
+    /// exchange from another event, that event has the payment, and makes the refund.
     var ledgerRows: [LedgerRow] {
         order.payments.flatMap { payment in
             func row(_ refund: RefundView?) -> LedgerRow {

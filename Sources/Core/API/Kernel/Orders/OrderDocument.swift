@@ -54,6 +54,7 @@ extension NamedSchema {
     }
 
     static let payment = ResponseBody<PaymentView>("Payment") { payment, fields in
+        // `payment` is nil only while the schema is collected, and any payment will do for that.
         let payment = payment ?? .blank
         // Sellers use the reference to find the charge at the provider.
         fields.payment(payment, showsAnyReference: fields.isForSeller)
@@ -117,8 +118,8 @@ extension OrderView {
 
     /// The payment that paid for the order, or otherwise the last one.
     fileprivate var decidingPayment: PaymentView? {
-        // A surplus payment succeeded but was refunded, for example as a second payment for the
-        // order.
+        // A surplus payment succeeded but didn't buy the order, for example because the order was
+        // already paid. It is refunded.
         let paid = { (payment: PaymentView) in payment.status == .succeeded && !payment.isSurplus }
         return formerPayments.first(where: paid) ?? payments.first(where: paid) ?? payments.last
     }

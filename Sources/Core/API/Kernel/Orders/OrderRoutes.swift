@@ -5,7 +5,8 @@ import Primitives
 
 extension RouteGroup {
     /// The routes that read, list, hand over and cancel orders. An order is the purchase of one
-    /// hold.
+    /// hold. `for:` names the role that a caller's API key needs, and `also:` admits further
+    /// callers (see `Grants`).
     static let orders = RouteGroup(
         routes: [
             Route(
@@ -19,7 +20,7 @@ extension RouteGroup {
             },
             Route(
                 .amendOrder, .patch, "/orders/{id}", [.id(OrderID.self)], for: .seller,
-                "Hand an order over, or change its annotations", body: .json(.newHolder),
+                "Hand an order over, or change its annotations", body: .json(.orderChange),
                 answers: [.json(.ok, .order)],
                 refusals: [.paymentPending, .holdReleased]
             ) { request, _ throws(Problem) in
@@ -29,9 +30,10 @@ extension RouteGroup {
                     throw Problem(
                         .forbidden, field: "user_id", "requires a key with role organizer or admin")
                 }
-                // A handover takes the whole order, so a body that names only some seats is
-                // rejected. To check that, the order is read first, and the request is then decoded
-                // again.
+                // Setting `user_id` hands all seats over to that user, so a body that names only
+                // some seats is rejected. The check needs the order's seats. The first time, it
+                // returns a read of the order. Once that is answered, this closure runs again, and
+                // the check throws or returns nil (see `DecodingState`).
                 if let user = change.user,
                     let orderRead = try request.checkOrReadOrder(change.seats, of: order, for: user)
                 {
@@ -52,7 +54,8 @@ extension RouteGroup {
                     .orderReplaced,
                 ]
             ) { request, random throws(Problem) in try request.cancellation(random) },
-            // For a token of one event, the answer leaves out other events' orders.
+            // A buyer's token may list its own user's orders, even if it is limited to one event.
+            // `Rendering.orders` below then leaves out the orders of other events.
             Route(
                 .listUserOrders, .get, "/users/{id}/orders", [.text()], for: .admin,
                 also: [.ownUser, .otherEvents], "List a user's orders",
@@ -84,7 +87,8 @@ extension RouteGroup {
         ],
         documents: [
             .seatRemoval, .orderRefund, .refundMovement,
-            .newHolder, .cancellation, .order, .payment, .dispute, .orderPage, .refund, .ledgerRow,
+            .orderChange, .cancellation, .order, .payment, .dispute, .orderPage, .refund,
+            .ledgerRow,
             .ledgerPage,
         ])
 
@@ -95,10 +99,12 @@ extension RouteGroup {
     ]
 }
 
-/// `PATCH /orders/{id}`
+/// The body of `PATCH /orders/{id}`: the order's new user, its new annotations (`reference`,
+/// `metadata` and `holder`), or both.
 private struct OrderChangeBody: RequestBody {
     var user: String?
     var annotations = AnnotationFields()
+    /// Any seats that the body names, although this route has no field for seats.
     var seats = WholeOrderCheck()
 
     mutating func visitFields(_ fields: inout BodyReader) {
@@ -129,7 +135,9 @@ extension Incoming {
             event: try id(.event), skipped: try parameters.cursor(OffsetCursor.skipped) ?? 0,
             status: try parameters.orderStatus(),
             limit: try parameters.limit(QueryParameters.orderCounts) ?? 1_000)
-        // A table is CSV. Only the JSON list of payments shows each one's entries in the ledger.
+        // CSV needs a line for each seat or payment, which `isTable` asks for. Movements are the
+        // ledger's records of money that came in or went out. Only the JSON list of payments shows
+        // them.
         query.isTable = wantsTable
         query.hasMovements = endpoint == .listEventPayments && !query.isTable
         let search = try parameters.search()
@@ -139,7 +147,7 @@ extension Incoming {
 }
 
 extension QueryParameters {
-    /// The allowed number of orders or changes on a page.
+    /// The allowed values of `limit` in most lists, such as orders, holds and changes.
     static let orderCounts = 1...1_000
 
     fileprivate func orderStatus() throws(Problem) -> OrderStatus? {
@@ -154,7 +162,7 @@ extension QueryParameters {
 // MARK: documents
 
 extension NamedSchema {
-    fileprivate static let newHolder = NamedSchema(
+    fileprivate static let orderChange = NamedSchema(
         "OrderChange", examples: [("friend", #"{"user_id": "u-2"}"#)]
     ) { _ in OrderChangeBody().schema.with("minProperties", .integer(1)) }
 
@@ -172,7 +180,10 @@ extension NamedSchema {
 extension Rendering {
     func order(_ order: OrderView, _ replay: Replay) -> HTTPResponse {
         var order = order
+        // The history is shown only for `?expand=history`.
         if !incoming.wantsOrderHistory { order.history = nil }
+        // `seller` names the API key that made the sale, and `incoming.owner` names the caller's
+        // API key in the same form.
         if incoming.isBySeller, let seller = order.history?.seller {
             order.history?.isOwnSale = seller.hasSameUTF8(as: incoming.owner)
         }
@@ -188,11 +199,15 @@ extension Rendering {
             onlyEvent == nil || $0.event.content.event.event == onlyEvent
         }
         let next = page.next.map(OrderCursor.text)
+        // This route admits only admin keys and buyers' tokens. A caller without a token is
+        // therefore an admin, and sees the fields that are only for sellers.
         return uncached(.orderPage, (orders, next), isForSeller: incoming.buyer == nil)
     }
 
     func eventOrders(_ page: EventOrderPage) -> HTTPResponse {
         let next = page.next.map { OffsetCursor.text(skipped: $0) }
+        // Both lists read a page of orders. The list of payments shows each order's payments and
+        // refunds instead of the order.
         return incoming.endpoint == .listEventPayments
             ? uncached(.ledgerPage, (page.orders.flatMap(\.ledgerRows), next), isForSeller: true)
             : uncached(.orderPage, (page.orders.map(\.order), next), isForSeller: true)

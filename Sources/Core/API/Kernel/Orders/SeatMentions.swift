@@ -14,6 +14,7 @@ struct SeatMentions {
         let refusal: Problem
         /// Whether the field is certainly about seats, even if it names none that exist.
         var isCertain = false
+        /// The texts in the field that may be a seat's id or a ticket's code, in lower case.
         var texts: Set<String> = []
         /// Seats in the sender's own spelling, such as `A1`, which can only be counted.
         var labels: Set<String> = []
@@ -33,14 +34,14 @@ struct SeatMentions {
         guard name != "exchange", name != "admitted_seat_ids" else { return }
         let texts = Self.texts(name, value, isAboutSeats: false)
         guard isCertain || !texts.isEmpty || !labels.isEmpty else { return }
-        // If the field's name is itself a seat, as in `{"A-1": 1, "A-2": 1}`, it shares the empty
-        // key with all such fields, so that they count as one list.
-        let key: String = Self.candidates(in: name).isEmpty ? name.filter { !$0.isNumber } : ""
-        var mention = mentions.removeValue(forKey: key) ?? Mention(refusal: refusal())
+        // If the fields' names are themselves seats, as in `{"A-1": 1, "A-2": 1}`, they form one
+        // list, which is stored under the empty name.
+        let listName: String = Self.candidates(in: name).isEmpty ? name.filter { !$0.isNumber } : ""
+        var mention = mentions.removeValue(forKey: listName) ?? Mention(refusal: refusal())
         mention.isCertain = mention.isCertain || isCertain
         mention.texts.formUnion(texts)
         mention.labels.formUnion(labels)
-        mentions[key] = mention
+        mentions[listName] = mention
     }
 
     /// Throws if a field names some of the seats, but not all.
@@ -52,6 +53,7 @@ struct SeatMentions {
         _ seats: [SeatIndex], of event: EventView, _ order: OrderView?, areChosen: Bool = false
     ) throws(Problem) {
         guard seats.count > 1 else { return }
+        // Each seat can be named by its id or by its ticket's code.
         let spellings = seats.map { seat in
             [event.content.layout.seatName(seat), order?.code(of: seat).text ?? ""]
                 .map { $0.normalized.lowercased() }
@@ -61,7 +63,8 @@ struct SeatMentions {
             // A field may mean some of the seats without matching any, as `?seat=A1` does.
             let suggestsSomeSeats =
                 mention.isCertain || (1..<seats.count).contains(mention.labels.count)
-            if namedCount < seats.count, namedCount > 0 || (suggestsSomeSeats && !areChosen) {
+            let meansSomeSeats = namedCount > 0 || (suggestsSomeSeats && !areChosen)
+            if namedCount < seats.count, meansSomeSeats {
                 throw mention.refusal
             }
         }

@@ -4,7 +4,8 @@ package import NodeCore
 import Primitives
 
 // Renders an event's orders, its payments, and the ledger as CSV, for clients that send `Accept:
-// text/csv`. The request handler reads all pages and joins their rows into one response.
+// text/csv`. The request handler reads all pages and joins their lines into one response. In names,
+// a table is the CSV, and a row is one of its lines.
 
 extension Incoming {
     /// Whether the client wants CSV, with all pages in one response.
@@ -25,13 +26,14 @@ extension Incoming {
         return .read(.eventOrders(query), consistency)
     }
 
-    /// The operation for the changes after a page of the feed.
+    /// The read that polls `GET /changes` again after an empty page, while the client waits.
     package func operation(after page: FeedPage) -> Operation {
         let limit = (try? QueryParameters.of(self).feedLimit()) ?? 1
         return .read(.changes(FeedQuery(start: .after(page.next), limit: limit)), consistency)
     }
 
-    /// A page's rows of the table. The first page begins with the columns' names.
+    /// A page of orders as lines of CSV: one for each seat, or one for each payment and refund. The
+    /// first page begins with the columns' names.
     package func rows(of page: EventOrderPage, isFirst: Bool) -> [UInt8] {
         let hasSeats = endpoint == .listEventOrders
         let status = (try? eventOrderQuery())?.status
@@ -69,8 +71,9 @@ extension OrderMoney {
         "metadata",
     ]
 
-    /// The seating list, with a row for each seat, in the order of `seatColumns`.
-    /// - Parameter status: only seats with this status. A cancelled seat has its own.
+    /// The order's lines of CSV, one for each seat, with cells in the order of `seatColumns`.
+    /// - Parameter status: if set, only seats with this status are listed. A seat has its order's
+    ///   status, unless the seat alone was cancelled.
     fileprivate func seatRows(with status: OrderStatus?) -> [[String]] {
         let event = order.event.content
         let wanted = seats.filter { seat in
@@ -79,7 +82,7 @@ extension OrderMoney {
         let annotations = order.terms?.annotations ?? Annotations()
         let holder = [annotations.holder?.name ?? "", annotations.holder?.email ?? ""]
         let metadata = annotations.metadataText
-        // An order whose seats were all exchanged gets one row without a seat, because the list of
+        // An order whose seats were all exchanged gets one line without a seat, because the list of
         // payments still refers to it.
         if seats.isEmpty {
             return [
@@ -106,7 +109,7 @@ extension OrderMoney {
 }
 
 extension [UInt8] {
-    /// Appends a row of CSV (RFC 4180). If a spreadsheet would read a cell as a formula, the cell
+    /// Appends a line of CSV (RFC 4180). If a spreadsheet would read a cell as a formula, the cell
     /// gets an apostrophe, so that it stays text (OWASP, "CSV Injection").
     fileprivate mutating func appendTableRow(_ cells: [String]) {
         for (index, cell) in cells.enumerated() {

@@ -12,7 +12,7 @@ import PaymentProtocol
 struct PurchaseBody: RequestBody {
     private var token: String?
     private var signature: String?
-    /// Nil if the key is in the header.
+    /// The idempotency key. Nil if it is in the header instead.
     private(set) var key: String?
     private var paid: PaidBody?
     private var paying: PayingBody?

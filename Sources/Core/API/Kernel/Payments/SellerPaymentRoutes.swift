@@ -42,8 +42,9 @@ extension RouteGroup {
                 // During an upgrade, some nodes may not know a field yet. The request is then
                 // decoded again without the field that `newField` names.
                 if body.method != nil { request.incoming.decoding.newField = "method" }
-                // This call may set `newField` to `expected_amount` instead. That field is newer,
-                // so it is dropped first, because the older nodes may still know `method`.
+                // `expectedAmount` may overwrite `newField` with `expected_amount`. That is
+                // intended: of the two fields it is the newer one, so older nodes may know `method`
+                // without it.
                 let amount = try request.expectedAmount(body.expectedAmount)
                 return .write(
                     .payOutRefund(
@@ -106,8 +107,9 @@ extension NamedSchema {
 
 extension Incoming {
     /// Adds a warning if a seller reports a payment again with another reference than the recorded
-    /// one, because the buyer may have paid twice. It is no error, because shops name one charge in
-    /// several ways. The body is read again here, so that a first report costs nothing more.
+    /// one, because the buyer may have paid twice. It is no error, because a shop may have several
+    /// references for one charge. The body is parsed again here, so that decoding needn't keep the
+    /// reference for every request.
     /// - Returns: the request with the warning, or nil if there is nothing new to warn of.
     package func warningOfSecondCharge(for order: OrderView, body: [UInt8]) -> Incoming? {
         guard endpoint == .purchase || endpoint == .settlePayment, isBySeller,

@@ -48,8 +48,8 @@ extension ProviderNotice.Subject {
         case .payment(let payment)?:
             self = PaymentID(payment.id).map { .payment($0, payment) } ?? .unmatched
         case .refund(let refund, _, _)?:
-            // Our id of a refund may have `totalMark` and the refunded total appended, so cut that
-            // off.
+            // The payment program may send a refund to the provider under an id with a suffix:
+            // `totalMark` and the amount refunded so far. Cut that off to get the cluster's id.
             self =
                 RefundID(String(refund.id.prefix { $0 != RefundTerms.totalMark })).map {
                     .refund(

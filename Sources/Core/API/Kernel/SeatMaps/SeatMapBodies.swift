@@ -57,7 +57,8 @@ struct SeatMapBodies: Sendable {
         writer.u64(view.event.revision.rawValue)
         writer.u32(UInt32(view.states.count))
         var byte: UInt8 = 0
-        // In `seenStates`, seats that are set aside for this reader count as available.
+        // `seenStates` is like `states`, but if the request names an allotment, that allotment's
+        // free seats count as available instead of blocked.
         for (seat, state) in view.seenStates.enumerated() {
             byte |= SeatClass(state).rawValue << UInt8(seat % 4 * 2)
             if seat % 4 == 3 {

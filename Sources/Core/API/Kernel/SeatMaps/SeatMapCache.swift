@@ -13,11 +13,12 @@ struct SeatMapCache: Sendable {
         var renderedAt: MonotonicTime
         /// When the core last confirmed that this is the latest revision.
         var confirmedAt: MonotonicTime
-        /// When this node last knew that it had applied everything that the leader had committed,
-        /// as of that confirmation.
+        /// The time up to which the rendered data is known to be complete. On a follower, that is
+        /// earlier than `confirmedAt`, because the leader may have committed more since.
         var freshAsOf: MonotonicTime?
         /// The newest map that the core has sent since the rendering. The next rendering uses it,
-        /// because the request that triggers that rendering may have an older map.
+        /// because the request that triggers that rendering may have waited, and then brings an
+        /// older map.
         var next: (view: SeatMapView, freshAsOf: MonotonicTime?)?
 
         /// The age of the rendered data.

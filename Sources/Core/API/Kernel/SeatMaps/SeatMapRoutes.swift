@@ -44,7 +44,7 @@ extension RouteGroup {
 private struct BlockBody: RequestBody {
     private var seats: [String] = []
     private var isBlocked: Bool?
-    /// The allotment for which the seats are reserved.
+    /// The name under which the seats are set aside, for example for a presale.
     private var allotment: String?
 
     /// A presale may have thousands of seats.
@@ -81,8 +81,8 @@ extension Request {
         var wanted = SeatMapQuery(event: try id(.event))
         wanted.allotment = try query.allotment()
         wanted.form = try query.seatMapForm(accept: incoming.head.fields.values("accept"))
-        // Setting `event` lets the cache answer. It mustn't for an allotment, because only the core
-        // can check the allotment's code.
+        // `ResponseRenderer.cachedResponse` answers without the core only if `incoming.event` is
+        // set. So leave it nil for an allotment, whose access code only the core can check.
         if wanted.allotment == nil { incoming.event = wanted.event }
         incoming.seatMapForm = wanted.form
         return try read(.seatMap(wanted.event, wanted.allotment), query)
