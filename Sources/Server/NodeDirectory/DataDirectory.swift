@@ -84,7 +84,8 @@ package struct DataDirectory {
     }
 
     /// Checks that the configuration still lists the members that `holdfast init` saw. Until the
-    /// log names the members, the configuration is their only source.
+    /// log names the members, the node takes them from the configuration, and a changed list could
+    /// found a second cluster.
     func checkBootstrap(_ identity: DirectoryIdentity) throws(StartError) {
         let bootstrap = configuration.bootstrapMembers()
         let foundsCluster = identity.bootstrap != .none

@@ -5,8 +5,8 @@ import Wire
 // Founding a cluster means beginning its log, empty. That happens once, on explicit request,
 // because a second founding would sell every seat again.
 //
-// A node that starts in an empty folder can't tell whether it is new or its disk isn't mounted. So
-// the founding is recorded beside the node's configuration, such as in `node.json.began`.
+// A node that starts in an empty `data_dir` can't tell whether it is new or its disk isn't mounted.
+// So the founding is recorded beside the node's configuration, such as in `node.json.began`.
 extension DataDirectory {
     /// Exists once the configured cluster has begun with this node, and stops `init` from founding
     /// it again.
@@ -30,9 +30,9 @@ extension DataDirectory {
         return String(decoding: bytes, as: UTF8.self).contains(configuration.clusterID.hex)
     }
 
-    /// Records that the cluster has begun, if this user may write the file. A service may write
-    /// only the file that its package created. A missing record does no harm there, because the
-    /// command that runs before each start of the service never founds a cluster.
+    /// Records that the cluster has begun, if this user may write the file. Under systemd, it may
+    /// only overwrite an existing one, which the package creates. A missing record does no harm
+    /// there, because the unit's own `holdfast init` only ever joins a cluster.
     package func recordFounding() {
         guard !hasClusterBegun else { return }
         var disk = PosixDisk()

@@ -24,8 +24,8 @@ package enum Initialisation: Sendable {
     /// The node already existed, and was waiting for a cluster. It founds one at its next startup,
     /// or at once if it is running.
     case foundingRequested
-    /// The node already existed, so nothing was done. A start script needn't know whether this is
-    /// the first time. The text describes the node's origin.
+    /// The node already existed, so nothing was done. That isn't an error, so that a script can run
+    /// `init` before every start. The text describes the node's origin.
     case alreadyExists(String)
 }
 
@@ -40,8 +40,8 @@ extension DataDirectory {
     @discardableResult
     package func initialise(as origin: NodeOrigin) throws(StartError) -> Initialisation {
         if let identity = try presentIdentity() {
-            // The node was made to join (it has no initial members), and has never learned any
-            // voters.
+            // The node was made to join (it has no initial members), and no cluster has added it
+            // yet (`hadOtherVoters` is nil until a node has learned the voters).
             let isWaitingForCluster =
                 identity.bootstrap == .none && hadOtherVoters(than: identity.node.node) == nil
             guard origin == .newCluster, isWaitingForCluster else {

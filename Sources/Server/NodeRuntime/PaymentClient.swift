@@ -27,9 +27,9 @@ package final class PaymentClient {
     private let refunds: HTTPClient
     private let host: HTTPHost
     private let timeout: Milliseconds
-    /// The refunds that a restored cluster has requested, until the answer is final. A retry must
-    /// send the same terms. If they were calculated again, the pending refund itself would count as
-    /// one that the restore has lost.
+    /// The terms of each refund that `reconcile` has sent, until the answer is final. A retry must
+    /// send the same terms. If it calculated them again, the provider's refunded total would
+    /// include the first attempt, which would be mistaken for a refund of the old cluster.
     private var openRefunds: [RefundID: RefundTerms] = [:]
     private static let openRefundsMax = 100_000
 
@@ -82,9 +82,10 @@ package final class PaymentClient {
     /// Sends a restored cluster's refund. The old cluster may have made this refund already, in
     /// entries that the restore has lost.
     ///
-    /// This first reads the payment. If its answer says that the payment program accounts for such
-    /// refunds itself, the whole refund is sent. Otherwise, only the part is sent that the
-    /// provider's refunded total doesn't cover yet.
+    /// This first reads the payment. If its answer says that the payment program deducts such
+    /// refunds itself, the whole refund is sent. Otherwise this function deducts them. For example,
+    /// if 45 EUR are due, and the provider has refunded 20 EUR more than `settled` explains, it
+    /// requests 25 EUR.
     /// - Parameter settled: the payment's refunds that this cluster knows to be complete.
     private func reconcile(
         _ refund: RefundView, with settled: [SettledRefund],
@@ -126,8 +127,8 @@ package final class PaymentClient {
             case .refunded, .refundFailed, .refused: self?.openRefunds[refund.id] = nil
             case .payment, .absent, .refundPending, .notTaken, .unknown: break
             }
-            // A remainder has an id of its own. Its reference says that earlier refunds paid the
-            // rest.
+            // If only a part was requested, `RefundTerms.remainder` has given it another id. Then
+            // say in the reference that the old cluster's refunds paid the rest.
             if case .refunded(let reference) = result, terms.id != refund.id.text {
                 result = .refunded(reference: "\(RefundTerms.totalReference) and \(reference)")
             }
@@ -138,8 +139,8 @@ package final class PaymentClient {
     /// Asks for the details that pages need to show the provider's own form.
     /// - Parameters:
     ///   - provider: its name, which is the whole answer if the program lacks this call.
-    ///   - completion: called once, with nil if there was no usable answer.
-    /// The completion also gets the incident that the program has with its provider, if any.
+    ///   - completion: called once, with nil if there was no usable answer. It also gets the
+    ///     incident that the program has with its provider, if any.
     package func askForForm(
         of provider: String, completion: @escaping (PaymentForm?, _ incident: String?) -> Void
     ) {
@@ -208,8 +209,8 @@ extension ProviderCall.Request {
         }
     }
 
-    /// Interprets the response to this call. A refusal frees seats, so it counts only if it really
-    /// comes from the provider. The same holds for the answer that the payment is unknown.
+    /// Interprets the response to this call. `refused` and `absent` can free seats, so they count
+    /// only if the body shows that the provider has answered, and not a proxy on the way.
     /// - Parameter terms: what was sent for a refund, if that may differ from the refund.
     fileprivate func result(
         of answer: Result<ClientResponse, HTTPClientError>, to terms: RefundTerms? = nil

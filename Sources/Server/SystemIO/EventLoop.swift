@@ -85,9 +85,9 @@ package final class EventLoop {
     private let clock: LoopClock
     // Private, so that Swift sees all its uses and needs no exclusivity check for each.
     private var iterationStart: Instant
-    /// Both clocks at the end of the last wait, shared by all of an iteration's handlers. If read
-    /// separately, they would disagree after a pause of the process, and its clock would look
-    /// wrong.
+    /// The monotonic and the wall clock at the end of the last wait, shared by all of an
+    /// iteration's handlers. If each were read when needed, a pause of the process between the two
+    /// readings would look like a jump of the wall clock.
     package var instant: Instant { iterationStart }
     /// The monotonic clock of `instant`.
     package var now: MonotonicTime { iterationStart.monotonic }
@@ -213,8 +213,8 @@ package final class EventLoop {
         let count = wait(atMost: timeout)
         serve(count)
         probeBacklog(afterServing: count)
-        // After a full iteration, serve the urgent descriptors too, so that they don't wait behind
-        // clients.
+        // If the wait has returned as many events as fit, more are waiting. Serve the urgent
+        // descriptors too, so that they don't wait behind clients.
         if count == Self.eventsPerIterationMax {
             serve(Int(max(0, epoll_wait(urgent.rawValue, &events, Int32(events.count), 0))))
         }

@@ -72,7 +72,8 @@ let tunables = "GLIBC_TUNABLES"
 /// Glibc reads the setting only when a program starts (mallopt(3) has no such parameter), so the
 /// program restarts itself once. Existing settings in the environment are kept. Returns if there is
 /// nothing to do, or if the restart fails, which only costs speed. A program with more privileges
-/// than its caller is left alone, because it would lose the setting at each start.
+/// than its caller (`secure_getenv` returns nil) isn't restarted, because glibc removes the setting
+/// at each start, and it would restart for ever.
 package func enlargeMallocCache(_ arguments: [String]) {
     guard getenv(tunables) == nil, setenv(tunables, "glibc.malloc.tcache_count=512", 1) == 0,
         secure_getenv(tunables) != nil

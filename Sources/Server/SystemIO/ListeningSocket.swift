@@ -121,7 +121,8 @@ private final class BoundSocket: Sendable {
 
     /// Accepted connections inherit these options (tcp(7)). A phone that loses its network would
     /// silently keep its connection for hours, so it is dropped after a minute without an answer.
-    /// Unread data waits in the server, which counts it, instead of in the kernel.
+    /// The kernel holds little unsent data, so a slow client's responses wait in `HTTPServer`,
+    /// which limits their total size.
     private static func prepareConnections(_ descriptor: borrowing Descriptor) {
         SocketOption.noDelay.set(on: descriptor)
         SocketOption.keepAlive.set(on: descriptor)

@@ -6,8 +6,8 @@ import Synchronization
 // This process's memory: how much it uses (`MemoryGauge`), how much it may use (`MemoryLimits`),
 // and how much large pieces of work may still reserve (`MemoryBudget`).
 
-/// Measures this process's memory against the limit that it is closest to. Limits may change while
-/// it runs.
+/// Measures this process's memory against its tightest limit, the one with the least room left.
+/// Limits may change while it runs.
 ///
 /// Memory that malloc holds but has free isn't counted, because otherwise a node would never
 /// recover from a peak. But malloc measures it by visiting every free block while other threads
@@ -34,16 +34,17 @@ package struct MemoryGauge {
             (limits, limitsReadAt) = (MemoryLimits(configured: configured), now)
         }
         guard var counts = KernelMemoryCounts() else { return nil }
-        let gross = nearest(counts, free: (0, 0))
-        if gross.usedBytes + reservedBytes < gross.bytesMax / 2 {
+        let useWithFreeHeap = tightestLimit(counts, free: (0, 0))
+        if useWithFreeHeap.usedBytes + reservedBytes < useWithFreeHeap.bytesMax / 2 {
             free = (0, 0)
         } else if now >= mayAskMallocAt {
             askMalloc(&counts)
+            // Wait a hundred times as long as that took, and at least a second.
             let end = SystemClock.monotonicNow()
             mayAskMallocAt =
                 end + max(Self.interval, Milliseconds(end.milliseconds(since: now).rawValue * 100))
         }
-        return nearest(counts, free: free)
+        return tightestLimit(counts, free: free)
     }
 
     /// Updates `free`. If free memory has grown by over 1/32 of the limit, first returns it to the
@@ -60,8 +61,8 @@ package struct MemoryGauge {
         free = (resident: max(0, counts.resident - used), mapped: Int(clamping: heap.fordblks))
     }
 
-    /// The use of the limit that has the least room left.
-    private func nearest(_ counts: KernelMemoryCounts, free: (resident: Int, mapped: Int))
+    /// Returns the tightest limit, and how much of it is used.
+    private func tightestLimit(_ counts: KernelMemoryCounts, free: (resident: Int, mapped: Int))
         -> MemoryUse
     {
         // Free memory counts only up to a fifth of the limit, because it may be fragmented or
@@ -73,9 +74,10 @@ package struct MemoryGauge {
             use(counts.data, free.mapped, of: limits.dataBytes),
             use(counts.mapped, free.mapped, of: limits.mappedBytes),
         ]
-        return others.reduce(use(counts.resident, free.resident, of: limits.residentBytes)) {
-            $1.scarceBytes - $1.usedBytes < $0.scarceBytes - $0.usedBytes ? $1 : $0
-        }
+        let resident = use(counts.resident, free.resident, of: limits.residentBytes)
+        // `scarceBytes` is the use from which the node refuses new work.
+        func room(_ use: MemoryUse) -> Int { use.scarceBytes - use.usedBytes }
+        return others.reduce(resident) { room($1) < room($0) ? $1 : $0 }
     }
 }
 

@@ -38,8 +38,8 @@ package enum StopSignal: Hashable, Sendable, CaseIterable {
 
     /// Makes these signals end the process until they are blocked. That is their default, but a
     /// container's first process gets only signals that it has a handler for (pid_namespaces(7)).
-    /// Call it before anything else, because signals that arrived during `restartProcess` stay
-    /// pending until then.
+    /// It also unblocks them. Call it before anything else, because `restartProcess` leaves them
+    /// blocked.
     package static func endProcess() {
         if getpid() == 1 {
             for signal in [terminate, interrupt] {

@@ -94,14 +94,14 @@ package final class Thread: Sendable {
 /// Proof: the value is put in before the receiving thread can see this object, and
 /// is taken out only once, by the caller that wins the mutex. Nothing else can reach it.
 package final class HandOver<Value>: @unchecked Sendable {
-    private let slot: Mutex<Bool> = Mutex(true)
+    private let hasValue: Mutex<Bool> = Mutex(true)
     private var value: Value?
 
     package init(_ value: sending Value) { self.value = value }
 
     /// Returns the value the first time, and nil afterwards.
     package func take() -> sending Value? {
-        let isFirst = slot.withLock { isFull in
+        let isFirst = hasValue.withLock { isFull in
             defer { isFull = false }
             return isFull
         }

@@ -3,7 +3,7 @@ import Glibc
 package import Primitives
 
 /// A connection that libcurl makes, with TLS for an `https://` origin. A thread copies bytes
-/// between it and an ordinary socket, so the HTTP client above is the same with and without TLS.
+/// between it and an ordinary socket, so `HTTPClient` works the same with and without TLS.
 ///
 /// libcurl verifies the server's certificate against the system's authorities, and against those in
 /// the file that `SSL_CERT_FILE` names. It also follows `https_proxy`.
@@ -87,7 +87,7 @@ package enum Tunnel {
             authorities()
             return curl.perform(handle)
         }
-        func connectLoading(_ authorities: () -> Void) -> Int32 {
+        func connectAndCacheAuthorities(_ authorities: () -> Void) -> Int32 {
             let store = CertificateStore(curl)
             let code = connect {
                 authorities()
@@ -104,12 +104,14 @@ package enum Tunnel {
         // server's authority may have been installed since the store was loaded.
         if code == Curl.unverifiedPeer {
             if let file = secure_getenv("SSL_CERT_FILE"), file.pointee != 0 {
-                code = connectLoading { curl.set(.certificateFile, of: handle, toText: file) }
+                code = connectAndCacheAuthorities {
+                    curl.set(.certificateFile, of: handle, toText: file)
+                }
             } else {
                 // Besides the file of all authorities, Debian's libcurl has a folder of them, from
                 // which it reads only the one that it needs. Try that alone first.
-                code = connectLoading { curl.set(.certificateFile, of: handle, to: 0) }
-                if code == Curl.unverifiedPeer { code = connectLoading {} }
+                code = connectAndCacheAuthorities { curl.set(.certificateFile, of: handle, to: 0) }
+                if code == Curl.unverifiedPeer { code = connectAndCacheAuthorities {} }
             }
         }
         guard code == 0 else {

@@ -98,8 +98,8 @@ package struct DayRecorder {
             if elapsed <= Self.pauseMax {
                 minute.leaders[self.leader, default: 0] += elapsed.rawValue
             }
-            // A node is late to notice that its leader is gone. So the silence before the change
-            // counts as time without a leader.
+            // A node notices that its leader is gone only after an election timeout. So move the
+            // time since that leader was last heard from its count to the time without a leader.
             if leader != self.leader, let last = self.leader, let confirmedAt,
                 elapsed <= Self.pauseMax, let led = minute.leaders[last]
             {

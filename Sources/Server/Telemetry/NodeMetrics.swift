@@ -175,7 +175,8 @@ package enum PaymentOutcome: Int, MetricLabel {
     package static var name: String { "outcome" }
 }
 
-/// Whether the payment program answered a call. While nobody pays, only unanswered calls count.
+/// Whether the payment program answered a call. The periodic call for the payment form counts only
+/// if it is unanswered.
 package enum PaymentCallOutcome: Int, MetricLabel {
     case answered, unanswered
 

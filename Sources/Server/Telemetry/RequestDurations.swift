@@ -51,6 +51,7 @@ package struct RequestDurations: Sendable {
     func histogram(route: Int?, status: Int) -> Histogram {
         let index =
             Self.indices.indices.contains(status) ? Self.indices[status] : Self.statuses.count
+        // Each route has one histogram for each status, one route after the other.
         return histograms[(route ?? otherRoute) * Self.statusTexts.count + index]
     }
 }

@@ -20,8 +20,8 @@ final class ClientConnection {
     /// The server's addresses that are tried next if this one fails.
     let fallbackAddresses: ArraySlice<SocketAddress>
     let socket: StreamSocket
-    /// The borrowed right to a descriptor. It ends with the socket, which stays open for as long as
-    /// this object lives.
+    /// This socket's share of the process's limit on descriptors. It is given back when this object
+    /// is released, which also closes the socket.
     var loan: ConnectionAllowance.Loan?
     /// Its index among its client's connections.
     var slot = 0
@@ -60,8 +60,8 @@ final class ClientConnection {
         }
     }
 
-    /// Replaces a malformed response with one that has its status and nothing else. This is done
-    /// only once per response.
+    /// Replaces a malformed response with one that has its status and nothing else, for
+    /// `HTTPClient.trustsStatusLine`. This is done only once per response.
     /// - Returns: whether the response was replaced.
     func keepOnlyStatus() -> Bool {
         guard firstBytes.count == Self.statusBytes else { return false }

@@ -51,8 +51,9 @@ package final class HTTPClient {
     private static var tunnelTimeout: Milliseconds { .seconds(15) }
 
     /// The limit on TLS handshakes at once. Each takes several milliseconds of processor time. If
-    /// hundreds share the processor, none ends soon, and they slow down the open connections. But a
-    /// large pool that is all busy has a slow server, and has to grow in larger steps.
+    /// hundreds share the processor, none ends soon, and they slow down the open connections. The
+    /// limit rises with the pool's size, because a large pool that still needs connections has a
+    /// slow server, and must grow faster.
     private var tunnelsOpeningMax: Int {
         max(8, (connections.count - connectingCount) / 16)
     }
@@ -143,10 +144,11 @@ package final class HTTPClient {
     }
 
     private var mayOpenTunnel: Bool {
-        // Count only the handshakes that began within the last `handshakeTime`.
-        let stalledUntil = loop.now + (Self.tunnelTimeout - Self.handshakeTime)
+        // Count only the handshakes that began within the last `handshakeTime`. A connection stores
+        // only its deadline, which is `tunnelTimeout` after it began.
+        let recentDeadlineMin = loop.now + (Self.tunnelTimeout - Self.handshakeTime)
         let opening = connections.count {
-            if case .connecting(let until) = $0.phase { until > stalledUntil } else { false }
+            if case .connecting(let until) = $0.phase { until > recentDeadlineMin } else { false }
         }
         return opening < tunnelsOpeningMax
     }
@@ -448,7 +450,7 @@ package final class HTTPClient {
         }
     }
 
-    /// Closes the idle connections that are too old, or whose descriptors the lender needs back.
+    /// Closes idle connections that are too old, and more while `lendableCount` is negative.
     private func closeSurplus() {
         if let idleMax { closeIdle(for: idleMax) }
         let owed = -(allowance?.lendableCount ?? 0)
@@ -473,8 +475,8 @@ package final class HTTPClient {
             abandonAll(reason: "it is silent")
         }
         closeSurplus()
-        // Remove them from the list one by one, so that each socket is closed before many others
-        // have replaced it.
+        // A socket closes only with the last reference to its connection. So pop each one off the
+        // list, or all would stay open while their replacements are opened.
         let now = loop.now
         var overdue = Array(connections.filter { $0.isOverdue(at: now) }.reversed())
         while let connection = overdue.popLast() {

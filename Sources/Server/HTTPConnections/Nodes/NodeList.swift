@@ -7,8 +7,9 @@ import HTTPProtocol
 /// still works, but only through node 1. The input is a series of *surveys*, in each of which all
 /// addresses are asked for their status.
 ///
-/// The program only warns about this. It never uses the members' addresses, because an operator's
-/// key can set them, and could then send the program's key anywhere.
+/// The program only warns about this. It never connects to the addresses that the cluster reports.
+/// Anybody with an operator's API key can change those, and could so make the program send its own
+/// API key to them.
 struct NodeList {
     /// What an address has answered in one survey.
     enum ProbeResult {
@@ -119,7 +120,8 @@ struct NodeList {
         guard !lost.isEmpty, known.count < min(2, members.count),
             !addresses.contains(where: \.isBalancer)
         else { return nil }
-        // An address that has never answered may be another name of a member that is down.
+        // Don't warn if an address has never answered and a member is down. The address may be that
+        // member's, under another name than its `http_url`.
         let isMemberDown = members.contains { !$0.isHealthy && !known.contains($0.id) }
         if isMemberDown, lost.contains(where: { $0.node == nil }) { return nil }
         return NodeShortage(

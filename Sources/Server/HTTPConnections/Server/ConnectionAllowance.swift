@@ -3,8 +3,9 @@ import Synchronization
 
 /// A limit on the open connections of all servers that share it. Thread-safe.
 ///
-/// An `HTTPClient` may borrow the descriptors that the servers aren't using. A fixed split would
-/// have to turn clients away for the sake of calls that only a leader makes, and only in a rush.
+/// An `HTTPClient`, such as the one for payments, may borrow the descriptors that the servers
+/// aren't using. Only a leader in a rush needs thousands of them, so a fixed share would turn
+/// clients away for nothing on all other nodes.
 package final class ConnectionAllowance: Sendable {
     private let connections: SlotCounter
     /// Slots for live responses, such as streams of seats. They may take only three quarters of the
@@ -41,7 +42,8 @@ package final class ConnectionAllowance: Sendable {
         connections.giveBack()
     }
 
-    /// How many more descriptors may be borrowed. It is negative if the servers need some back.
+    /// How many more descriptors may be borrowed: the free ones, minus a reserve for new clients.
+    /// It is negative if the servers need some back.
     var lendableCount: Int { descriptors.freeCount - min(Self.headroom, connections.freeCount) }
 
     /// Returns nil if no descriptor can be spared.

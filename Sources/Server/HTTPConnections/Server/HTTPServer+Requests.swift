@@ -12,7 +12,8 @@ extension HTTPServer {
             return close(connection)
         }
         if readiness.intersects(.write) { markDirty(connection) }
-        // Unread data is reported again in the next iteration, after the postponed connections.
+        // Don't read if the connection's earlier requests still wait, or the time slice is used up.
+        // The loop reports unread data again in the next iteration.
         guard !connection.isPostponed, !mustPause else { return }
         if readiness.intersects(.read) || readiness.intersects(.failed) { readSocket(connection) }
     }
@@ -113,8 +114,8 @@ extension HTTPServer {
         guard let head = connection.pendingHead.take() else {
             invariantFailure("INV-52: a body without a head")
         }
-        // A draining server keeps the connection open only for requests that it had received
-        // before.
+        // A draining server closes the connection after this response, unless more requests had
+        // arrived before it began to drain.
         let moreIsDue =
             connection.pipeline.hadUnreadRequestsAtDrain && !connection.pipeline.parser.isIdle
         let persistence: ConnectionPersistence =

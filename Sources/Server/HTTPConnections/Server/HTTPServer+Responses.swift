@@ -65,8 +65,9 @@ extension HTTPServer {
     func drain(_ connection: Connection) {
         guard connection.pipeline.phase == .open else { return }
         if !connection.pipeline.parser.isIdle {
-            // A request has begun. `finish` closes the connection after the last request that has
-            // been received.
+            // Bytes of a request have arrived. `finish` closes the connection once that request is
+            // read. If reading was paused, more complete requests may follow it, and the flag makes
+            // `finish` wait for the last one.
             connection.pipeline.hadUnreadRequestsAtDrain =
                 !connection.pipeline.takesRequests || connection.isPostponed
         } else if connection.pipeline.isDrained {

@@ -40,7 +40,7 @@ package final class HTTPServer<Service: HTTPService> {
     private var lastGeneration: UInt64 = 0
     /// Connections that `flush` visits.
     var dirty: [Connection] = []
-    /// Connections whose received requests wait for the next iteration, first come first served.
+    /// Connections whose received requests wait for the next iteration, in order.
     private var postponed: [Connection] = []
     /// When this iteration's time for requests ends, and when the iteration began.
     private var timeSlice: (end: MonotonicTime, iteration: MonotonicTime)
@@ -264,8 +264,9 @@ package final class HTTPServer<Service: HTTPService> {
     /// Accepts one connection. Returns whether another may be waiting.
     private func acceptOne() throws(SystemError) -> Bool {
         guard allowance.take() else {
-            // The descriptors may be lent to an `HTTPClient`. They come back soon, so no connection
-            // is closed to make space.
+            // If the limit on connections isn't reached, the descriptors are lent to an
+            // `HTTPClient`. They come back soon, so only pause, and close no connection to make
+            // space.
             if !allowance.isExhausted { pauseAccepting() }
             return false
         }
@@ -399,9 +400,9 @@ package final class HTTPServer<Service: HTTPService> {
         }
         closeSlowReaders()
         if allowance.isExhausted {
-            // If this server has had to stop accepting, it closes connections of its own, or else
-            // asks the other servers that share the limit. Otherwise it does so only if one of them
-            // has asked.
+            // The limit is shared with the other threads' servers. If clients wait for this server
+            // (`paused`), it closes connections of its own, and asks the others if that wasn't
+            // enough. If none wait, it closes some only when another server has asked.
             if case .paused = acceptance {
                 makeSpace()
                 if allowance.isExhausted { allowance.askForSpace() }

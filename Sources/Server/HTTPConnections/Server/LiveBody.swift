@@ -93,13 +93,13 @@ extension Pipeline {
 extension HTTPServer {
     package var hasSpaceForLive: Bool { allowance.hasSpaceForLive }
 
-    /// Reserves a slot for a live body, which `begin` uses. Returns false if all slots are taken.
-    /// The client should then retry later, because ordinary requests need space too.
+    /// Reserves space for a live body, which `begin` uses. Returns false if there is none. The
+    /// client should then retry later, because ordinary requests need space too.
     package func reserveLive() -> Bool { allowance.takeLive() }
 
     /// Responds to a request with a live body, which `append` writes. No further request is read
-    /// from the connection, and the body eventually times out. Call `reserveLive` first. The slot
-    /// is released when the body ends.
+    /// from the connection, and the body eventually times out. Call `reserveLive` first. The
+    /// reserved space is released when the connection closes.
     /// - Returns: false if the client has gone, or wants only the head.
     package func begin(at slot: ResponseSlot, with response: HTTPResponse) -> Bool {
         var hasBegun = false
@@ -108,9 +108,10 @@ extension HTTPServer {
         markDirty(connection)
         hasBegun = connection.pipeline.beginLive(slot.number, with: response, date: date)
         guard hasBegun else { return false }
-        // Stagger the deadlines, so that clients that connected together don't reconnect together.
-        let share = Int64(slot.connection.generation % 8)
-        let span = limits.liveTimeout.rawValue + limits.liveTimeout.rawValue / 16 * share
+        // Add 0 to 7 sixteenths to the timeout, so that clients that connected together don't
+        // reconnect together.
+        let sixteenths = Int64(slot.connection.generation % 8)
+        let span = limits.liveTimeout.rawValue + limits.liveTimeout.rawValue / 16 * sixteenths
         connection.live = (slot, until: loop.now + Milliseconds(span))
         return true
     }

@@ -128,7 +128,7 @@ struct Pipeline {
             // Keep watching for input while none is buffered, even if no request may be read now.
             // Changing the interest would cost a system call.
             case .open: if takesRequests || parser.isIdle { interest.insert(.read) }
-            // A subscriber signals that it has left by ending its side of the stream.
+            // A live response never ends by itself, so watch for the client to close its side.
             case .ending: if isLive { interest.insert(.read) }
             case .closed: break
             case .lingering: interest.insert(.read)

@@ -51,9 +51,9 @@ package struct BackupFolder: Sendable {
     package static let openSuffix = ".open.part"
     package static func name(ofOpenLogFrom first: LogIndex) -> String { digits(first) + openSuffix }
 
-    /// Returns a snapshot's file name. A manifest doesn't name its history, so the name's tag does.
-    /// The state's digest is mixed into the tag, so that another history's snapshot can't take this
-    /// name either.
+    /// Returns a snapshot's file name. A manifest doesn't say which history it is from, so the
+    /// name's tag does. The tag is the history XOR the state's digest. So if another snapshot is
+    /// renamed to this name, `source(of:named:)` yields a history that no other file has.
     package static func name(of manifest: SnapshotManifest, from source: LogSource) -> String {
         let tag = source.history.rawValue ^ UInt32(truncatingIfNeeded: manifest.digest)
         return "\(digits(manifest.position.index))-\(Hex.encode(tag)).tar"
@@ -196,11 +196,11 @@ package struct BackupFolder: Sendable {
         // Find the last file that begins at or before `index`. Its entries count only up to where
         // the next file begins.
         let following = logs.indices.partitionIndex { logs[$0].first > index }
-        let later = logs[following...].first?.first
+        let nextFileStart = logs[following...].first?.first
         if let fileIndex = logs[..<following].indices.last {
             let file = try log(at: fileIndex)
             let entries = file.entries.filter {
-                $0.index >= index && $0.index < (later ?? file.next)
+                $0.index >= index && $0.index < (nextFileStart ?? file.next)
             }
             if !entries.isEmpty { return entries }
             if file.ending == .damaged {
@@ -211,7 +211,7 @@ package struct BackupFolder: Sendable {
         // on.
         let snapshotIndexes = snapshots.map(\.moment.index) + unreadable.map(\.index)
         let laterStarts =
-            snapshotIndexes.filter { $0 >= index }.map(\.next) + [later].compactMap(\.self)
+            snapshotIndexes.filter { $0 >= index }.map(\.next) + [nextFileStart].compactMap(\.self)
         guard let nextAvailable = laterStarts.min() else { return [] }
         if let broken = unreadable.last, broken.index >= index { throw broken.error }
         throw .gap(folder: path, index...nextAvailable.previous)
@@ -298,16 +298,20 @@ package struct BackupFolder: Sendable {
         return spans
     }
 
-    /// The files that no restore to `time` or later needs, in an order that is safe for removing
-    /// them. The newest snapshot and the log after it are never among them.
+    /// The files that no restore to `time` or later needs. Snapshots come before log files, so that
+    /// an interrupted removal leaves no snapshot without its log. The newest snapshot and the log
+    /// after it are never among them.
     /// - Parameter next: the index after the last file's entries, if that file won't grow any more.
     package func files(before time: WallTime, next: LogIndex?) -> [String] {
         guard !snapshots.isEmpty else { return [] }
         let kept = snapshots.lastIndex { $0.moment.time <= time } ?? 0
         let needed = snapshots[kept].moment.index.next
+        // Each log file ends where the next one begins.
         let ends = logs.dropFirst().map(\.first) + [next ?? LogIndex(.max)]
-        return snapshots[..<kept].map(\.path) + unreadable.filter { $0.index < needed }.map(\.path)
-            + zip(logs, ends).filter { $0.1 <= needed }.map(\.0.path)
+        let oldSnapshots = snapshots[..<kept].map(\.path)
+        let oldUnreadable = unreadable.filter { $0.index < needed }.map(\.path)
+        let oldLogs = zip(logs, ends).filter { $0.1 <= needed }.map(\.0.path)
+        return oldSnapshots + oldUnreadable + oldLogs
     }
 }
 
@@ -316,7 +320,8 @@ struct FolderLog: EntrySource {
     let folder: BackupFolder
     var rest: ArraySlice<Entry> = []
 
-    /// Returns no entries instead of an error, so the replay ends early. `walk` reports the error.
+    /// Returns no entries instead of an error. `restorePlan` has read these entries before, and the
+    /// caller checks that the replay has reached the plan's end.
     mutating func read(from index: LogIndex, bytesMax: Int) throws(WALError) -> [Entry] {
         rest = rest.drop { $0.index < index }
         if rest.first?.index != index {

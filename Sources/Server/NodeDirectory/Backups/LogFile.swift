@@ -22,11 +22,13 @@ package struct LogSource: Hashable, Sendable {
 /// | each entry | index u64, term u64, kind u8, length u32, CRC-32C u32; data, its CRC-32C, LF |
 /// | end | `HFCLOSED`, in format 2, once the file is closed |
 ///
-/// Files have format 2, so that a copy shows whether it is whole. Pages have format 1.
-/// An entry's checksums begin with the history, so that another cluster's bytes don't pass.
+/// Files have format 2, so that a copy shows whether it is whole. HTTP bodies have format 1. An
+/// entry's checksums begin with the history, so that another cluster's bytes don't pass.
 package struct LogFile {
     package enum Ending: Hashable, Sendable {
+        /// The bytes end with a whole entry.
         case complete
+        /// They end with `closing`.
         case closed
         /// The last write was cut short, or is still being copied.
         case torn
@@ -49,6 +51,8 @@ package struct LogFile {
     package static let closing = Array("HFCLOSED".utf8)
     private static let magic = Array("HFBACKUP".utf8)
     private static let entryHeadBytes = 25
+    /// After an entry's data: its checksum and a line feed.
+    private static let entryTrailerBytes = 5
     /// A disk may leave anything in the sector that it was writing when it lost power.
     private static let sectorBytes = 512
     private static let lineFeed: UInt8 = 0x0A
@@ -74,7 +78,11 @@ package struct LogFile {
         while offset < bytes.count {
             guard let (entry, end) = entry(in: bytes, at: offset), entry.index == next else {
                 let isClosed = bytes[offset...].elementsEqual(Self.closing)
-                ending = isClosed ? .closed : isTorn(bytes, at: offset) ? .torn : .damaged
+                if isClosed {
+                    ending = .closed
+                } else {
+                    ending = isTorn(bytes, at: offset) ? .torn : .damaged
+                }
                 return
             }
             entries.append(entry)
@@ -97,23 +105,24 @@ package struct LogFile {
     }
 
     private func entry(in bytes: [UInt8], at offset: Int) -> (entry: Entry, end: Int)? {
-        // Five bytes follow the data: its checksum and a line feed.
         guard case (var entry, let data)? = head(in: bytes, at: offset),
-            data.upperBound + 5 <= bytes.count
+            data.upperBound + Self.entryTrailerBytes <= bytes.count
         else { return nil }
         var reader = ByteReader(bytes, range: data.upperBound..<bytes.count)
         guard (try? reader.u32()) == source.checksum(bytes[data]),
             (try? reader.u8()) == Self.lineFeed
         else { return nil }
         entry.data = Array(bytes[data])
-        return (entry, data.upperBound + 5)
+        return (entry, data.upperBound + Self.entryTrailerBytes)
     }
 
     /// Whether the bad record at `offset` is the last one, and was never written to its end. After
     /// a power failure, a file may end with zeros where its last write should be.
     private func isTorn(_ bytes: [UInt8], at offset: Int) -> Bool {
         let written = (bytes.lastIndex { $0 != 0 } ?? 0) + 1
-        if let (_, data) = head(in: bytes, at: offset) { return written < data.upperBound + 5 }
+        if let (_, data) = head(in: bytes, at: offset) {
+            return written < data.upperBound + Self.entryTrailerBytes
+        }
         // The head itself is unreadable. That is a torn write only if at most a sector follows,
         // with no valid head in it.
         return written - offset <= Self.sectorBytes

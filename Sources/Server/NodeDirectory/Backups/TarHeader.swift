@@ -20,20 +20,24 @@ struct TarHeader: Hashable {
             block.replaceSubrange(offset..<offset + text.utf8.count, with: text.utf8)
         }
         put(name, at: 0)
-        // The mode, the user id, the group id, the size, and then the time of modification.
+        // The mode is at offset 100, the user id at 108, the group id at 116, the size at 124, and
+        // the time of modification at 136.
         put("0000640", at: 100)
         put("0000000", at: 108)
         put("0000000", at: 116)
         if bytes < Self.octalSizeLimit {
             put(Self.octal(bytes, digits: 11), at: 124)
         } else {
+            // From 8 GiB on, the first byte marks a binary size, which ends the field in big-endian
+            // order.
             block[124] = 0x80
             for byteIndex in 0..<8 {
                 block[135 - byteIndex] = UInt8(truncatingIfNeeded: bytes >> (8 * byteIndex))
             }
         }
         put(Self.octal(Int(max(0, modifiedAt.rawValue) / 1_000), digits: 11), at: 136)
-        // A regular file. The checksum field counts as spaces while the checksum is computed.
+        // The checksum field has eight spaces while the checksum is computed. The `0` after it is
+        // the type of a regular file. The format's name and version follow.
         put("        0", at: 148)
         put("ustar", at: 257)
         put("00", at: 263)

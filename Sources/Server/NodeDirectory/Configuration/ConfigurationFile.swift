@@ -21,8 +21,8 @@ struct ConfigurationFile {
         return ConfigurationObject(file: self, path: "", members: members)
     }
 
-    /// Parses the bytes. If they are malformed, tries again with what `normalizedJSON` makes of
-    /// them.
+    /// Parses the bytes. If they are malformed, tries again without an editor's invisible
+    /// characters, such as a byte-order mark or no-break spaces (`normalizedJSON`).
     private func value(in bytes: [UInt8]) throws(ConfigurationError) -> JSONValue {
         do {
             return try JSONValue(parsing: bytes, dialect: .configuration)

@@ -57,8 +57,8 @@ extension NodeConfiguration {
                 throw object.error(key, .badForm(expected: "1 to 128 bytes of printable text"))
             }
             let audience = try object.optionalText("audience")
-            // A file with white space around the secret has several `readings`, and each is
-            // accepted.
+            // If the file has invisible characters, `readings` has the secret with and without
+            // them. Both are accepted, because the tokens' signer may have read it either way.
             api.tokenSecrets += try object.secretFile("secret_file").saved.readings.map {
                 TokenSecret(id: id, secret: $0, organization: organization, audience: audience)
             }

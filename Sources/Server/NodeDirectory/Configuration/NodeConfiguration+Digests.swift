@@ -11,6 +11,8 @@ extension NodeConfiguration {
     var settingDigests: [UInt64] {
         SharedSetting.allCases.map { setting in
             let text = Array("\(setting.rawValue)=\(value(of: setting))".utf8)
+            // A secret setting is hashed with the cluster's secret, so that nobody can test guesses
+            // against its digest.
             let key = setting.isSecret ? clusterSecret.bytes : []
             return HMACSHA256.authenticate(text, key: key).prefix(8).reduce(0) {
                 $0 << 8 | UInt64($1)

@@ -125,8 +125,8 @@ extension NodeConfiguration {
             "seller_payment_seconds", 60...2_592_000, .seconds, into: &core.sellerPaymentTimeout)
         try root.read("changes_days", 1...365, .days, into: &core.feedAge)
         switch payments.provider {
-        // With `own`, a payment program is optional. Reading a key keeps it from being rejected as
-        // unknown.
+        // With `own`, a payment program is optional. Without one, the secret's key is read and
+        // ignored, because `finish` rejects every key that wasn't read.
         case .own where try provider.optionalText("url") == nil:
             _ = try provider.optionalText("webhook_secret_file")
         case .simulated, .stripe, .razorpay, .own:

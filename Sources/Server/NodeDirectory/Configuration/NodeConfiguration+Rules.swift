@@ -7,7 +7,7 @@ import Primitives
 import Raft
 import Wire
 
-// Rules that involve several keys. Each key was validated on its own when it was read.
+// Rules that involve several settings. Each setting was validated on its own when it was read.
 
 extension NodeConfiguration {
     static let membersMax = VoterSets.votersMax
@@ -16,7 +16,7 @@ extension NodeConfiguration {
         try checkMembers(root)
         try checkTimes(root)
         try checkSizes(root)
-        try checkKeys(root)
+        try checkAPIKeys(root)
         guard group.rawValue < api.groupCount else {
             throw root.error("groups", .inconsistent("must be greater than group"))
         }
@@ -112,14 +112,15 @@ extension NodeConfiguration {
         }
     }
 
-    private func checkKeys(_ root: ConfigurationObject) throws(ConfigurationError) {
+    private func checkAPIKeys(_ root: ConfigurationObject) throws(ConfigurationError) {
         for (position, key) in api.keys.enumerated() {
             let earlier = api.keys[..<position]
-            // The separator would make a part of the name read as an organization (see `Owner`).
+            // `Owner` stores an API key's name and organization as one text, with this separator
+            // between them. So a name must not contain it.
             guard !key.name.utf8.contains(Owner.separator) else {
                 throw root.error("api_keys", .inconsistent("a name contains the character U+001F"))
             }
-            // Two keys may share a name during a rotation.
+            // Two API keys may share a name during a rotation.
             guard !earlier.contains(where: { $0.name == key.name && $0.role != key.role }) else {
                 throw root.error(
                     "api_keys", .inconsistent("the keys named \(key.name) have different roles"))

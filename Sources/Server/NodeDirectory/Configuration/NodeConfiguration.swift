@@ -132,7 +132,7 @@ package struct NodeConfiguration: Equatable, Sendable {
 package struct ConfiguredSecret: Hashable, Sendable {
     package var saved: SavedSecret
     package var file: String
-    /// The secret as every version reads it.
+    /// The secret's bytes as version 0.1 also reads them, with any invisible characters.
     package var bytes: [UInt8] { saved.bytes }
 }
 
@@ -186,8 +186,9 @@ extension NodeConfiguration {
         server.outputBytesTotalMax = min(server.outputBytesTotalMax, 2 * bytesPerThread)
         server.inputBytesTotalMax = max(
             bytesPerThread, min(bytesMax / 32, 2 * api.venueBodyBytesMax))
-        // Every HTTP thread keeps the seats of the same streamed events. So this limit isn't
-        // divided among the threads, which would allow fewer events.
+        // `followedBytesMax` limits each HTTP thread's copy of the seats of streamed events. All
+        // threads need copies of the same events, so dividing this limit among them would allow
+        // fewer events. It shrinks only with more threads than the default.
         let followedShare = min(bytesMax / 32, bytesPerThread * Self.defaultHTTPLoopsMax)
         api.followedBytesMax = min(api.followedBytesMax, followedShare)
         api.documentBytesCachedMax = min(api.documentBytesCachedMax, bytesPerThread)

@@ -33,7 +33,8 @@ extension DataDirectory {
                 loggedMissing = missing
             }
             SystemClock.sleep(until: SystemClock.monotonicNow() + .seconds(1))
-            // The node may have been replaced before the space ran out.
+            // Read the identity again. If the files were damaged, `recoverOrReplace` may have
+            // written a new one before the space ran out.
             found = try identity()
         }
     }

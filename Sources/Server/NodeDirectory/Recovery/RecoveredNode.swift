@@ -10,8 +10,8 @@ import Wire
 /// to the same log index.
 ///
 /// For example, if the files are at the indexes 90 and 100 and the log ends at 105, entry 100 must
-/// have been committed. So the first shard applies 91 to 100 at once. Entries 101 to 105 are left
-/// to Raft.
+/// have been committed, because only committed entries are applied. So the first shard applies 91
+/// to 100 at once. Entries 101 to 105 are left to Raft.
 package struct RecoveredNode<D: Disk> {
     package private(set) var identity: DirectoryIdentity
     package private(set) var inventory: Inventory
@@ -43,7 +43,7 @@ package struct RecoveredNode<D: Disk> {
             throw .store(error)
         }
         inventory = Inventory(shardCount: identity.shardCount)
-        // The system shard comes first, because events refer to venues.
+        // The system shard is last in the list. Adopt it first, because events refer to its venues.
         while let shard = shards.popLast() {
             do {
                 inventory.adopt(try shard.get())
@@ -81,9 +81,10 @@ package struct RecoveredNode<D: Disk> {
     /// Whether the node has received nothing from any cluster.
     var isEmpty: Bool { restored.last == .zero && inventory.largestAppliedIndex == .zero }
 
-    /// Rewrites and syncs SQLite's WAL files before SQLite opens them. After a failed sync, the
-    /// kernel returns bytes that it will never write. SQLite would copy them into the database, and
-    /// a power failure could leave that half done.
+    /// Rewrites and syncs SQLite's WAL files before SQLite opens them. After a failed sync, Linux
+    /// keeps the pages in its cache but marks them as clean, so they can be read but never reach
+    /// the disk. SQLite would copy them into the database, and after a power failure in the middle,
+    /// the WAL couldn't finish that copy.
     private static func syncWALsAgain(
         in directory: String, _ disk: inout D
     ) throws(DiskError) {

@@ -104,7 +104,8 @@ extension DataDirectory {
         var random = SecureRandom()
         var successor = identity
         successor.node.incarnation = Incarnation(random.nextUInt64())
-        // The successor never founds a cluster. If all nodes did, they would resell every seat.
+        // The successor only joins. Otherwise, if all members' files were damaged, their successors
+        // would found an empty cluster, and sell every seat again.
         successor.bootstrap = .none
         var disk = PosixDisk()
         try failing(as: StartError.disk) { () throws(DiskError) in
@@ -217,7 +218,8 @@ extension DataDirectory {
 }
 
 extension DirectoryIdentity {
-    /// Whether its cluster has or had other members, which may have the data that is lost here.
+    /// Whether the node joined a cluster (`.none`), or founded it with others. Those members may
+    /// have the data that is lost here.
     fileprivate var hasPeers: Bool { bootstrap == .none || bootstrap.ids.count > 1 }
 }
 

@@ -65,6 +65,7 @@ package final class LogReplay {
 
     /// Call this before applying an entry. Returns false if the entry is beyond the restore point.
     func begin(_ entry: Entry, of last: LogIndex) -> Bool {
+        // The time before this entry doesn't matter, because all earlier entries were included.
         hasStopped = !point.includes(LogMoment(entry, after: .zero))
         guard !hasStopped else { return false }
         progress(entry.index, last)

@@ -55,8 +55,8 @@ extension DataDirectory {
 
     /// Creates the node from the shards' files that `fill` puts in place. After an error, none of
     /// them is left.
-    /// - Parameter repairKey: the digest of the key of `--repair`. Until that key is revoked, no
-    ///   other key may sell.
+    /// - Parameter repairKey: the digest of the API key of `--repair`. Until that key is revoked,
+    ///   no other key may sell.
     /// - Parameter point: where the restore stops. Nil if the source is a single backup file, which
     ///   can't show what happened after it.
     /// - Parameter mismatch: the error if the files don't have the digest that `fill` returns.
@@ -159,7 +159,8 @@ extension DataDirectory {
         from source: BootstrapState, _ sales: SalesAfterRestoration, _ repairKey: Digest256?
     ) throws(StartError) -> Bool {
         guard let bytes = try? readFile(identityFile) else { return false }
-        // If a node of the old cluster is here, say so. `identity()` would blame the configuration.
+        // If a node of the old cluster is here, say so. `identity()` would instead tell the
+        // operator to correct `cluster_id`.
         if let former = DirectoryIdentity(bytes), former.node.cluster != configuration.clusterID {
             throw existingNodeError
         }
@@ -216,16 +217,16 @@ extension DataDirectory {
         if mayLackEntries || restoration.clockLead != nil || repairKey != nil {
             var hasRepairKey = true
             let amended = try amendFiles(identity, digest) { inventory in
-                // Setting the clock back comes last, because every member must make the other
-                // changes at the same log time. Scheduled cancellations are cleared, because one
-                // may have been taken back in a lost entry, and its refunds would be final.
+                // Scheduled cancellations are cleared, because a lost entry may have called one
+                // off, and its refunds couldn't be undone.
                 if mayLackEntries {
                     restoration.uncancelledEvents = inventory.clearScheduledCancellations()
                 }
                 if sales == .paused { restoration.pausedEvents = inventory.pauseSales() }
                 if let repairKey { hasRepairKey = inventory.beginRepair(withKey: repairKey) }
                 // Set the log's clock back to a little before now, in case the leader's clock is
-                // behind this machine's.
+                // behind this machine's. This comes last, because `now` differs between members,
+                // and the changes above must carry the same time on all of them.
                 if restoration.clockLead != nil {
                     inventory.setClockBack(to: now + (.zero - LogClock.leadMax))
                 }
@@ -238,9 +239,9 @@ extension DataDirectory {
             }
             digest = amended
         }
-        // Setting the clock back affects ended holds, which the digest leaves out. The digest is
-        // inverted in that case, so that a member that has set its clock back and one that hasn't
-        // refuse each other.
+        // Members compare `origin` in their handshakes, and refuse each other if it differs.
+        // Setting the clock back changes released and expired holds, which the digest leaves out.
+        // So the digest is inverted in that case, to tell the two states apart.
         let origin = restoration.clockLead == nil ? digest : ~digest
         identity.bootstrap = configuration.bootstrapMembers(
             with: BootstrapState(index: position.index, digest: origin))

@@ -53,6 +53,8 @@ extension DataDirectory {
         var restoration = try restore(sales, repairKey, to: replay.point, else: .backup(damage)) {
             (disk) throws(StartError) in
             try unpack(file, &disk)
+            // The files carry the old node's identity, and open only for their owner. Give them a
+            // temporary one for the replay.
             let owner = newIdentity(.none).store
             var log = FolderLog(folder: folder)
             let replayed = try failing(as: StartError.store) { () throws(StoreError) in
@@ -118,7 +120,8 @@ extension DataDirectory {
         } catch {
             throw .backup(error)
         }
-        // Must be the first sync of these files, because only that one reports a failed write.
+        // Sync before SQLite opens the files. Linux reports a failed write only to the first sync
+        // after it, so this must be that sync.
         try syncFiles(&disk)
     }
 

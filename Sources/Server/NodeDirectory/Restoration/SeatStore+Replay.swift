@@ -67,8 +67,8 @@ extension SeatStore {
             if round % Self.savesPerCheckpoint == 0 { try emptyWALs() }
         }
         let complete = inventory.smallestAppliedIndex
-        // If the log broke off before some shards' files do, move the other shards to the same
-        // index, without the entries between.
+        // Bring all shards to one index, even if the log broke off early. For example, if it is
+        // readable up to 95 and one shard's file is at 100, the others skip 96 to 100.
         if complete < committed { inventory.passEntry(committed) }
         guard inventory.knowsAllVenues else {
             throw .damaged(
@@ -113,7 +113,7 @@ extension SeatStore {
         trimMalloc()
         var restored = try loadShards(bytesMax: 0)
         var inventory = Inventory(shardCount: restored.count - 1)
-        // The system shard comes first, because events refer to venues.
+        // The system shard is last in the list. Adopt it first, because events refer to its venues.
         while let shard = restored.popLast() {
             do throws(InventoryRestoreError) {
                 inventory.adopt(try shard.get())

@@ -154,8 +154,8 @@ package struct SnapshotDownload<D: Disk> {
         do throws(DiskError) {
             try disk.sync(file)
         } catch {
-            // After a failed sync, the data would still look written. Neither the next sync nor the
-            // checksum would notice, so start over.
+            // After a failed sync, Linux keeps the data in its cache but never writes it. The next
+            // sync would succeed, and the checksum would match, so start over.
             try? discard()
             throw error
         }

@@ -51,11 +51,13 @@ struct SnapshotInstallation {
     /// Writes the plan. Returns nil if the log already has everything in the snapshot.
     ///
     /// In that case the snapshot may have been fetched to repair damaged files. This function then
-    /// replaces the files without a plan, because any mix of old and new files is valid.
+    /// replaces the shards' files at once, and keeps the log. That needs no plan, because after a
+    /// crash the log can bring any mix of old and new files to the same index.
     private mutating func makePlan() throws(StartError) -> LogBeginning? {
         let manifest = try readManifest()
         guard manifest.cluster == identity.node.cluster else { return nil }
-        // Closing the files empties their WALs.
+        // The shards' highest index is known to be committed. Opening and closing their files also
+        // empties their SQLite WALs.
         let committed = try failing(as: StartError.store) { () throws(StoreError) in
             try SeatStore(
                 directory: directory.shardDirectory, identity: identity.store, mode: .existing

@@ -16,8 +16,9 @@ package struct SnapshotManifest: Hashable, Sendable {
     }
 
     static let fileName = "manifest"
-    /// The manifest formats that this version reads. A manifest's format is that of the shards'
-    /// files minus 4, so a version that can't read the files also rejects the manifest.
+    /// The manifest formats that this version reads. A manifest's format number is that of the
+    /// shards' files minus 4 (8 becomes 4, for example), so a version that can't read the files
+    /// also rejects the manifest.
     private static let formats =
         Int64(FileFormat.released - 4)...Int64(FileFormat.present.number - 4)
 
@@ -32,7 +33,7 @@ package struct SnapshotManifest: Hashable, Sendable {
     package var clock: WallTime
     /// The state's digest at that position, equal on all nodes.
     var digest: UInt64
-    /// The inventory's shards in order, then the system shard.
+    /// The inventory shards in order, then the system shard.
     package var files: [File]
 
     /// - Parameter fileFormat: the highest format among the files.
@@ -122,7 +123,7 @@ package struct SnapshotManifest: Hashable, Sendable {
         object.field("value", Hex.encode(digest))
     }
 
-    /// The number of event shards in the cluster.
+    /// The number of inventory shards, which excludes the system shard.
     var shardCount: Int { files.count - 1 }
     /// The total size of the files.
     package var bytes: Int { files.reduce(0) { $0 + $1.bytes } }

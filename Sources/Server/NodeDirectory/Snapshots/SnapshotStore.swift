@@ -206,7 +206,8 @@ package struct SnapshotStore {
     ) throws(SnapshotError) -> SnapshotPiece.Content {
         switch part {
         case .manifest:
-            // Doesn't update `usedAt`, because a member without space keeps asking for this.
+            // Don't update `usedAt`. A member without disk space asks for the manifest again and
+            // again, and would keep the snapshot, and so the log, for ever.
             guard let newest = snapshots.last else { return .notReady }
             return .bytes(newest.manifest.text)
         case .file(let shard, let index, let offset):

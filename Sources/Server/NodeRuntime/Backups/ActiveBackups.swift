@@ -3,13 +3,14 @@ import Primitives
 import SystemIO
 
 /// Tracks the backups that a node is sending to clients. The limit is two, because each uses disk
-/// and network bandwidth. A slow reader uses hardly any, but could block other backups for hours,
-/// so it keeps its slot only while no other client wants it.
+/// and network bandwidth. A client that reads slowly uses hardly any, but could block other backups
+/// for hours, so it keeps its slot only while no other client wants it.
 struct ActiveBackups {
     private struct Backup {
         let id: RequestID
         let pipe: BytePipe
-        /// The pipe's byte counts at the last check.
+        /// At the last check, the bytes that waited in the pipe, and those that the client had
+        /// read.
         var progress = (waiting: 0, taken: 0)
         var isSlow = false
     }
@@ -17,7 +18,7 @@ struct ActiveBackups {
     private static let countMax = 2
     /// The time between two checks of progress.
     static let interval = Milliseconds.seconds(5)
-    /// A reader is slow if it takes less than this per interval, although more is waiting.
+    /// A client is slow if it reads less than this per interval, although more is waiting.
     static let bytesMin = 5 << 20
 
     private var backups: [Backup] = []
@@ -31,7 +32,7 @@ struct ActiveBackups {
     /// Whether another backup may begin.
     var hasSpace: Bool { backups.count < Self.countMax || backups.contains(where: \.isSlow) }
 
-    /// Displaces a slow reader if no slot is free.
+    /// Records a new backup. If no slot is free, aborts a slow client's backup.
     mutating func begin(_ id: RequestID, into pipe: BytePipe) {
         if backups.count >= Self.countMax, let slow = backups.firstIndex(where: \.isSlow) {
             let backup = backups.remove(at: slow)
@@ -47,7 +48,7 @@ struct ActiveBackups {
         return displaced.remove(id) != nil
     }
 
-    /// Finds out which readers are slow. Call this once per `interval`.
+    /// Finds out which clients are slow. Call this once per `interval`.
     mutating func checkProgress() {
         for index in backups.indices {
             let (before, now) = (backups[index].progress, backups[index].pipe.progress)

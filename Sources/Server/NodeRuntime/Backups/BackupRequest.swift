@@ -40,7 +40,8 @@ struct BackupUpdate: Sendable {
 
 /// The backups that the clients of one request handler wait for.
 struct AwaitedBackups {
-    /// More than a node serves at once, because the node decides which have to wait.
+    /// The limit on requests without an update. It is generous, because the node enforces the real
+    /// limit on backups (`ActiveBackups`).
     private static let awaitedMax = 64
     /// The buffer for a slow client.
     private static let pipeBytesMax = 512 * 1_024

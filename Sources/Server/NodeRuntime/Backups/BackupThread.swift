@@ -89,6 +89,8 @@ struct BackupThread {
             pace.record(count, at: SystemClock.monotonicNow())
             SystemClock.sleep(until: pace.dueAt)
         }
+        // The file's bytes have been sent by now. But the archive's end hasn't, so the client sees
+        // an incomplete archive.
         guard checksum.value == file.checksum else { throw .changed(file: file.name) }
     }
 

@@ -18,8 +18,9 @@ struct LogRead: Sendable {
     /// The page begins after the entry `after`, and ends at the entry `applied` at the latest.
     let after: LogIndex
     let applied: LogIndex
-    /// What the caller says about its backup: its last entries, and how far it can restore. Nil if
-    /// that can't be true of this log, or not yet, as when the backup is from another history.
+    /// What the backup program says about its folder: its last entries, and how far it can restore.
+    /// The log's thread verifies this. Nil if there is no point in verifying it, because the folder
+    /// is from before a restore, or is ahead of this node.
     let claim: LogQuery?
 
     /// Reading this much keeps the log's thread from its writes for less than a millisecond.
@@ -54,8 +55,9 @@ struct BackupLag {
     /// - Returns: the time up to which the folder is now known to be complete, if that has changed.
     mutating func record(_ saved: LogIndex, present: (index: LogIndex, time: WallTime)) -> WallTime?
     {
-        // The first request has no goal yet, so it returns the present time whatever was saved.
-        // Without a time to age from, a program that never catches up would raise no alert.
+        // The first request has no goal yet, so it returns the present time whatever was saved. The
+        // alert on old backups needs a time to start from, or it would never fire for a program
+        // that never catches up.
         let hasCaughtUp = saved >= present.index
         let reached = hasCaughtUp ? present : goal ?? present
         guard goal == nil || saved >= reached.index else { return nil }
@@ -65,8 +67,9 @@ struct BackupLag {
 }
 
 extension Node {
-    /// Passes the request to the log's thread. Call it after the iteration's writes, because until
-    /// then the log on disk may have another leader's entry at an index that has just been applied.
+    /// Passes the request to the log's thread. Call this after the iteration's writes were posted.
+    /// A follower may apply a new leader's entry before it is written, and until then the log on
+    /// disk has the old leader's entry at that index.
     func readLog(_ query: LogQuery, for backup: BackupRequest) {
         // `staleness` is nil until a leader has confirmed this node's state. Until then, its
         // history (the id of the cluster's life since it was founded or restored) may still be that
@@ -92,12 +95,15 @@ extension Node {
     func recordBackup(upTo saved: LogIndex) {
         guard let staleness = core.staleness else { return }
         let (now, isFirstRequest) = (loop.instant, !backupLag.hasBegun)
-        let present = (core.appliedIndex, now.wall + (.zero - staleness))
+        let confirmedAt = now.wall + (.zero - staleness)
+        let present = (core.appliedIndex, confirmedAt)
         guard let time = backupLag.record(saved, present: present) else { return }
         metrics.storage.backupCompleteAt.set(time.rawValue)
         // The first request only starts the measurement, and proves nothing about the backup.
         guard !isFirstRequest else { return }
         let age = max(.zero, now.wall - time)
+        // Tell `GET /health` how old the backup is. The empty list means that there are no
+        // incidents.
         let report = HealthReport(from: HealthBoard.matchedBackup, age: age, [])
         health.use { $0.post(report, isFirstHand: true, at: now) }
     }

@@ -6,15 +6,20 @@ import Raft
 import SystemIO
 
 /// The backups that wait for their snapshot, on the thread that makes it.
+///
+/// A node without a leader can't know which of its last entries are committed, so its backup
+/// includes them all. For example, if it has applied entry 100 and its log ends at 105, the
+/// request's `tail` has 101 to 105. `SnapshotThread` applies them to the snapshot.
 struct WaitingBackups {
     /// A client's request, with the node's state at that moment.
     struct Request: Sendable {
         var backup: BackupRequest
         /// The applied index when the request arrived. The backup must include it.
         var appliedIndex: LogIndex
-        /// The log beyond that index, if no leader could confirm the commit index. Otherwise nil.
+        /// The log's entries after that index. Nil if a leader has confirmed that the node is up to
+        /// date.
         var tail: [Entry]?
-        /// Nil if no leader has ever told this node the commit index.
+        /// The time since a leader last confirmed that. Nil if no leader ever has.
         var staleness: Milliseconds?
 
         /// Refuses the request, because there will be no snapshot.
@@ -43,8 +48,9 @@ struct WaitingBackups {
 
     mutating func append(_ request: Request) { requests.append(request) }
 
-    /// The entries after `position` that a waiting backup needs, because no leader has confirmed
-    /// its state. Nil if no backup needs them, or a leader has since changed this node's log.
+    /// Returns the tail to apply to a snapshot at `position`. A tail fits if it begins right after
+    /// that position, or contains it. Nil if no request has such a tail, as when a new leader has
+    /// replaced those entries.
     func tail(behind position: LogPosition) -> [Entry]? {
         for case (let index, let tail?) in requests.map({ ($0.appliedIndex, $0.tail) })
         where index == position.index || tail.contains(where: { $0.position == position }) {
@@ -55,7 +61,7 @@ struct WaitingBackups {
 
     /// Passes a new snapshot to the waiting backups. A snapshot that began before a request arrived
     /// may be too old for it, in which case another snapshot is on its way.
-    /// - Parameter reach: set for a snapshot that no leader has confirmed.
+    /// - Parameter reach: set if a tail was applied to the snapshot.
     mutating func begin(
         _ manifest: SnapshotManifest, in folder: String, reaching reach: LogReach? = nil
     ) {

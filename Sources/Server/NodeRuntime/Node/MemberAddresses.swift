@@ -29,8 +29,8 @@ struct MemberAddresses {
     typealias Target = (node: NodeID, strings: [String])
 
     /// Returns the members to connect to. A joining node knows no members yet, so it uses those in
-    /// its configuration. It can't rely on a leader's incoming connection, because the leader may
-    /// listen at another address than it connects from.
+    /// its configuration. Dialling back the host that a leader connects from isn't enough, because
+    /// the leader may listen at another address.
     func targets(of membership: ClusterMembership) -> [Target] {
         if membership.members.isEmpty {
             return configured.filter { $0.id != own }.map { ($0.id, [$0.raftAddress]) }
@@ -40,7 +40,8 @@ struct MemberAddresses {
             if let known = member.contact?.raftAddress {
                 strings = [known] + strings.filter { $0 != known }
             }
-            return member.id == own || strings.isEmpty ? nil : (member.id, strings)
+            guard member.id != own, !strings.isEmpty else { return nil }
+            return (member.id, strings)
         }
     }
 
@@ -100,7 +101,8 @@ extension Node {
         if thread == nil { scheduleAddressCheck(number) }
     }
 
-    /// Passes resolved addresses to the mesh, unless the members have changed during the lookup.
+    /// Passes resolved addresses to the `PeerMesh`, which dials them, unless the members have
+    /// changed during the lookup.
     func take(_ endpoints: MemberAddresses.Endpoints, of number: Int) {
         guard number == membershipNumber else { return }
         mesh?.setPeers(endpoints.peers)

@@ -26,15 +26,16 @@ extension Node {
         phase = .listening(until: loop.now + Self.listeningTime)
     }
 
-    /// Restarts a waiting node that was told to found a cluster. The startup founds it, unless an
-    /// existing cluster has added this node by then.
+    /// Restarts a node that waits to join a cluster, after `holdfast init --new-cluster` has told
+    /// it to found one. `DataDirectory.foundClusterIfRequested` does that during the startup.
     func foundCluster() {
         guard membership.members.isEmpty, isRunning else { return }
         logger.info("restarting to create a cluster, as requested")
         end(.restart)
     }
 
-    /// Once the bootstrap node is known, new connections announce it. It never changes.
+    /// Passes the bootstrap node from the log to the mesh, whose handshakes then reject peers with
+    /// another one. It never changes.
     func learnBootstrapNode() {
         guard let mesh, mesh.origin.bootstrapNode == nil,
             let bootstrapNode = core.raft.bootstrapNode
@@ -42,9 +43,8 @@ extension Node {
         mesh.origin.bootstrapNode = bootstrapNode
     }
 
-    /// Handles an authenticated connection from a node of this cluster. Only current or former
-    /// members of the same log dial this node, unless this node has begun its own log although the
-    /// cluster already existed.
+    /// Ends a single-node cluster if a peer with the same cluster id shows that the cluster already
+    /// exists. `others` is how that peer's log began.
     func considerBootstrap(against others: LogOrigin) {
         guard isOnlyMember, let mesh else { return }
         // If this node hasn't begun its log yet, it only exits. If it has, it may have sold seats

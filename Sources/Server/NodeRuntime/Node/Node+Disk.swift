@@ -13,7 +13,8 @@ extension Node {
         logger.error(
             "the disk rejects writes; retrying",
             ["file": "\(file.text)", "reason": "\(reason)"])
-        // Entries need space in the log, whatever the file system says is free.
+        // Tell the core that nothing is free, so that it accepts no more entries. The file system
+        // may still report free space, as under a quota.
         if file == .log, isOutOfSpace { handle(.freeSpace(bytes: 0)) }
         if !canFlush { refuseFlushes(.storageFull) }
         reportImpairments()
@@ -26,11 +27,13 @@ extension Node {
     }
 
     func recordFreeSpace(_ bytes: Int) {
+        // While the log can't be written, the core must keep the 0 that was reported above.
         guard !filesWithoutSpace.contains(.log) else { return }
         handle(.freeSpace(bytes: bytes))
     }
 
-    /// Rows are written to the files only after their entries are in the log.
+    /// Whether changed rows can reach the shards' files. A stuck log prevents that too, because a
+    /// row is written only after its entry is in the log.
     private var canFlush: Bool {
         !filesWithoutSpace.contains(.log) && !filesWithoutSpace.contains(.shards)
     }

@@ -14,7 +14,8 @@ extension Node {
     private static let drainTimeout = Milliseconds.seconds(3)
     /// How long a node whose rows or state can't be trusted waits for another to lead.
     static let handOverTimeout = Milliseconds.seconds(1)
-    /// How long a node that has counted an oversell stays scrapeable: the usual scrape interval.
+    /// How long a node keeps serving its metrics after it has found a seat sold twice (an
+    /// oversell). This is Prometheus's usual scrape interval.
     private static let quarantine = Milliseconds.seconds(15)
 
     /// Hands over leadership, finishes requests in progress, then ends. A second call stops
@@ -143,6 +144,7 @@ extension Node {
                 "this node's disk has lost an entry that the node had acknowledged",
                 ["index": .integer(Int64(index.rawValue))])
             return end(.distrusted)
+        // The cluster has gone on without entries that only this node has.
         case .entriesMissingInCluster(let index): return end(.onlyCopy(from: index))
         case .snapshotArrived(let position):
             // The snapshot is installed during the next startup. A node that is already stopping

@@ -8,7 +8,7 @@ import Telemetry
 /// Turns the events that the core reports, such as a new leader or a settled payment, into log
 /// lines and metrics.
 extension Node {
-    /// Logs the events of one iteration. If many refunds become due together, as when a show is
+    /// Logs the events of one iteration. If many refunds become due together, as when a concert is
     /// cancelled, they share one line.
     func log(_ events: [NodeEvent]) {
         guard !events.isEmpty else { return }
@@ -193,8 +193,9 @@ extension Node {
         switch status {
         case .succeeded:
             metrics.payments[.succeeded].add()
-            // Paid seats no longer count towards the quota of unpaid seats. Release them here,
-            // because the buyer may never ask for the order again.
+            // A rate limit caps the seats that a caller holds without paying, and these seats are
+            // now paid. The request handler gives them back only when it sends the paid order,
+            // which the buyer may never ask for. So do it here too.
             handler?.limiter?.giveBackSeats(
                 of: core.inventory.payment(payment).flatMap { core.inventory.order($0.order) })
         case .declined: metrics.payments[.declined].add()

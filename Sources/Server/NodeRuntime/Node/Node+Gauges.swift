@@ -29,6 +29,7 @@ extension Node {
         metrics.queueDepth[.nodeMailbox].set(Int64(core.queueDepth))
         metrics.queueDepth[.logWriter].set(Int64(logInbox.count))
         if let mesh { metrics.peers.show(mesh) }
+        // Feed the per-minute summary of `GET /metrics/day`.
         if isMember {
             day.observe(leader: core.raft.leader, confirmedAt: core.freshAsOf, at: loop.instant)
         }
@@ -38,7 +39,8 @@ extension Node {
         countOrders(&core)
     }
 
-    /// Updates the gauges for money. This visits every event, so it runs only once a second.
+    /// Updates the gauges for money, overdue payments and the feed of changes. This visits every
+    /// event, so it runs only once a second.
     private func countMoney(_ core: inout NodeCore) {
         metrics.attention.paymentsOverdue.set(Int64(core.inventory.overduePaymentCount))
         metrics.feedChanges.set(Int64(core.inventory.feedCount))

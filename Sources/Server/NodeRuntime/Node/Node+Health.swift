@@ -17,8 +17,8 @@ import Wire
 struct HealthChecks {
     /// Why payments don't work, as of the last call to the payment program.
     var paymentIncident: String?
-    /// What has happened to the files that the next startup needs. After a deletion, only a
-    /// restart ends it.
+    /// What has happened to the files that the next startup needs. Once a file was deleted, this
+    /// stays set until the node restarts, even if the file is back.
     var fileLoss: FileLoss?
     fileprivate var findings = FindingTimes()
     fileprivate var sharedAt = MonotonicTime.zero
@@ -34,13 +34,15 @@ struct HealthChecks {
     fileprivate static let interval = Milliseconds.seconds(2)
     /// Longer than a peer takes to replace a connection that is stuck.
     fileprivate static let reconnectionMax = Milliseconds.seconds(10)
-    /// A node dials about once a second, but only one rejection a second is reported.
+    /// How long an old node is remembered. It dials about once a second, but most attempts may go
+    /// unnoticed, because `PeerAcceptor` reports only one rejected connection a second.
     fileprivate static let oldNodeSilenceMax = Milliseconds.seconds(30)
     private static let oldNodesMax = 16
 
-    /// Records that a node of the cluster from before a restore has tried to connect. Only the new
-    /// cluster reports this, because the old one can't tell its successor from a rehearsal of a
-    /// restore. Neither cluster stops selling, because neither side is authenticated.
+    /// Records that a node of the cluster from before a restore has tried to connect. Both clusters
+    /// could now sell the same seats. The old cluster reports nothing, because to it the new one
+    /// may be only a rehearsal of a restore. Neither stops selling, because the handshake failed
+    /// before authentication, so anybody could have sent it.
     mutating func didHearOldNode(at address: SocketAddress, now: MonotonicTime) {
         let host = String(address.with(port: 0).description.dropLast(":0".count))
         if oldNodes[host] != nil || oldNodes.count < Self.oldNodesMax { oldNodes[host] = now }
@@ -48,8 +50,8 @@ struct HealthChecks {
 }
 
 extension Node {
-    /// Periodically posts this node's own incidents, tells the peers what it has heard since the
-    /// last time, and shows the whole list in the metrics.
+    /// Periodically posts this node's own incidents, sends the peers the reports that were posted
+    /// here since the last check, and shows the whole list in the metrics.
     func checkHealth() {
         loop.schedule(after: HealthChecks.interval) { [weak self] in self?.checkHealth() }
         let now = loop.instant
@@ -61,7 +63,7 @@ extension Node {
             findingsOfNode()
             + Finding.ofMembers(
                 core.memberNews, seenBy: core.raft.id, leader: core.raft.leader, at: now.monotonic)
-            + findingsOfRefunds() + findingsOfShows()
+            + findingsOfRefunds() + findingsOfEventsInPast()
         let own = HealthReport(
             from: .init(program: "node", name: "\(core.raft.id)"),
             checks.findings.incidents(among: findings, at: now))
@@ -143,7 +145,7 @@ extension Node {
         return findings
     }
 
-    private func findingsOfShows() -> [Finding] {
+    private func findingsOfEventsInPast() -> [Finding] {
         core.inventory.showsMovedIntoPast().map { show in
             Finding(
                 code: HealthCode.showInPast.rawValue, organization: Owner(show.owner).organization,
@@ -177,7 +179,7 @@ extension Node {
     }
 
     /// Returns one finding for each organization that has such refunds. A finding for each refund
-    /// would be too many, because a cancelled show may have thousands.
+    /// would be too many, because a cancelled event may have thousands.
     private func findings(about refunds: some Sequence<RefundID>, _ detail: String) -> [Finding] {
         Set(refunds.compactMap { core.inventory.owner(of: $0) }).sorted().map {
             Finding(

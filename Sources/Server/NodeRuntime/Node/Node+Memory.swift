@@ -68,6 +68,7 @@ extension Node {
         metrics.storage.coldOrders.set(Int64(core.inventory.coldOrderCount))
         ordersAtLastTrim = max(ordersAtLastTrim, count)
         let ordersFreed = ordersAtLastTrim - count
+        // Returning memory briefly blocks other threads, so wait until it is worth it.
         guard ordersFreed > max(1_000, count / 8) else { return }
         ordersAtLastTrim = count
         _ = coldOrderInbox.offer(.trimMemory)

@@ -19,9 +19,10 @@ extension Node {
 
     /// Tells the request handlers who leads.
     ///
-    /// A former leader that is alive still answers the requests that were forwarded to it. If a
-    /// peer stays silent, the handlers give up the requests that they forwarded to it. Its
-    /// connections would take seconds to time out, and callers could ask the new leader meanwhile.
+    /// The handlers may have forwarded requests to the former leader. If it is alive, it still
+    /// answers them. If it is dead, its connections take seconds to time out. So a peer that sends
+    /// no gossip soon after the change counts as lost. Its requests are given up, and their clients
+    /// can retry with the new leader.
     func announce(leader: NodeID) {
         for handler in handlers { handler.leaderDidChange(leader) }
         let announcedAt = loop.now
@@ -49,17 +50,18 @@ extension Node: PeerReceiver {
         case .health(let report):
             guard isMember(peer) else { return }
             health.use { $0.post(report, isFirstHand: false, at: loop.instant) }
+        // The snapshot thread's mailbox may drop these two, because a stalled download asks again.
         case .snapshotRequest(let part):
             guard core.givesSnapshot(to: peer.node) else { return }
             _ = snapshotInbox.offer(.serve(part, to: peer.node))
         case .snapshotPiece(let piece):
             _ = snapshotInbox.offer(.store(piece))
         case .forwardRequest(let request):
-            // A node that is ending handles the request on its own thread, because it may be gone
-            // before another thread has answered.
-            // Otherwise an HTTP thread gets the request, if `forwards` picks one.
-            let link: (any HandlerInterface)? = isRunning ? forwards.link(for: request) : nil
-            (link ?? handler)?.receiveForward(request, from: peer.node, at: loop.now)
+            // While the node runs, `forwards` may pick an HTTP thread for the request. A node that
+            // is ending keeps it on this thread, because it may exit before another thread has
+            // answered.
+            let httpThread: (any HandlerInterface)? = isRunning ? forwards.link(for: request) : nil
+            (httpThread ?? handler)?.receiveForward(request, from: peer.node, at: loop.now)
         case .forwardResponse(let response):
             handler(of: RequestID(response.id))?.receiveForwardResponse(response)
         }

@@ -35,7 +35,8 @@ extension Node {
     /// How often the payment program is asked for its form. This is also how soon a node notices
     /// that the program is gone while nobody pays.
     private static let formInterval = Milliseconds.seconds(20)
-    /// How soon it is asked again after a call without an answer. An alert counts these calls.
+    /// How soon it is asked again after a call without an answer. Each such call adds to the metric
+    /// of unanswered calls, so the alert on that metric depends on this rate.
     private static let formRetryInterval = Milliseconds.seconds(5)
 
     /// Looks up the payment program's address. Names are resolved on a separate thread, so that an
@@ -81,7 +82,8 @@ extension Node {
             for task in tasks { client.take(task) { [unowned self] in take($0) } }
         case .onHTTPThread(let mailbox):
             guard !mailbox.offer(contentsOf: tasks) else { return }
-            // Every call must be answered, so the tasks wait until there is space.
+            // The mailbox is full. Retry later, because the core waits for the result of every
+            // call.
             loop.schedule(after: NodeCoreConfiguration.tick) { [weak self] in self?.post(tasks) }
         }
     }
@@ -90,8 +92,9 @@ extension Node {
     /// answer, pages keep the last form.
     func pollPaymentForm() {
         // With the provider `own`, the shop takes the money itself. A payment program is then
-        // needed only while a former provider has open payments or refunds. If there is no program,
-        // refunds are reported as a separate incident, because a person can pay them.
+        // needed only to finish a former provider's payments and refunds. Without a program, open
+        // payments are an incident here. Refunds aren't, because `findingsOfRefunds` reports them,
+        // and a person can pay them.
         if core.takesOwnPayments {
             let work = core.inventory.workOfProvider
             let needsCheck = work.payments > 0 || (work.refunds > 0 && provider != nil)

@@ -19,7 +19,7 @@ extension Node {
         case .made(let position, let bytes):
             isMakingSnapshot = false
             metrics.storage.snapshotsMade.add()
-            // Creating the snapshot has read and checked all files.
+            // Clear any report of damage, because making a snapshot checks a copy of every file.
             metrics.storage.filesDamaged.set(0)
             reportImpairments()
             logger.info(
@@ -39,7 +39,8 @@ extension Node {
             leave(.repair, within: Self.handOverTimeout)
         case .arrived(let position):
             handle(.snapshotArrived(position))
-            // The node either halts to restart from the snapshot, or no longer needs it.
+            // If the core still needs the snapshot, it has just halted, and the node restarts from
+            // it. Otherwise the node has caught up from the log meanwhile.
             if !hasHalted { _ = snapshotInbox.offer(.discard(position)) }
         case .failed(let error):
             isMakingSnapshot = false
@@ -49,9 +50,9 @@ extension Node {
         }
     }
 
-    /// Reports that a shard's file is damaged. This node's memory is correct, so others can follow
-    /// it. But members that need a snapshot of its files would wait for ever, so it hands the
-    /// leadership to another node.
+    /// Reports that a shard's file is damaged. The state in memory is still correct, so the node
+    /// could go on leading. But its snapshots would all fail, and a member that needs one would
+    /// wait for ever. So it hands the leadership to another node.
     private func reportDamagedFiles(_ reason: String) {
         metrics.storage.filesDamaged.set(1)
         reportImpairments()
@@ -76,7 +77,8 @@ extension Node {
 
     private func backUp(_ backup: BackupRequest, askedAt: MonotonicTime) {
         guard backups.hasSpace else { return backup.refuse(.busy) }
-        // This node has everything that was acknowledged before `freshAsOf`.
+        // A leader has confirmed that this node has everything that was acknowledged before
+        // `freshAsOf`. The backup needs that to hold for the time of its request.
         let isConfirmed = core.freshAsOf.map { $0 >= askedAt } ?? false
         // Wait for a leader's confirmation, but not for long, because a leader that has just died
         // still counts as the leader for a moment.

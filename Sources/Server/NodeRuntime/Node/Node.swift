@@ -84,7 +84,8 @@ final class Node {
     var coldOrderLogThrottle = LogThrottle(intervalMax: .seconds(3_600))
     /// Downloaders of a snapshot need the log from this index on.
     var oldestSnapshot: LogIndex?
-    /// Whether a snapshot is being created. A new request gets it, or asks again afterwards.
+    /// Whether a snapshot is being created. Meanwhile no other begins. If it is too old for a
+    /// waiting backup, the snapshot thread asks again.
     var isMakingSnapshot = false
     var backups = ActiveBackups()
     var logReadRequests: [(query: LogQuery, backup: BackupRequest)] = []
@@ -98,11 +99,12 @@ final class Node {
     /// Whether the core has had input since its last iteration. Sending an answer can cause that,
     /// by letting a connection's next request through.
     private var hasNewInput = false
+    /// The changed rows that the storage thread has yet to write.
     private var backlogRows = 0
     /// When the money gauges were last set.
     var moneyCountedAt = MonotonicTime.zero
     @exclusivity(unchecked) var day: DayRecorder
-    /// Identifies the keys that the request handlers have.
+    /// The digest of the issued API keys, as last sent to the request handlers.
     var sharedKeysDigest: UInt64 = 0
     /// The view that the request handlers have, and when it was last brought up to date.
     var sharedView = ClusterView()
@@ -114,8 +116,9 @@ final class Node {
 
     private(set) var mesh: PeerMesh?
     let addresses: MemberAddresses
-    /// The members that this node connects to, and the number of earlier memberships.
+    /// The members that this node connects to.
     var membership = ClusterMembership.unknown
+    /// Counts the changes of `membership`, so that a late lookup of addresses can be ignored.
     var membershipNumber = 0
     /// The handler on this thread. If there are HTTP loops, it gets only a few forwarded requests.
     private(set) var handler: RequestHandler?
@@ -157,7 +160,8 @@ final class Node {
         self.handler = handler
         handlers = [handler] + loops
         forwards = ForwardRouter(loops)
-        // No request may be admitted before its handler knows whether the cluster is under repair.
+        // Send the API keys first. After `holdfast restore --repair`, only one key may sell, and a
+        // handler learns that from the keys. `HTTPLoop` takes them before it reads any request.
         shareKeys(&core)
         for loop in loops { loop.flush() }
         connect(core.raft.membership)
@@ -186,8 +190,8 @@ final class Node {
         loop.iterate(waitingAtMost: hasWork ? .zero : NodeCoreConfiguration.tick)
         inbox.drain(into: &messages)
         for message in messages { take(message) }
-        // Take the requests after the messages. If an HTTP thread has just reported that it is
-        // drained, all of its requests are then in the mailbox.
+        // Take the requests after the messages. An HTTP thread posts its last requests before it
+        // reports `handlerDrained`, so in this order the node can't end without having seen them.
         if arrivals.isEmpty { requests.drain(into: &arrivals) }
         drain(&arrivals) { $0.take($1) }
         handle(.iteration)
@@ -210,7 +214,8 @@ final class Node {
         core.handle(input, at: loop.instant, effects: &effects)
     }
 
-    /// See `NodeCore.catchUp`.
+    /// For `DevClock`: proposes the commands that are due by `time`. Returns true once none is
+    /// left.
     func catchUp(to time: WallTime) -> Bool {
         defer { handle(.iteration) }
         return core.catchUp(to: time, &effects)
@@ -289,7 +294,8 @@ final class Node {
         }
     }
 
-    /// A mismatch between rows and memory counts as an oversell until proven otherwise.
+    /// Ends the node after an error of the shards' files. If their rows contradict the state in
+    /// memory, a seat may have been sold twice, so that counts as an oversell.
     private func storeFailed(_ error: StoreError) {
         switch error {
         case .disagreement(let disagreement):
@@ -312,7 +318,7 @@ final class Node {
     // MARK: effects
 
     private func performEffects() {
-        countRows()
+        reportRowBacklog()
         sendMessages()
         // Change the connections only after sending, because the messages were addressed to the
         // previous members.
@@ -421,7 +427,7 @@ final class Node {
 
     /// Tells the core how many changed rows wait for the storage thread. Runs before effects are
     /// carried out, so that the core's reaction is among them.
-    private func countRows() {
+    private func reportRowBacklog() {
         guard !effects.deltas.isEmpty else { return }
         backlogRows += effects.deltas.reduce(0) { $0 + $1.changes.count }
         metrics.queueDepth[.writeBehind].set(Int64(backlogRows))

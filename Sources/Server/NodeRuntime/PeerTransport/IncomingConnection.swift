@@ -50,7 +50,8 @@ final class IncomingConnection {
     }
 
     private func readFrames() {
-        // If this process was paused that long, the data in the socket is too old to act on.
+        // An iteration handles sockets before timers. So after a long pause of this process, this
+        // runs before the silence timer, and the data in the socket is too old to act on.
         guard wasHeard(within: context.limits.silenceTimeout) else { return end(.silent) }
         do {
             switch try socket.stream.receiveBytes(into: &context.receiveBuffer) {
@@ -100,8 +101,9 @@ final class IncomingConnection {
     }
 
     private func end(_ loss: PeerLoss) {
-        // Send a receipt to a silent peer whose older protocol has none, because the unexpected
-        // byte makes it reconnect. Closing isn't enough, because a proxy may not pass the close on.
+        // Closing may not reach a silent peer, because a proxy may not pass the close on. A current
+        // peer reconnects anyway once the receipts stop. An older one expects none, so send it one:
+        // any unexpected byte makes it reconnect.
         let expectsReceipts = nextReceiptAt != nil
         if loss == .silent, !expectsReceipts { try? socket.send([PeerSession.receipt]) }
         close()

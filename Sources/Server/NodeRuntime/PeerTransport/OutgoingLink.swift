@@ -100,8 +100,8 @@ final class OutgoingLink {
         }
     }
 
-    /// The peer's connection to this node has ended. Without receipts, silence on that connection
-    /// is the only sign that this one may hang too.
+    /// The peer's connection to this node has ended. An older peer sends no receipts, so silence on
+    /// its connection is the only sign that this link may hang too.
     func peerDisconnected(_ loss: PeerLoss) {
         inbound = nil
         let getsReceipts = receiptTimer != nil
@@ -127,7 +127,8 @@ final class OutgoingLink {
 
     // MARK: connecting
 
-    /// The configured addresses, then the one at which the peer says that it listens.
+    /// The configured addresses, then the one at which the peer says that it listens. The address
+    /// that worked last goes to the front.
     private var addresses: [SocketAddress] {
         let stated = inbound?.address.map { peer.addresses.contains($0) ? [] : [$0] } ?? []
         return (peer.addresses + stated).preferring(lastAddress)
@@ -225,8 +226,9 @@ final class OutgoingLink {
 
     func send(_ frame: PeerFrame) -> SendOutcome {
         // Forward a request only while the peer's own connection is open, because the answer would
-        // arrive over it. When a leader is killed, that connection often ends first. A request sent
-        // after that would have an unknown outcome.
+        // arrive over it. When a leader is killed, that connection often ends before this one. A
+        // request that is dropped here can safely be retried, but one that was sent has an unknown
+        // outcome.
         if case .forwardRequest = frame, inbound == nil { return .dropped(.notConnected) }
         return queue?.append(frame, sentAt: SystemClock.wallNow()) ?? .dropped(.notConnected)
     }

@@ -5,9 +5,9 @@ import Wire
 /// A peer that has a connection to this node.
 struct InboundPeer {
     let instance: NodeInstance
-    /// The address that the peer says it listens at, if any. After the peer has moved, this is the
-    /// only way to reach it. The log will supply the new address, but only once this node can
-    /// answer the peer.
+    /// The address that the peer says it listens at, if any. It matters if the peer is a leader
+    /// that has moved. Its new address is in the Raft log, but this node gets those entries only
+    /// after it has answered the leader.
     let address: SocketAddress?
 }
 

@@ -148,7 +148,7 @@ final class PeerAcceptor {
 
     private func admit(_ unauthenticated: UnauthenticatedConnection, _ session: PeerSession) {
         let older = connections.first { $0.peer == session.peer }
-        if let older, isInUse(older, session.peerInstance) {
+        if let older, rejectsNewConnection(older, session.peerInstance) {
             return reject(unauthenticated, .inUse(session.peer))
         }
         remove(unauthenticated)
@@ -175,10 +175,11 @@ final class PeerAcceptor {
                 address: session.peerPort == 0 ? nil : address?.with(port: session.peerPort)))
     }
 
-    /// Whether an existing connection keeps the node id against a new one from another incarnation
-    /// (the same id with other data). It does while it is alive, unless only the new one is a
-    /// member. So a replaced machine that boots again can't push out its successor.
-    private func isInUse(_ older: IncomingConnection, _ instance: NodeInstance) -> Bool {
+    /// Whether to reject a new connection, because another incarnation of the node (the same id
+    /// with other data) is connected and alive. The new one wins only if it is a member and the
+    /// older one isn't. So a replaced machine that boots again can't push out its successor.
+    private func rejectsNewConnection(_ older: IncomingConnection, _ instance: NodeInstance) -> Bool
+    {
         guard older.instance != instance, older.isAlive else { return false }
         return context.receiver.isMember(older.instance) || !context.receiver.isMember(instance)
     }

@@ -75,8 +75,8 @@ package final class PeerMesh {
         return outcome
     }
 
-    /// Sends a frame to all connected nodes. That includes non-members, because a node that hears
-    /// nothing assumes that this one is dead.
+    /// Sends a frame to all connected nodes. That includes non-members, because a node closes a
+    /// connection on which nothing arrives (`PeerLimits.silenceTimeout`).
     package func sendToAll(_ frame: PeerFrame) {
         for node in outgoing.connected { send(frame, to: node) }
     }

@@ -98,7 +98,8 @@ final class SilenceTimer {
     /// The time since the other end was last heard.
     var silence: Milliseconds { loop.now.milliseconds(since: heardAt) }
 
-    /// The other end was heard. The loop's timer stays as it is, because this happens often.
+    /// The other end was heard. This happens often, so the loop's timer isn't moved. When it fires
+    /// early, `schedule` sets it again for the remaining time.
     func reset() { heardAt = loop.now }
 
     func cancel() {

@@ -25,7 +25,8 @@ struct SendQueue {
     private var codes: FrameCodes
     private let bulkBytesMax: Int
     private var output: OutputBuffer
-    /// Whole frames, encoded, in order; those before `bulkHead` have gone to the output.
+    /// Encoded frames, in order. Each array has one large frame or several small ones. The arrays
+    /// before `bulkHead` have gone to the output.
     private var bulk: [[UInt8]] = []
     private var bulkHead = 0
     private var bulkBytes = 0
@@ -43,8 +44,9 @@ struct SendQueue {
         codes = FrameCodes(protection)
         forwards = ForwardSender(encoder: encoder)
         bulkBytesMax = limits.bulkBytesMax
-        // Bulk fills the output to `outputBytesUsual` plus less than one frame. The rest of this
-        // limit is for urgent frames.
+        // `refill` adds bulk only below `outputBytesUsual`. The last array that it adds may have
+        // small frames and one of the largest size, which is `outputBytesUsual` again. The rest of
+        // this limit is for urgent frames.
         output = OutputBuffer(
             byteLimit: 2 * Self.outputBytesUsual + Self.gatherBytesMax + limits.urgentBytesMax)
     }
@@ -55,8 +57,9 @@ struct SendQueue {
     mutating func append(_ frame: PeerFrame, sentAt: WallTime) -> SendOutcome {
         switch frame {
         case .raft(.appendRequest(let request)):
-            // Appends keep their order, empty ones too: a probe that overtook entries would be
-            // rejected. Raft allows all other messages to overtake them.
+            // Appends keep their order. That includes empty ones, because a follower rejects an
+            // append that arrives before the entries that it follows. Raft allows all other
+            // messages to overtake appends.
             return appendBulk(frameBytes: request.frameBytes) { [encoder] _, buffer in
                 encoder.encode(.appendRequest(request), sentAt: sentAt, into: &buffer)
             }

@@ -23,10 +23,10 @@ package protocol DevHost: AnyObject {
 /// Carries out `POST /dev/clock`, one request after the other. With that call, a test sets the
 /// clock of `holdfast dev` forward, for example to let a hold expire.
 ///
-/// It sets the wall clock of the node's loop forward, which the only node of a cluster follows. The
-/// monotonic clock stays as it is, so no timeout fires, and the core sees no gap. The clock moves
-/// in jumps, and the work that has become due is done after each. The request is answered once that
-/// work is in the log, and its webhooks are sent.
+/// It sets the wall clock of the node's loop forward. The node is its cluster's only member, so the
+/// time in the log follows that clock. The monotonic clock stays as it is, so no timeout fires, and
+/// the core sees no gap. The clock moves in jumps, and the work that has become due is done after
+/// each. The request is answered once that work is in the log, and its webhooks are sent.
 package final class DevClock {
     private struct Advance {
         let request: PendingRequest
@@ -45,8 +45,8 @@ package final class DevClock {
     package static let leadMax = Milliseconds.seconds(Int64(ClockAdvance.secondsMax))
     /// After this time, a request gives up waiting, because work may be stuck, as on a full disk.
     private static let timeout = Milliseconds.seconds(60)
-    /// The wait for webhooks is short, because their receiver may be unable to answer before the
-    /// test's call has returned.
+    /// The wait for webhooks is short, because a single-threaded test may also be their receiver,
+    /// and can't answer them until its own call has returned.
     private static let webhookTimeout = Milliseconds.seconds(3)
     private static let recentCallsMax = 1_024
 
@@ -129,8 +129,9 @@ package final class DevClock {
             guard settleProvider(&advance, node) else { return false }
             (advance.hasJumped, advance.hasPolledProvider) = (true, false)
         }
-        // Jump from stop to stop. There is only one, unless a waiting room has buyers to admit on
-        // the way.
+        // Jump from stop to stop. Usually the first stop is the goal. But a waiting room admits at
+        // most one second's worth of buyers per jump, so `nextClockStop` then returns a stop for
+        // each second with admissions.
         while loop.wallLead != advance.lead {
             let (now, real) = (loop.instant.wall, loop.realWall)
             let stop = node.core.nextClockStop(from: now, to: real + advance.lead)

@@ -88,8 +88,10 @@ struct NodeAssembly {
         } catch {
             throw .system(error)
         }
-        // This comes last, because it gives the core an input. By now, a node that first listens
-        // for an existing cluster is in the phase `listening`, in which its core gets none.
+        // This must come after `attach`, because it gives the core its first input. A new
+        // single-node cluster first listens for other members, and its core must stay idle
+        // meanwhile. `attach` has put such a node into the phase `listening`, in which inputs are
+        // dropped.
         node.watchMemory(
             MemoryGauge(configured: configuration.memoryBytesMax), for: mailboxes.memory)
         return Product(node: node, loops: loops, http: addresses.http, raft: addresses.raft)

@@ -40,8 +40,8 @@ package final class NodeProcess {
         // The identity comes first, because "contains no node data" is clearer than a lock error.
         let identity = try directory.identity()
         lock = try directory.lock()
-        // During recovery, a signal ends the process at once, because nothing has been promised
-        // yet.
+        // During recovery, a signal ends the process at once, because there are no requests to
+        // finish yet.
         let recovered = try directory.recover(identity, logger)
         StopSignal.block()
         do throws(SystemError) {
@@ -256,11 +256,13 @@ struct DescriptorBudget {
         let loops = configuration.httpLoops
         // Subtract 64 for peers and the log, and 10 for each shard's files and their copies.
         let sockets = limit - 64 - 10 * (configuration.shardCount + 1)
-        // Clients leave this many to payments and the HTTP threads. Operators have chosen their
-        // limits by this reserve, so it must not grow.
+        // Clients leave this many to payments and the HTTP threads. This must not grow, or a node
+        // whose operator has set the limit just high enough would accept fewer clients after an
+        // upgrade.
         let reserve = 256 + 3 * loops
         clientsMax = min(configuration.server.connectionsMax, max(Self.shareMin, sockets - reserve))
-        // An HTTP loop has three epoll sets, a wakeup, and a listener for IPv4 and for IPv6.
+        // Each HTTP thread needs six descriptors: three epoll sets, a wakeup, and listeners for
+        // IPv4 and IPv6. Refunds have their own connections, outside the shared ones.
         sharedMax = max(clientsMax + Self.shareMin, sockets - 6 * loops - RefundShare.callsMax)
     }
 

@@ -14,8 +14,8 @@ package struct StartCheck {
 
     package init(_ configuration: NodeConfiguration) {
         warnings = configuration.warnings
-        // `configuration.warnings` has this only if the provider is on another machine, so that
-        // trials start quietly. An explicit check always mentions it.
+        // Always warn of simulated payments. `configuration.warnings` does so only if the provider
+        // is on another machine, so that trials start quietly.
         let simulation = PaymentProviderKind.simulationWarning
         if configuration.payments.provider == .simulated, !warnings.contains(simulation) {
             warnings.append(simulation)

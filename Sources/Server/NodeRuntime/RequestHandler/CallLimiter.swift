@@ -83,6 +83,8 @@ final class CallLimiter: Sendable {
         quotas.withLock { $0.giveBackSeats(of: order) }
     }
 
+    /// Tells the quotas how a purchase was answered, because a successful payment is given back to
+    /// the quota of payment attempts.
     func record(_ response: HTTPResponse, to incoming: Incoming) {
         guard incoming.endpoint == .purchase else { return }
         quotas.withLock { $0.record(response.status, ofCommit: incoming) }
@@ -105,13 +107,14 @@ extension RequestHandler {
         guard case .submit(let operation) = decision else {
             return !incoming.endpoint.reportsMoney || isWithinQuota(idleReport: incoming, origin)
         }
-        // Only one node may charge the call to its sender's address. The leader does it for holds
-        // and payments, whose charge a later call can give back. For other calls, it is the node
-        // that the client is connected to.
+        // A forwarded call passes two nodes, and only one of them may charge it to the client's
+        // address. For holds and payments, that is the leader, because a later call (a release,
+        // say) gives the charge back, and may enter the cluster at another node. For other calls,
+        // it is the node that the client is connected to. A nil `peer` charges no address.
         let isDirect = if case .client = origin { true } else { false }
-        let isCounted =
+        let chargesAddress =
             incoming.isLimitedAfterDecoding && (incoming.isCountedByLeader ? mayLead : isDirect)
-        let peer = isCounted ? sender(of: incoming, origin) : nil
+        let peer = chargesAddress ? sender(of: incoming, origin) : nil
         guard let refusal = limiter.refusal(of: operation, incoming, from: peer, at: loop.now)
         else { return true }
         finish(refusal, incoming, origin, since: loop.now)
@@ -127,7 +130,8 @@ extension RequestHandler {
         return false
     }
 
-    /// Whether the caller may take the operation's seats. If not, sends the refusal.
+    /// Charges the operation's seats to the caller's quota of unpaid seats, which only the leader
+    /// keeps. If the quota is exceeded, sends the refusal and returns false.
     func takesSeats(of operation: Operation, for request: inout PendingRequest) -> Bool {
         guard let limiter, limiter.countsSeats, request.incoming.mayTakeSeats, mayLead else {
             return true
@@ -145,7 +149,8 @@ extension RequestHandler {
     func sender(of incoming: Incoming, _ origin: Origin) -> IPAddress? {
         guard incoming.caller == .anonymous else { return nil }
         guard case .client(let slot) = origin else { return incoming.head.forwardedSender }
-        // Clients that have hung up share one quota, or hanging up would escape the limit.
+        // A closed connection has no address any more. All such clients share 0.0.0.0, so that
+        // hanging up doesn't escape the limit.
         return IPAddress(server?.clientAddress(of: slot.connection) ?? .ipv4(0, port: 0))
     }
 }

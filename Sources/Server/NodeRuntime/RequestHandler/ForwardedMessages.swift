@@ -13,8 +13,8 @@ extension ForwardRequest {
     /// - Parameter tag: the request's name in this node's log, which the leader then uses too.
     package init(_ head: RequestHead, body: [UInt8], id: UInt64, tag: RequestTag? = nil) {
         var headers = ForwardHeaders(capacity: 768)
-        // This header comes first, so that it wins over an unusable id that the client may have
-        // sent.
+        // If this node has generated the request's id, the client may have sent an invalid one. The
+        // leader reads the first such header, so the generated id comes first.
         tag?.withGeneratedText { text in
             Self.requestIDHeader.withUTF8Buffer { headers.append($0, text) }
         }
@@ -39,13 +39,16 @@ extension ForwardRequest {
     fileprivate static let stampHeader: StaticString = "holdfast-stamp"
 
     /// Adds the header that tells the leader when the caller was last known to wait for this
-    /// attempt. The moment is given as a term and a round of heartbeats, not as a time.
+    /// attempt. The leader rejects an attempt whose stamp is too old (see
+    /// `NodeCore+Attempts.swift`). The moment is a term and a round of heartbeats, so no clocks
+    /// have to agree.
     mutating func add(_ stamp: LeadershipStamp) {
         headers.append(
             Self.stampHeader.description, "\(stamp.term.rawValue) \(stamp.round.rawValue)")
     }
 
     private static let droppedHeaders: [StaticString] = [
+        // The leader trusts these two, so a client must not set them.
         senderHeader, stampHeader,
         // RFC 9110 §7.6.1, plus the headers that frame the body.
         "connection", "keep-alive", "transfer-encoding", "content-length", "te", "trailer",
@@ -76,7 +79,8 @@ extension ForwardRequest {
                 headBytesMax: Int(UInt16.max), targetBytesMax: Int(UInt16.max),
                 fieldCountMax: headers.count + 1, bodyBytesMax: body.count))
         parser.feed(bytes)
-        // A line break in the method or the target would have become a line of its own.
+        // Compare the method and the target with the originals, because a line break in either
+        // could smuggle in a header.
         guard case .head(let head) = parser.next(), head.method.name.description == method,
             head.pathAndQuery.elementsEqual(target.utf8)
         else { return nil }

@@ -59,7 +59,8 @@ final class HandlerLink: HandlerInterface {
         if inbox.offer(contentsOf: outgoing) {
             outgoing.removeAll(keepingCapacity: true)
         } else {
-            outgoing.removeFirst(outgoing.prefix { inbox.offer($0) }.count)
+            let acceptedCount = outgoing.prefix { inbox.offer($0) }.count
+            outgoing.removeFirst(acceptedCount)
         }
         countAtFlush = inbox.count
     }
@@ -86,9 +87,9 @@ extension RequestHandler {
     }
 }
 
-/// Spreads the requests that peers forward to this leader over its HTTP threads. A load balancer
-/// sends two thirds of all writes to followers, and parsing and answering a write costs more than
-/// deciding it.
+/// Spreads the requests that peers forward to this leader over its HTTP threads. With three nodes
+/// behind a load balancer, two thirds of all writes arrive this way. Parsing and answering them
+/// would cost the node's thread more than deciding them.
 ///
 /// Peers can't be told to wait, so the mailboxes must not grow with what they send. The node's own
 /// request handler therefore keeps large requests, and those for a thread that is far behind.

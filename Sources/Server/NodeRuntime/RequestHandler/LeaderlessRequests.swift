@@ -8,11 +8,12 @@ import Primitives
 /// leader would fail some requests, because proxies don't retry writes.
 struct LeaderlessRequests {
     private var requests: [PendingRequest] = []
-    /// When there last was a leader. This node's startup counts too, because the other nodes may
-    /// have one.
+    /// When there last was a leader. It begins as the time of this node's startup, because the
+    /// cluster may well have a leader that this node hasn't heard yet.
     private var lastLeaderSeenAt: MonotonicTime
 
-    /// How long a request may wait. By then, an election is over, and the request is too old.
+    /// How long a request may wait, and how long after the last leader another is expected. An
+    /// election takes less than this.
     private static let timeout = Milliseconds.seconds(2)
     /// The limit on waiting requests, because all of them are resubmitted at once.
     private static let countMax = 1_024

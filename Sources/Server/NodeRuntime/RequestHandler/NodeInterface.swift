@@ -62,7 +62,8 @@ protocol ForwardingPeers: AnyObject {
 
 /// The calls that the request handlers make to their node.
 extension Node: NodeInterface {
-    /// Passes a request to the core. A node that can't trust its rows or its identity refuses it.
+    /// Passes a request to the core. A node that is ending after a failure refuses it, and so does
+    /// one that hasn't begun yet.
     func submit(_ request: ClientRequest) {
         switch phase {
         case .running, .leaving, .draining(_, .stopped):
@@ -70,7 +71,8 @@ extension Node: NodeInterface {
             if case .administer(.flush) = request.operation { awaitFlush(request.id) }
         case .listening: refuse(request.id, .noLeader)
         case .draining, .quarantined, .ended:
-            // Other nodes know a leader, but none can answer for this node.
+            // `noLeader` makes the client try another node. That is no use for an administrative
+            // request, which is about this node.
             if case .administer = request.operation { return refuse(request.id, .ending) }
             refuse(request.id, .noLeader)
         }

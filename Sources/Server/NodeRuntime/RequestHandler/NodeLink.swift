@@ -55,6 +55,7 @@ final class NodeLink: NodeInterface, ForwardingPeers {
 
     /// Sends everything to the node. Requests that don't fit are refused at once, without effect.
     func post(for handler: RequestHandler) {
+        // The mailbox has a quarter more space than `requestsMax`, which only payments may use.
         let capacity = mailboxes.requests.capacity
         if mailboxes.requests.offer(
             contentsOf: outgoing, leaving: capacity - mailboxes.requestsMax)

@@ -34,26 +34,29 @@ struct PendingRequest {
     var table: [[UInt8]] = []
     /// Reserved for its body and its answer, until it is answered.
     var memory: [MemoryBudget.Grant] = []
-    /// Whether it counts as in flight in the handler's `scheduler`.
+    /// Whether it is a long read that the handler's `ReadScheduler` counts as in flight.
     var hasSlot = false
     /// Whether a part of its answer was sent.
     var isStreaming = false
-    /// Whether its answer has waited for other nodes to learn a change of keys.
+    /// Whether its answer has waited for other nodes to learn a change of API keys.
     var wasDelayed = false
     /// What it has been charged to the quota of unpaid seats.
     var seats: SeatCharge?
     /// Set if the client has given the call an id, by which the leader recognises its retries.
     var attempt: Attempt?
 
+    /// Marks the operation with the request's API key, so that the core can check who asks.
     func attributed(_ operation: Operation) -> Operation {
-        // An event's subscribers share one request, which must not depend on the first one's key.
+        // An event's subscribers share one request, which must not depend on the first one's API
+        // key.
         if case .subscribers = origin { operation } else { incoming.attributed(operation) }
     }
 }
 
-/// One request handler's requests in progress. Ids are never reused. They begin at a random number,
-/// so that after a restart, no client gets an answer that a leader still owes to the former
-/// process.
+/// One request handler's requests in progress. Each has a slot in an array, and its id combines
+/// that slot with a generation, so a late answer can't reach the slot's next request. Generations
+/// begin at a random number, because a leader may still answer a request that this node forwarded
+/// before it restarted.
 struct PendingRequests {
     private let handler: Int
     private let firstGeneration = UInt64.random(in: 0..<1 << 31)

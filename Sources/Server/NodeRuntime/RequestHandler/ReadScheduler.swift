@@ -23,14 +23,14 @@ struct ReadScheduler<Read> {
     }
 
     private static var sliceNanoseconds: UInt64 { 1_000_000 }
-    /// A longer step means that the process was paused.
+    /// A step counts as at most this long, because a longer one means that the process was stopped.
     private static var stepNanosecondsMax: UInt64 { 100_000_000 }
     /// A read that has waited this long is refused.
     static var waitMax: Milliseconds { .seconds(2) }
 
     private var lanes: [Lane]
-    /// When the last pause ends. The lanes pause one after the other, so together they get half of
-    /// the thread at most.
+    /// When the last pause of any lane ends. A new pause begins no earlier, so the lanes' pauses
+    /// add up instead of overlapping.
     private var pausedUntil = MonotonicTime.zero
     private(set) var waitingCount = 0
 

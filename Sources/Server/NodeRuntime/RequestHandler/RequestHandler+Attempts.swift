@@ -21,7 +21,8 @@ struct ClusterView: Hashable, Sendable {
 // which names a term and a round of heartbeats at which the client was still connected.
 // `NodeCore+Attempts.swift` explains what the leader does with it.
 extension RequestHandler {
-    /// The cluster's time, by which keys expire. A machine with a wrong clock must not reject them.
+    /// The cluster's time, by which API keys expire. A machine with a wrong clock must not reject
+    /// them.
     var wallTime: WallTime { loop.instant.wall + cluster.clockCorrection }
     /// The same without the jumps of `POST /dev/clock`. This is the time for tokens and signatures,
     /// whose senders know nothing of such jumps.
@@ -40,8 +41,9 @@ extension RequestHandler {
     /// Decodes a request for a new API key. The leader answers all attempts of a call with the key
     /// that the first one created, so they must all generate the same secret.
     ///
-    /// A later leader doesn't know that answer. So the secret also depends on the term, because the
-    /// first key may have been revoked since.
+    /// A later leader doesn't know that answer, and would create the key again. With the same
+    /// secret, that would revive a key that may have been revoked since. So the secret also depends
+    /// on the term.
     func decodeNewKey(
         _ incoming: inout Incoming, _ body: [UInt8], call: CallID, from origin: Origin
     ) -> Decision {
@@ -85,7 +87,8 @@ extension Node {
     private static let viewInterval = Milliseconds(100)
 
     /// Passes the current `ClusterView` to the request handlers. Call this before replies are
-    /// delivered, so that no reply is of a later term than the view.
+    /// delivered. Otherwise a client that has seen a new leader's answer could get the old term's
+    /// stamp for its next call, which that leader rejects.
     func shareView(_ core: inout NodeCore) {
         let isNewTerm = core.raft.leader != nil && core.raft.term != sharedView.stamp.term
         guard isNewTerm || viewSharedAt + Self.viewInterval <= loop.now else { return }

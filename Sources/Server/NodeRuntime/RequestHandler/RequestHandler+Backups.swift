@@ -11,8 +11,8 @@ extension RequestHandler {
     func backUp(_ query: LogQuery?, _ incoming: Incoming, _ origin: Origin) {
         let request = PendingRequest(
             incoming: incoming, origin: origin, body: [], startedAt: loop.now)
-        // Only a client can get a backup, because peers forward only what needs a leader. A request
-        // that doesn't return from this block is refused below.
+        // A backup never comes from a peer, because any node can make one, so it isn't forwarded.
+        // Every path that doesn't return from this block ends in the refusal below.
         if case .client = origin {
             // Answer a HEAD request for a backup without creating one. `query` is set only for
             // pages of the log.

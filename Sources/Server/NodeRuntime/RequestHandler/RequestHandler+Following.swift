@@ -21,8 +21,9 @@ extension RequestHandler {
     func continuesRequest(_ request: PendingRequest, after answer: Answer) -> Bool {
         if continuesList(request, after: answer) { return true }
         if continuesWithKeys(request, after: answer) { return true }
-        // Some answers decide whether a field of the body is ignored. They have changed nothing, so
-        // the request starts over.
+        // Some requests can be decoded in full only with a fact from the core, such as whether a
+        // field of the body must be ignored. If this answer has only supplied that fact, nothing
+        // has changed, and the request starts over.
         if let incoming = request.incoming.requestToDecodeAgain(after: answer) {
             take(
                 incoming, request.body, from: request.origin, since: request.startedAt,
@@ -87,8 +88,8 @@ extension RequestHandler {
     }
 
     /// Refuses a new stream for which there is no space, without querying the core. If only the
-    /// byte budget is used up, the stream waits instead, because thousands reconnect at once after
-    /// a restart.
+    /// `StreamBudget` (bytes per second) is used up, the stream waits instead, because thousands of
+    /// clients reconnect at once after a restart.
     /// - Returns: false if the request may go on now.
     func holdsBackStream(_ request: PendingRequest) -> Bool {
         let incoming = request.incoming
@@ -109,7 +110,8 @@ extension RequestHandler {
         return true
     }
 
-    /// Sends the seat map to a new subscriber, or its changes to all subscribers.
+    /// Sends the seat map to a new subscriber (a client of an event's stream), or its changes to
+    /// all subscribers.
     /// - Returns: false if the reply isn't for a subscription.
     func servesSubscription(_ request: PendingRequest, _ reply: Reply) -> Bool {
         guard request.incoming.endpoint == .followEvent, case .seatMap(let view) = reply.answer,

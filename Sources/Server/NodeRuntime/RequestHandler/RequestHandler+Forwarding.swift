@@ -11,8 +11,10 @@ extension RequestHandler {
     func forward(_ request: PendingRequest, to leader: NodeID) {
         var request = request
         if request.attempt != nil {
-            // Stamp the attempt again, because the leader may have changed since the first stamp.
-            // There is no stamp if the client has hung up.
+            // The client may retry this call, so the leader accepts it only with a stamp from its
+            // own term, which shows that the client still waited then (`NodeCore+Attempts.swift`).
+            // Renew the stamp, because the term may have changed. It is nil if the client has hung
+            // up.
             guard let stamp = stamp(for: request.incoming, from: request.origin) else {
                 let (incoming, start) = (request.incoming, request.startedAt)
                 return finish(incoming.withdrawnResponse, incoming, request.origin, since: start)
@@ -45,7 +47,8 @@ extension RequestHandler {
     }
 
     func receiveForward(_ forward: ForwardRequest, from peer: NodeID, at arrival: MonotonicTime) {
-        // This thread's iteration may have begun before the request arrived.
+        // `arrival` is from the node's thread, and may be later than this thread's `loop.now`. A
+        // start in the future would make durations negative.
         let start = min(arrival, loop.now)
         let origin = Origin.peer(peer, forward: forward.id)
         guard let (head, body) = forward.parsed() else {
@@ -89,8 +92,8 @@ extension RequestHandler {
         if answer.lacksLeader, case .forLeader(let former, _) = request.waiting,
             leaderless.keep(request, leaderSeenAt: loop.now, at: loop.now)
         {
-            // If this node knows the successor already, resubmit now, because no further notice
-            // will come.
+            // Kept requests are resubmitted when the leader changes. If that has happened already,
+            // resubmit now.
             if let leader, leader != former { leaderDidChange(leader) }
             return
         }

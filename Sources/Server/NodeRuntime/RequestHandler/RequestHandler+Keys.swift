@@ -11,8 +11,8 @@ import SystemIO
 /// configuration file.
 struct HandlerKeys {
     fileprivate var keyring = Keyring()
-    /// The key of each open stream, by its connection's slot. The entry of a stream that has ended
-    /// stays until a later stream replaces it.
+    /// The API key of each open stream, by its connection's slot, so that revoking a key ends its
+    /// streams. The entry of a stream that has ended stays until a later stream replaces it.
     fileprivate var streams: [Int: (response: ResponseSlot, key: KeyID)] = [:]
     /// The earliest time at which a stream's key may expire.
     fileprivate var checkAt = WallTime(.max)
@@ -47,9 +47,10 @@ extension RequestHandler {
         endStreamsOfInvalidKeys()
     }
 
-    /// Handles two kinds of answer that can't be sent at once. If the request had a key that this
-    /// node didn't know, the node is now up to date, so the request is admitted again. If the
-    /// request has issued or revoked a key, its answer waits for `keyChangeDelay`.
+    /// Handles two kinds of answer that can't be sent at once. A request with an unknown key may
+    /// have one that was issued a moment ago, so the core was only asked to catch up with the
+    /// leader. It now has, and the request is admitted again. If the request has issued or revoked
+    /// a key, its answer waits for `keyChangeDelay`.
     /// - Returns: false if the answer can be sent now.
     func continuesWithKeys(_ request: PendingRequest, after answer: Answer) -> Bool {
         guard case .outcome = answer else { return false }
@@ -64,7 +65,7 @@ extension RequestHandler {
         if case .outcome(.refused) = answer { return false }
         var request = request
         request.wasDelayed = true
-        // While the request is pending, a stopping node waits for its answer.
+        // Put the request back into `pending`, so that a stopping node waits for its answer.
         let id = pending.insert(request)
         loop.schedule(after: Self.keyChangeDelay) { [weak self] in
             self?.receiveReply(Reply(id: id, answer: answer, freshAsOf: nil))

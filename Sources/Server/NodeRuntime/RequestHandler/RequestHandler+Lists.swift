@@ -9,12 +9,12 @@ import SystemIO
 /// millions of lines, so it is sent page by page, as fast as the client reads it.
 extension RequestHandler {
     private static let listReadersMax = 64
-    /// The time between two pages, across all readers. Each page takes half a millisecond on this
-    /// thread.
+    /// The time between two pages, across all clients. With five clients, each gets a page every 50
+    /// ms. A page takes half a millisecond on this thread.
     private static let pageInterval = Milliseconds(10)
     /// The next page is fetched only while at most this many bytes wait for the client.
     private static let bytesAheadMax = 128 * 1_024
-    /// How long a reader may take to read that many bytes.
+    /// How long a client may take to read that many bytes.
     private static let readerTimeout = Milliseconds.seconds(5)
 
     /// Sends the answer if it is a page of a list. Any other answer to a request whose list has

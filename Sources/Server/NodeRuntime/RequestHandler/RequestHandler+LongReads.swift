@@ -36,6 +36,7 @@ extension PendingRequest {
 /// Begins, queues and refuses long reads.
 extension RequestHandler {
     func schedule(_ read: LongRead) {
+        // A new stream of seats for which there is no space is refused or retried there.
         if holdsBackStream(read.request) { return }
         let lane = read.request.lane
         if scheduler.begin(in: lane, at: loop.now) { return begin(read) }
@@ -43,7 +44,8 @@ extension RequestHandler {
         if !scheduler.wait(read, in: lane, at: loop.now) { refuse(read) }
     }
 
-    /// Schedules a read of a list, or adds the request to an equal read that is waiting.
+    /// Schedules a read of the list of events, or adds the request to an equal read that is
+    /// waiting.
     func shareSlot(_ operation: Operation, for request: PendingRequest) {
         request.incoming.enter(.queue, at: loop.now)
         guard let group = sharedLists.join(request) else { return }
@@ -58,9 +60,9 @@ extension RequestHandler {
         scheduler.pause(from: start, to: loop.exactNow, in: request.lane)
     }
 
-    /// Whether there is memory for another large answer. Answers that slow clients haven't read yet
-    /// may take a share of the spare memory. Their arrays may have twice the capacity that they
-    /// use.
+    /// Whether there is memory for another large answer. Above 1 MiB, the answers that slow clients
+    /// haven't read yet may take half as much as is spare. The factor is 4 because their arrays may
+    /// have twice the capacity that they use.
     var hasSpaceForOutput: Bool {
         let bytes = server?.outputBytes ?? 0
         return bytes < 1 << 20 || memory.hasSpace(for: 4 * bytes)

@@ -5,8 +5,8 @@ import SystemIO
 
 /// Moves a request's slow work to other threads, so that other requests don't wait for it.
 extension RequestHandler {
-    /// Smaller bodies are read within a millisecond or two.
-    private static let bodyBytesMin = 64 * 1_024
+    /// Smaller bodies are decoded on this thread, which takes a millisecond or two.
+    private static let backgroundBodyBytesMin = 64 * 1_024
     /// Larger bodies are refused when memory is exhausted.
     private static let ordinaryBodyBytesMax = 4_096
     /// The memory needed to decode a body, per byte of the body.
@@ -26,7 +26,8 @@ extension RequestHandler {
         let isVenue = incoming.endpoint.mayCoverWholeVenue
         guard isVenue || body.count > Self.ordinaryBodyBytesMax else { return false }
         var bytes = body.count * Self.bytesPerBodyByte
-        // If memory is tight, one venue at a time gets all spare memory.
+        // A venue's size is unknown until it is decoded. So reserve the most that one can need, or
+        // all spare memory if that is less. In that case a second venue is refused meanwhile.
         if isVenue {
             bytes += max(
                 Self.venueBytes.lowerBound,
@@ -39,7 +40,7 @@ extension RequestHandler {
             return true
         }
         // A body of medium size only needed the check of memory, and is decoded on this thread.
-        guard isVenue || body.count >= Self.bodyBytesMin else { return false }
+        guard isVenue || body.count >= Self.backgroundBodyBytesMin else { return false }
         let decoder = decoder
         incoming.enter(.decode, at: loop.now)
         bodies.start {
@@ -59,8 +60,9 @@ extension RequestHandler {
     /// Renders a large venue's document on another thread, once for all requests that await it.
     func sendLargeDocument(_ document: LargeDocument, for request: PendingRequest, _ reply: Reply) {
         var request = request
-        // Reserve memory unless the request has some, as a write does from before it took effect,
-        // or another request is already rendering this document.
+        // Reserve memory, unless this request has some, or another is already rendering this
+        // document. A write has reserved its memory in `decodesInBackground`, so it isn't refused
+        // here, after it has taken effect.
         if request.memory.isEmpty, documentWaiters[document.key] == nil {
             guard let grant = memory.reserve(document.bytesMax) else {
                 return respond(to: request, with: .unavailable(.memoryFull))
@@ -80,7 +82,8 @@ extension RequestHandler {
         }
     }
 
-    /// Answers with a table, whose pieces may total many megabytes.
+    /// Answers with a table, such as an export of orders. Its pages may total many megabytes, so
+    /// they are joined on another thread.
     func finish(_ table: [[UInt8]], for request: PendingRequest) {
         guard table.count > 1 else { return finish(request, table.first ?? []) }
         request.incoming.enter(.respond, at: loop.now)

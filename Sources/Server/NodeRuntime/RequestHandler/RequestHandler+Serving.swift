@@ -59,7 +59,8 @@ extension RequestHandler {
     /// Returns the refusal if the request is for a new hold, and the `HoldGate` is closed. This
     /// comes before the hold's token and body are read, so that a refusal costs little.
     func refusalUnderOverload(of head: RequestHead) -> HTTPResponse? {
-        // Purchases don't count, because they may be waiting for a bank and not in a queue.
+        // Count the requests in this handler, and those that still wait in their sockets. Purchases
+        // don't count, because they may be waiting for a bank and not in a queue.
         let requests = pending.count - pending.purchaseCount + loop.backlog.count
         guard gate.isClosed(requests: requests, at: loop.now), decoder.endpoint(of: head) == .hold
         else { return nil }
@@ -96,8 +97,8 @@ struct HoldGate {
 
     /// The times of the first and last answer in the current run of late answers.
     private var lateAnswers: (first: MonotonicTime, last: MonotonicTime)?
-    /// The gate closes only until this time, shortly after the latest purchase. If nobody pays,
-    /// holds may as well wait.
+    /// Five seconds after the latest purchase. From then on the gate stays open, because there are
+    /// no purchases to protect.
     private var hasBuyersUntil = MonotonicTime.zero
 
     mutating func recordPurchase(at now: MonotonicTime) { hasBuyersUntil = now + .seconds(5) }
@@ -108,10 +109,10 @@ struct HoldGate {
             return
         }
         // A long pause without any answer begins a new run.
-        let first = lateAnswers.flatMap {
-            now < $0.last + Self.delayMax + Self.delayMax ? $0.first : nil
+        let runStart = lateAnswers.flatMap { run in
+            now < run.last + Self.delayMax + Self.delayMax ? run.first : nil
         }
-        lateAnswers = (first ?? now, now)
+        lateAnswers = (runStart ?? now, now)
     }
 
     func isClosed(requests: Int, at now: MonotonicTime) -> Bool {

@@ -39,7 +39,8 @@ package final class RequestHandler {
     private let logger: Logger?
     /// Nil if no request is logged.
     let requestLog: RequestLog?
-    /// A fast request with a lower status is never logged, so it skips all further checks.
+    /// A fast request whose status is below this is never logged, so it skips the log's other
+    /// checks.
     let loggedStatusMin: UInt16
     /// How long a request may take to arrive.
     let requestTimeout: Milliseconds
@@ -179,8 +180,9 @@ package final class RequestHandler {
             return
         }
         if incoming.endpoint == .purchase { gate.recordPurchase(at: loop.now) }
-        // The two times differ only in `holdfast dev`. A new key's expiry follows its clock's
-        // jumps, but tokens and signatures don't.
+        // `wallTime` and `realTime` differ only in `holdfast dev`, where a test can set the clock
+        // forward. A new API key's expiry follows that clock, but tokens and signatures use the
+        // real time.
         let now = incoming.endpoint == .issueKey ? wallTime : realTime
         guard !decodesInBackground(incoming, body, from: origin, at: now, isRepeated: isRepeated)
         else {
@@ -229,8 +231,8 @@ package final class RequestHandler {
             finish(description.value.response(to: incoming), incoming, origin, since: start)
         case .page:
             finish(pages.response(to: incoming), incoming, origin, since: start)
-        // Another program, such as the backup, posts its health. Without a report, the caller reads
-        // it.
+        // With a report, another program such as the backup posts its own health. Without one, the
+        // caller reads the cluster's health.
         case .health(let report?):
             health.use { $0.post(report, isFirstHand: true, at: loop.instant) }
             finish(incoming.reportAcceptedResponse, incoming, origin, since: start)
@@ -335,8 +337,9 @@ package final class RequestHandler {
         case .peer(let peer, let forward):
             peers?.answer(ForwardResponse(response, id: forward), to: peer)
         case .subscribers(let event):
-            // A 503 means that there is no leader. The streams stay open, because without a leader
-            // nothing changes, and usually there is a new one soon.
+            // The poll for an event's subscribers has failed. A 503 usually means that there is no
+            // leader. The streams then stay open, because no seat changes without a leader, and
+            // usually there is a new one soon.
             if response.status == .serviceUnavailable {
                 subscribers?.recordUnavailable(event)
             } else {
@@ -387,6 +390,8 @@ extension RequestHandler: HandlerInterface {
         answerGroup(of: request, with: reply)
     }
 
+    /// Handles the reply to a long read, or refuses the read if unread answers take too much
+    /// memory.
     func receiveIfSpace(_ reply: Reply, for request: PendingRequest) {
         hasSpaceForOutput
             ? receive(reply, for: request) : respond(to: request, with: .unavailable(.overloaded))
@@ -404,7 +409,8 @@ extension RequestHandler: HandlerInterface {
         }
         switch request.origin {
         case .peer, .subscribers:
-            // A request is forwarded at most once. Nothing was appended, so the forwarder retries.
+            // A request is forwarded at most once. It has had no effect, so `noLeader` tells the
+            // node that forwarded it to keep it for the next leader.
             respond(to: request, with: .unavailable(.noLeader))
         case .client:
             if decoder.shouldForward(request.incoming, bodyBytes: request.body.count, to: hint) {

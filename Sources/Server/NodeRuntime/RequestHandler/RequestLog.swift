@@ -101,7 +101,8 @@ extension RequestHandler {
         log(response, of: incoming.head, incoming, incoming.timing, from: origin)
     }
 
-    /// Counts and logs the answer to a request that never became an operation.
+    /// Counts and logs the answer to a request that was refused before it was decoded, and returns
+    /// that answer.
     /// - Parameter waited: how long the request has been arriving.
     func counted(
         _ response: HTTPResponse, of head: RequestHead?, waited: Milliseconds = .zero
@@ -110,6 +111,7 @@ extension RequestHandler {
             route: head.flatMap { decoder.endpoint(of: $0) }?.rawValue,
             status: Int(response.status.rawValue), nanoseconds: loop.nanosecondsInIteration)
         if response.status.rawValue >= loggedStatusMin || waited > .zero {
+            // The request has no timing of its own, so make one that began `waited` ago.
             let span = min(loop.now.nanoseconds, UInt64(waited.rawValue) * 1_000_000)
             var timing = RequestTiming()
             timing.begin(at: MonotonicTime(nanoseconds: loop.now.nanoseconds - span))
@@ -127,8 +129,9 @@ extension RequestHandler {
         let now = loop.exactNow
         var line = RequestLine(response: response, method: head?.method, timing: timing)
         line.endpoint = incoming?.endpoint ?? head.flatMap { decoder.endpoint(of: $0) }
-        // The first call ends the current phase at the start of this iteration. The second counts
-        // the time since then as responding.
+        // `enter` adds the time since its last call to the phase that the request was in. So the
+        // first call ends that phase at the start of this iteration, and the second adds the rest
+        // to `respond`.
         line.timing.enter(.respond, at: loop.now)
         line.timing.enter(.respond, at: now)
         line.nanoseconds = now.nanoseconds - min(now, timing.arrivedAt).nanoseconds

@@ -14,8 +14,8 @@ final class StreamBudget: Sendable {
         /// The tokens in the bucket. Negative after a piece that was larger than what was left.
         var bytes: Int
         var filledAt = MonotonicTime.zero
-        /// The bytes of each event's recent changes. They are halved every second, so they add up
-        /// to two seconds of a steady flow.
+        /// The bytes of each event's recent changes, times its subscribers. They are halved every
+        /// second, so a steady 1 MB a second adds up to 2 MB (1 + ½ + ¼ + …).
         var demands: [EventID: Int] = [:]
         /// The events whose demand was too large at the last review, each with its demand after the
         /// halving. An event becomes hot if it is still too large, and has grown, at the next.
@@ -26,8 +26,8 @@ final class StreamBudget: Sendable {
 
     /// Counted for each piece, for the headers of its chunk and its packet.
     private static let overheadBytes = 128
-    /// The largest piece that may empty the bucket. Larger pieces leave a quarter of it to quiet
-    /// events, and new streams leave half of it.
+    /// Only a piece up to this size may empty the bucket. Larger pieces leave a quarter of the
+    /// bucket to events with few changes, and new streams leave half of it.
     private static let quietBytesMax = 1_024
     private static let hotTime = Milliseconds.seconds(30)
 
@@ -66,6 +66,7 @@ final class StreamBudget: Sendable {
             guard state.hotUntil[event] == nil else { return nil }
             let spare = state.bytes - (bytes > Self.quietBytesMax ? burstBytes / 4 : 0)
             let cost = bytes + Self.overheadBytes
+            // While anything is spare, at least one client gets the piece, however large it is.
             let granted = spare > 0 ? min(count, max(1, spare / cost)) : 0
             state.bytes -= granted * cost
             return granted
@@ -97,7 +98,8 @@ final class StreamBudget: Sendable {
         // Halve once more for each second in which there was no review.
         var demands = state.demands.mapValues { $0 >> idleSeconds }
         for event in state.hotUntil.keys { demands[event] = nil }
-        // Demands cover two seconds, so half of `bytesPerSecond` is a quarter of the budget.
+        // Changes may take a quarter of the budget. Demands add up two seconds of them, so their
+        // limit is half of `bytesPerSecond`.
         var excess = demands.values.reduce(0, +) - bytesPerSecond / 2
         let suspects = exchange(&state.suspects, with: [:])
         if excess > 0 {

@@ -4,7 +4,7 @@ import Inventory
 import Primitives
 import SystemIO
 
-/// Streams the seats of events to the clients of one loop.
+/// Streams the seats of events to *subscribers*, the clients of one loop that follow an event.
 ///
 /// The subscribers of one event are its *audience*. In each *round*, the core is queried for the
 /// event's seats, and their changes are encoded once, as a *piece*. The piece is sent to a few
@@ -22,7 +22,8 @@ final class Subscribers {
         var beginning: LivePiece?
         var clients: [ResponseSlot] = []
         var round = Round.idle
-        /// Subscribers that joined during a round, and already have its changes.
+        /// Subscribers that joined during a round. Their first piece already had its changes, so
+        /// they move to `clients` only when it ends.
         var newcomers: [ResponseSlot] = []
         var sentAt: MonotonicTime
         /// When the core last answered with the seats.
@@ -65,7 +66,7 @@ final class Subscribers {
     private var audiences: [EventID: Audience] = [:]
     /// The audiences in the order in which the core is queried, and the next one's index. An
     /// audience that has ended is removed when it is next.
-    private var order: [Audience] = []
+    private var rotation: [Audience] = []
     private var next = 0
     private var bytes = 0
 
@@ -131,8 +132,8 @@ final class Subscribers {
     }
 
     private func begin(_ audience: Audience) -> Audience {
-        if order.isEmpty { scheduleRound() }
-        order.append(audience)
+        if rotation.isEmpty { scheduleRound() }
+        rotation.append(audience)
         audiences[audience.event] = audience
         bytes += audience.bytes
         return audience
@@ -222,15 +223,15 @@ final class Subscribers {
 
     /// Queries the core for the seats of the audiences that are next.
     private func beginRound() {
-        let due = max(Self.queriedAtOnceMax, order.count / 16)
-        for _ in 0..<min(due, order.count) {
-            if next >= order.count { next = 0 }
-            let audience = order[next]
-            // Drop an audience from `order` if it has ended, or has lost its last client.
+        let due = max(Self.queriedAtOnceMax, rotation.count / 16)
+        for _ in 0..<min(due, rotation.count) {
+            if next >= rotation.count { next = 0 }
+            let audience = rotation[next]
+            // Drop an audience from `rotation` if it has ended, or has lost its last client.
             guard audiences[audience.event] === audience, !audience.isEmpty else {
                 if audiences[audience.event] === audience { _ = remove(audience.event) }
-                order.swapAt(next, order.count - 1)
-                order.removeLast()
+                rotation.swapAt(next, rotation.count - 1)
+                rotation.removeLast()
                 continue
             }
             next += 1
@@ -238,6 +239,6 @@ final class Subscribers {
             audience.round = .querying
             ask(audience.event, audience.incoming)
         }
-        if !order.isEmpty { scheduleRound() }
+        if !rotation.isEmpty { scheduleRound() }
     }
 }

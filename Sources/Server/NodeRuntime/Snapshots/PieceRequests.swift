@@ -2,8 +2,8 @@ import Primitives
 import Wire
 
 /// The requests for pieces of a snapshot that are in flight, in order, and the window that limits
-/// their number. The window is hardly larger than the link can hold, because data queued on a slow
-/// link delays the votes and heartbeats behind it.
+/// their number. The window allows only about as many pieces as the link carries in one round trip.
+/// More would queue up on a slow link, and delay the votes and heartbeats behind them.
 ///
 /// For example, if a round trip takes 100 ms on an idle link, and 200 ms with 8 requests in flight,
 /// the window shrinks to 4. While answers hardly queue, it grows by one.
@@ -22,8 +22,9 @@ struct PieceRequests {
     /// How many requests may be in flight.
     private(set) var countMax = 1
 
-    /// The largest window: half of the bytes that may be queued for a peer.
-    private static let countLimit = 32
+    /// The largest window. Its pieces take half of the source's queue for this node
+    /// (`PeerLimits.bulkBytesMax`).
+    private static let windowMax = 32
     /// How long answers may queue behind each other on the link.
     private static let waitMax = Milliseconds(50)
 
@@ -35,8 +36,8 @@ struct PieceRequests {
     }
 
     /// Records the answer to the first request.
-    /// - Parameter next: the part that is needed now. If it isn't the next one requested, the other
-    ///   requests were wasted.
+    /// - Parameter next: the part that the download needs now. If that isn't the next one in
+    ///   flight, the download has started over, and the other requests are forgotten.
     mutating func finishFirst(at now: MonotonicTime, next: SnapshotPart?) {
         guard !requests.isEmpty else { return }
         let request = requests.removeFirst()
@@ -49,7 +50,7 @@ struct PieceRequests {
             countMax = max(
                 1, request.inFlightCount * Int(roundTripMin.rawValue) / Int(span.rawValue))
         } else if request.inFlightCount == countMax {
-            countMax = min(countMax + 1, Self.countLimit)
+            countMax = min(countMax + 1, Self.windowMax)
         }
     }
 

@@ -17,7 +17,8 @@ enum SnapshotTask: Sendable {
     case make(LogPosition, HandOver<[ShardCopy]>)
     /// A peer asks for a part.
     case serve(SnapshotPart, to: NodeID)
-    /// This node needs a snapshot beyond this index, and this peer leads.
+    /// This node needs a snapshot beyond this index, from this peer. The core repeats this task
+    /// until the snapshot has arrived, which is how a stalled download resumes.
     case download(LogIndex, from: NodeID)
     /// A peer's answer.
     case store(SnapshotPiece)
@@ -69,8 +70,8 @@ enum SnapshotThread {
     }
 
     /// Refuses all backups and snapshots for a few seconds after a failure. Other tasks are
-    /// dropped. They aren't left in the mailbox, because waiting copies would keep SQLite from
-    /// emptying the shards' WALs.
+    /// dropped. The mailbox must be emptied even so, because each `ShardCopy` in it is an open read
+    /// transaction, which keeps SQLite from emptying that shard's WAL.
     private static func refuseBackups(
         because error: SnapshotError, _ inbox: Mailbox<SnapshotTask>,
         _ outbox: Mailbox<NodeMessage>
@@ -256,8 +257,8 @@ private struct SnapshotWorker {
             report(.made(position, bytes: made.manifest.bytes))
             if let tail = backups.tail(behind: position) {
                 // No leader has confirmed this node's state, so the backup also gets the log's
-                // entries after the snapshot. They are applied to a second copy of the state, which
-                // is read in pieces.
+                // entries after the snapshot. They are applied to a second copy of the state. That
+                // is read in pieces, and so is assumed to need half of `loadingBytes`.
                 try requireMemory(copies.reduce(0) { $0 + $1.loadingBytes } / 2)
                 defer { store.clear(made.folder) }
                 if let (manifest, reach) = try store.applyUnconfirmed(tail, from: made.folder) {
@@ -267,7 +268,8 @@ private struct SnapshotWorker {
                 let isOnlyForBackups = !backups.isEmpty && !isAwaited
                 isAwaited = false
                 backups.begin(made.manifest, in: made.folder)
-                // If no member wants the snapshot, remove it. The backups have its files open.
+                // If no member wants the snapshot, remove it, because it would keep the log from
+                // being compacted. The backups have its files open, and so can still read them.
                 if isOnlyForBackups {
                     store.withdrawNewest()
                     store.clear(made.folder)

@@ -63,7 +63,8 @@ final class HTTPLoop {
     static func start(_ number: Int, _ loop: HandOver<HTTPLoop>) throws(SystemError) -> Thread {
         try Thread.start(name: "holdfast-http\(number)") {
             guard let loop = loop.take() else { return }
-            // The keys are among the first messages, and must arrive before any request.
+            // Take the waiting messages before serving any request. `Node.attach` has sent the API
+            // keys, which say who may sell.
             var inbox = loop.takeMessages()
             while inbox == .open { inbox = loop.iterate() }
         }

@@ -115,8 +115,8 @@ struct LogThread {
                 if timeout != nil { timeout = try useIdleTime() }
             case .closed:
                 checkFiles()
-                // Append a record after the last batch. Otherwise, damage to that batch would look
-                // like a torn write at the next startup.
+                // The mark says that everything before it was synced. Without it, the next startup
+                // would take damage to the last batch for an unfinished write, and drop the batch.
                 return try attemptBackgroundWrite { (log) throws(WALError) in
                     try log.appendIdleMark()
                 }
@@ -130,8 +130,8 @@ struct LogThread {
         filesCheckedAt = SystemClock.monotonicNow()
         let layout = DirectoryLayout(space.path)
         var loss: FileLoss? = wereFilesDeleted ? .repaired : nil
-        // The identity is checked twice, so that a change of permissions in between isn't taken for
-        // a deletion.
+        // `exists` is also false if the folder can't be accessed. So the identity counts as deleted
+        // only if it is missing both before and after the check of access.
         let hasIdentity = FileSystem.exists(layout.identityFile)
         if let refusal = FileLoss.ofAccess(to: layout) {
             loss = refusal
@@ -146,8 +146,9 @@ struct LogThread {
     }
 
     /// Appends all writes among the tasks, syncs once, and reports them as durable.
-    /// - Returns: the time until which the thread should pause. After a large batch, that is three
-    ///   times as long as the sync took, within `syncIntervalMax`. Otherwise it is in the past.
+    /// - Returns: the time until which the thread should pause. After a large batch, the pause is
+    ///   three times as long as the sync took, but ends at most `syncIntervalMax` after the sync
+    ///   began. After a small one, the time is in the past.
     private mutating func writeLogTasks(_ tasks: [LogTask]) throws(WALError) -> MonotonicTime {
         // This stays nil if there is no write. A write without entries still needs a sync.
         var bytes: Int?
@@ -167,8 +168,8 @@ struct LogThread {
         return min(pauseEnd, start + Self.syncIntervalMax)
     }
 
-    /// Blocks while the disk is full. Nothing is reported as durable before it is, and a node that
-    /// waits too long stops leading.
+    /// Blocks while the disk is full. That is safe, because the core acknowledges nothing without
+    /// the report, and stops leading if none arrives for too long.
     private mutating func sync() throws(WALError) -> DurabilityReport {
         while true {
             do throws(WALError) {
@@ -223,7 +224,7 @@ struct LogThread {
             // The backup program has said what its last entries are. Check that they are this
             // log's.
             if let claim = request.claim {
-                guard try matches(claim, upTo: request.after) else {
+                guard try logMatchesBackup(claim, upTo: request.after) else {
                     request.backup.refuse(.diverged)
                     continue
                 }
@@ -237,7 +238,9 @@ struct LogThread {
     }
 
     /// Whether a backup's last entries are this log's, as far as the log still has them.
-    private mutating func matches(_ claim: LogQuery, upTo last: LogIndex) throws(WALError) -> Bool {
+    private mutating func logMatchesBackup(_ claim: LogQuery, upTo last: LogIndex) throws(WALError)
+        -> Bool
+    {
         guard let tail = claim.tail else { return true }
         var own: [Entry] = []
         while case let next = tail.first.advanced(by: own.count), next <= last {

@@ -27,8 +27,8 @@ struct NodeMailboxes {
     let memory = MemoryBudget()
     let health: SharedHealth
 
-    /// The capacity of the mailboxes that must never fill up. Raft's windows and the write-behind
-    /// limit keep far fewer messages in flight.
+    /// The capacity of the mailboxes that must never fill up. The core limits its uncommitted
+    /// entries and its unwritten rows, so far fewer messages are ever in flight.
     private static let capacity = 1 << 20
     /// The snapshot thread's capacity is small, because a sender that finds no space retries.
     private static let snapshotTasksMax = 256

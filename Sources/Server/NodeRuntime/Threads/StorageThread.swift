@@ -12,7 +12,8 @@ enum StorageTask: Sendable {
     case write(ShardDelta)
     /// A flush request, which is answered once everything before it is in the files.
     case flush(RequestID)
-    /// A snapshot begins here. Earlier tasks have brought every file to this position.
+    /// Begins a snapshot. The core has sent the rows that bring every shard to this position in
+    /// earlier tasks.
     case copy(LogPosition)
     /// The current voters, and whether they come from the log of a cluster that has begun.
     case voters([NodeID], isFromLog: Bool)
@@ -28,7 +29,8 @@ struct StorageThread {
     private let mailboxes: NodeMailboxes
     private let metrics: StorageMetrics
     /// The indexes of the shards that need a checkpoint. The one that has waited longest comes
-    /// first, because most of its WAL is already on the disk.
+    /// first. A checkpoint syncs the shard's WAL, which is quick if the kernel has had time to
+    /// write most of it.
     private var shardsToCheckpoint: [Int]
     /// The current voters, until they are recorded in the directory.
     private var voters: [NodeID]?
@@ -45,6 +47,7 @@ struct StorageThread {
 
     /// How often a shard is checkpointed.
     private static let checkpointInterval = Milliseconds(500)
+    /// While it writes rows, the thread pauses for `pauseTime` after each `stepTime` of work.
     private static let stepTime = Milliseconds(1)
     private static let pauseTime = Milliseconds(2)
 
@@ -110,13 +113,13 @@ struct StorageThread {
             if unwritten.isEmpty { fullDisk.writeSucceeded() }
         } catch {
             shardsToCheckpoint.append(shard)
-            try awaitSpace(after: error)
+            try reportIfTransient(after: error)
         }
     }
 
     /// Reports a transient error, such as a full disk, and throws any other. A failed transaction
     /// has changed nothing, so it can be repeated later.
-    private mutating func awaitSpace(after error: StoreError) throws(StoreError) {
+    private mutating func reportIfTransient(after error: StoreError) throws(StoreError) {
         guard case .sqlite(let cause) = error, cause.kind.isTransient else { throw error }
         writeError = error
         fullDisk.writeFailed(because: "\(error)")
@@ -157,7 +160,8 @@ struct StorageThread {
             }
         }
         try writeDeltas()
-        // If rows are left, the disk is full, and the node has already refused the flush requests.
+        // If rows are left, the disk is full. The node refuses its waiting flush requests when it
+        // gets that report (`Node.diskDidRejectWrites`).
         guard unwritten.isEmpty else { return }
         for request in flushRequests { _ = mailboxes.node.offer(.flushed(request)) }
     }
@@ -187,7 +191,7 @@ struct StorageThread {
                 }
             }
         } catch {
-            try awaitSpace(after: error)
+            try reportIfTransient(after: error)
         }
         // If the node's mailbox is full, the node is about to end, and this isn't needed.
         _ = mailboxes.node.offer(.stored(rows: before - unwrittenRows))

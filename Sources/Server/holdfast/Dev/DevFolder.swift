@@ -15,8 +15,9 @@ final class DevFolder {
     /// How far the node's clock was ahead of real time when the last run ended.
     let lead: Milliseconds
 
-    // The secrets for webhooks and tokens are derived from keys that can do at least as much, so a
-    // test that has the keys needn't read any files.
+    // The secrets for webhooks and tokens are derived from the seller's and the buyer's key, so a
+    // test that has the keys needn't read any files. That gives nothing away, because each key
+    // allows at least as much as its secret.
     let webhookSecret: String
     var tokenSecret: String { keys.buyer }
     static let tokenKeyID = "dev"
@@ -26,7 +27,8 @@ final class DevFolder {
     private static let clockName = DirectoryLayout.devClockName
     private static let lockName = "dev-lock"
     private static let temporaryPrefix = "holdfast-dev"
-    /// A folder that contains this name may be removed once its lock is free.
+    /// Marks a temporary folder. If its lock is free, its process was killed, and it may be
+    /// removed.
     private static let temporaryName = "dev-temporary"
     /// The names that a node or a site has, or that would be overwritten.
     private static let reservedNames: Set = [

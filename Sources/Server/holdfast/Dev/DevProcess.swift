@@ -66,9 +66,10 @@ final class DevProcess: DevHost {
                 to: receiver, from: url, filesIn: folder.path, logger: node.logger)
         }
         let ending = node.run()
-        // The node's connections close when it is released.
+        // Releasing the node closes its connections. Silence the webhook sender first, or it would
+        // log that as an error.
         withExtendedLifetime(node) { webhooks?.silence() }
-        // A node without peers has no snapshot to restart from.
+        // The other ending is a restart from a peer's snapshot, and this node has no peers.
         guard case .exit(let code) = ending else { return ExitCode.failure }
         return code
     }
@@ -98,12 +99,14 @@ final class DevProcess: DevHost {
         // None of these files is read from the disk.
         let (file, tokenSecret) = ("\(folder.path)/dev.json", Array(folder.tokenSecret.utf8))
         var configuration = try NodeConfiguration(file: file) { [secret] path in
-            path == file ? Array(text.utf8) : path.hasSuffix("/shop-key") ? tokenSecret : secret
+            if path == file { return Array(text.utf8) }
+            return path.hasSuffix("/shop-key") ? tokenSecret : secret
         }
         configuration.api.isDev = true
-        // A test reads a map right after it has changed a seat.
+        // Don't cache seat maps, because a test reads one right after it has changed a seat.
         configuration.api.seatMapInterval = .zero
-        // Otherwise a jump of a week would remove changes before anybody could read them.
+        // Keep the feed (`GET /changes`) for ever. Otherwise, setting the clock a week forward
+        // would remove changes before anybody could read them.
         configuration.core.feedAge = DevClock.leadMax + DevClock.leadMax
         return configuration
     }

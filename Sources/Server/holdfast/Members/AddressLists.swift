@@ -2,8 +2,8 @@ import CommandSupport
 import SystemIO
 
 /// Tells the operator which lists of the nodes' addresses are outdated after a change of members.
-/// Programs don't learn addresses from the cluster, because an operator's key could then send other
-/// keys anywhere.
+/// Programs don't learn addresses from the cluster, because anybody with an operator's API key
+/// could then change an address, and so receive the programs' own API keys.
 struct AddressLists {
     let members: [ClusterStatus.Member]
     /// The cluster's folder (`--dir`), if the command has updated one.
@@ -32,7 +32,8 @@ struct AddressLists {
         var lists = inFolder + others
         var heading =
             "Change these lists of the nodes' addresses, and restart the programs that read them:"
-        // `holdfast-install` handles only a cluster of one group that has an edge.
+        // If the folder has this file, `holdfast-install` updates the lists in `inFolder`. It
+        // exists only for a cluster of one group that has an edge (nginx in front of the nodes).
         if let path = folder?.path, FileSystem.exists("\(path)/edge/domain") {
             lists = others
             heading = """

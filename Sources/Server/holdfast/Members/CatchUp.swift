@@ -73,11 +73,11 @@ struct CatchUp {
             let own = try? retry.client.status(of: node.url)
             if let cluster, let member {
                 let isGone = replaced.map { cluster.member($0) == nil } ?? true
-                // Also require the node's own answer, because it may have the entry that promotes
-                // it in its log, and still exit when it applies an entry.
+                // Also require the node's own answer. The leader promotes a node that has the
+                // entries in its log, but the node may still have exited while it applied them.
                 if member.votes, isGone, own?.leader != nil { return cluster }
-                // Only the leader knows the last entry that the node has (`match`), and its status
-                // may need a key. Without it, use the node's own commit index.
+                // `match` is the last entry that the node has. Only the leader reports it, and only
+                // to some callers. Without it, use the node's own commit index.
                 if reportProgress(member.match ?? own?.commit ?? 0, of: cluster.commit) {
                     progressAt = SystemClock.monotonicNow()
                 }

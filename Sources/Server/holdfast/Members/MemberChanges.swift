@@ -74,8 +74,8 @@ struct MemberChanges {
     }
 
     /// Returns the cluster's status if an earlier run of the command has already made the
-    /// replacement, and nil if the new node doesn't vote yet. If both nodes vote, the earlier run's
-    /// last step may still be in flight. It takes only a moment, so this throws after five seconds.
+    /// replacement, and nil if the new node doesn't vote yet. If both nodes vote, the cluster may
+    /// be about to remove the old one, so this waits five seconds before it throws.
     private func finishedReplacement(
         of replaced: String, by node: Newcomer, in cluster: ClusterStatus
     ) throws(CommandError) -> ClusterStatus? {
@@ -106,14 +106,14 @@ struct MemberChanges {
         }
         // If the node is the leader and has a new address, ask it directly, because the others
         // redirect to its old address.
-        let leads = node.status.role == "leader" && cluster.member(node.id) != nil
+        let leads = node.status.role == .leader && cluster.member(node.id) != nil
         let target = "\(leads ? node.url : url)/cluster/members"
         _ = try client.answer(
             to: .init(method: .post, url: target, body: body, retryPolicy: .always))
     }
 
-    /// Removes a new learner that failed to catch up, so that it can't replace a member later, when
-    /// nobody watches.
+    /// Removes a new learner that failed to catch up. Otherwise the leader would promote it
+    /// whenever it does catch up, and remove the replaced member while nobody watches.
     /// - Returns: a sentence about the members, for the error message.
     private func withdraw(_ node: Newcomer, isNew: Bool, replacing replaced: String?) -> String {
         let advice = "To give up, run `holdfast cluster remove \(node.id)`"

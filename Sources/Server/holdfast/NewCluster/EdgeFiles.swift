@@ -36,14 +36,17 @@ struct EdgeFiles {
             + Self.upstream("holdfast_any", first + later)
     }
 
+    /// Lists each node twice. nginx avoids a node for 10 s after a failure, and uses the `backup`
+    /// lines only while it avoids all of them.
     static func upstream(_ name: String, ofGroup nodes: [String]) -> String {
         upstream(
             name, nodes.map { "\($0) fail_timeout=10s" } + nodes.map { "\($0) backup max_fails=0" })
     }
 
     private static func upstream(_ name: String, _ servers: [String]) -> String {
-        // The zone can't be called `holdfast`, because the cache's zone has that name. Its size is
-        // above 1 MiB, because a zone needs eight pages, and on Arm a page can have 64 KiB.
+        // A zone is nginx's shared memory for the upstream. It can't be called `holdfast`, because
+        // the cache's zone has that name. It gets more than 1 MiB, because it needs at least eight
+        // pages, and on Arm a page can have 64 KiB.
         """
         upstream \(name) {
             zone \(name == "holdfast" ? "holdfast_nodes" : name) \(1_024 + 2 * servers.count)k;

@@ -19,6 +19,8 @@ struct NewCluster {
         init?(_ text: String, id: Int) {
             self.id = id
             let parts = text.split(separator: ":", omittingEmptySubsequences: false)
+            // The port must leave room for the Raft port (+ 1,000) and the payment program's (+
+            // 1,999).
             let hasPort = text.hasPrefix("[") ? !text.hasSuffix("]") : parts.count == 2
             guard let url = HTTPURL("http://\(text)\(hasPort ? "" : ":8101")"),
                 !text.contains("/"), text.hasPrefix("[") || parts.count <= 2,
@@ -62,7 +64,7 @@ struct NewCluster {
         var text: String
     }
 
-    /// The keys, which are the same in all groups.
+    /// The API keys, which are the same in all groups.
     struct Keys {
         let admin = NewCluster.random(24)
         let shop = NewCluster.random(24)
@@ -131,6 +133,8 @@ struct NewCluster {
 
     // MARK: files
 
+    /// The files with the API keys. A group beside a running one has none, because it uses that
+    /// group's keys.
     var keyFiles: [File] {
         guard templateGroup == nil else { return [] }
         var files = [
@@ -161,7 +165,8 @@ struct NewCluster {
         }
     }
 
-    /// Whether `holdfast-install` can set up all machines, each with the same programs.
+    /// Whether `holdfast-install` can set up all machines. That needs a single group with a public
+    /// name, and a machine for each node.
     var isInstallable: Bool { site != nil && shop == nil && !isLocal && groupCount == 1 }
 
     /// Whether each node's machine runs the webhook program. One of them sends, and the others
@@ -172,7 +177,7 @@ struct NewCluster {
     /// services of several groups can share a machine.
     var serviceSuffix: String { isLocal || group == 0 ? "" : "@\(group)" }
 
-    /// The files of the programs that follow the cluster.
+    /// The files of the backup and webhook programs.
     var daemonFiles: [File] { backupFiles + (webhooks?.files(for: self) ?? []) }
 
     /// The files for `/etc` on each machine that keeps a backup.
@@ -202,6 +207,7 @@ struct NewCluster {
         payments.isRealProvider && edges.isEmpty && groupCount == 1
     }
 
+    /// False only if this group copies a running group that has no `payment_provider`.
     var hasProvider: Bool { templateGroup == nil || templateGroup?.payments != nil }
 
     var isSimulated: Bool { hasProvider && payments == .simulated }

@@ -23,32 +23,33 @@ struct NewGroups {
         else {
             throw .misused("--groups must be 1…\(capacity)")
         }
-        var allNodes = try NewCluster(arguments, groups: count, model: running.first)
-        guard allNodes.shop == nil || running.count + count == 1 else {
+        // One cluster with the nodes of all new groups, which is divided at the end.
+        var undivided = try NewCluster(arguments, groups: count, model: running.first)
+        guard undivided.shop == nil || running.count + count == 1 else {
             throw .misused("--shop can't be combined with --groups or --beside")
         }
-        guard count == 1 || !allNodes.nodes.isEmpty else {
+        guard count == 1 || !undivided.nodes.isEmpty else {
             throw .misused("with --kubernetes, add one group at a time with --beside")
         }
-        guard allNodes.nodes.count.isMultiple(of: count) else {
+        guard undivided.nodes.count.isMultiple(of: count) else {
             throw .misused(
-                "\(allNodes.nodes.count) nodes don't make \(count) groups of the same size")
+                "\(undivided.nodes.count) nodes don't make \(count) groups of the same size")
         }
         let taken = running.flatMap(\.addresses)
-        for node in allNodes.nodes {
+        for node in undivided.nodes {
             guard !taken.contains(node.address) else {
                 throw .misused("\(node.address) is a node of a group that already runs")
             }
             // A node that shares a machine with a running node keeps its data beside its
             // configuration.
-            if taken.contains(where: { $0.hasPrefix(node.host + ":") }) { allNodes.isLocal = true }
+            if taken.contains(where: { $0.hasPrefix(node.host + ":") }) { undivided.isLocal = true }
         }
-        let size = allNodes.nodes.count / count
+        let size = undivided.nodes.count / count
         self.running = running
         groups = (0..<count).map { index in
-            allNodes.asGroup(
+            undivided.asGroup(
                 running.count + index, of: running.count + count,
-                nodes: allNodes.nodes.dropFirst(index * size).prefix(size))
+                nodes: undivided.nodes.dropFirst(index * size).prefix(size))
         }
     }
 

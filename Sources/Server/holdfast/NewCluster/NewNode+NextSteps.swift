@@ -5,15 +5,17 @@ import SystemIO
 /// The instructions and warnings that `holdfast new-node` prints after it has written the files.
 extension NewNode {
     func nextSteps(in folder: String, of directory: String) -> String {
-        // Only the folder of a cluster has the administrator's key.
+        // If the files were written into the folder of `holdfast new-cluster`, which has the
+        // administrator's key and the other nodes, the printed command updates that folder too.
         let key = "\(directory)/admin-key"
-        let isSite = FileSystem.exists(key) && SiteFolder(directory).nodeIDs.count > 1
-        let options = isSite ? "\(key) --dir \(directory)" : "admin-key"
+        let isClusterFolder = FileSystem.exists(key) && SiteFolder(directory).nodeIDs.count > 1
+        let options = isClusterFolder ? "\(key) --dir \(directory)" : "admin-key"
         let installation = """
             Once the package and nginx are installed on its machine:
               holdfast-install \(directory) --new-node \(node.id)
 
             """
+        // `holdfast-install` leaves this in a folder that it has installed.
         let isInstalled = FileSystem.exists("\(directory)/installations")
         return """
             \(folder) has the new node's files, with the cluster's secrets, so keep it safe.

@@ -80,7 +80,8 @@ struct NewNode {
         Self.isLoopback(node.url) || Self.host(node.url) == Self.host(template.httpURL)
     }
 
-    /// Whether each machine has its own payment program.
+    /// Whether the new machine needs its own payment program, because the template calls a real
+    /// provider's program on loopback.
     var needsPaymentProgram: Bool {
         !isLocal && template.payments.provider != .simulated
             && template.payments.url.map(Self.isLoopback) == true
@@ -98,6 +99,7 @@ struct NewNode {
         guard case .object(let settings) = original else {
             invariantFailure("INV-73: a checked configuration is not an object")
         }
+        // `members` may list at most `votersMax` nodes, and the new one takes a place.
         let others = template.members.filter { !takesOverAddress($0) }
             .suffix(VoterSets.votersMax - 1).map {
                 NewCluster.Node.entry(

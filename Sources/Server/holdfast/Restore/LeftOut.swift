@@ -42,8 +42,8 @@ final class LeftOut {
         files = ColdOrderStore(
             directory: DirectoryLayout(configuration.dataDirectory).shardDirectory)
         inventory = state
-        // Give the changes' cursors the old cluster's history. By this, a later repair knows
-        // between which two restores a change was made.
+        // Each change's cursor names a history (a cluster's life between two restores). Use the old
+        // cluster's, so that `holdfast order compare` knows which cluster made these changes.
         inventory.adoptHistoryOfMembers()
         group = configuration.group
         path = "\(configuration.dataDirectory)/left-out.json"
@@ -51,7 +51,9 @@ final class LeftOut {
         file = try disk.open(path, mode: .create)
     }
 
-    /// Prints the list. If an entry traps, the list ends there, and the process exits with 0.
+    /// Prints the list. An entry may trap (crash on a failed check), which is often why it was left
+    /// out. The list then ends there, and the process exits with 0, because the restore itself is
+    /// complete.
     /// - Parameter read: passes the left-out entries to its argument, in order.
     func list(_ read: (_ take: (Entry) throws -> Void) throws -> Void) {
         Trap.watch { [weak self] in
@@ -79,7 +81,7 @@ final class LeftOut {
 
     private func process(_ entry: Entry) throws {
         let batch = entry.kind == .commands ? try CommandBatch(decoding: entry.data) : nil
-        // Remember the keys from before the entry, to name one that it revokes.
+        // Remember the API keys from before the entry, to name one that it revokes.
         let keys = inventory.keyring
         currentIndex = entry.index
         defer { currentIndex = nil }

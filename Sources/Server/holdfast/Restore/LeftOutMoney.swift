@@ -31,9 +31,10 @@ struct LeftOutMoney {
             guard let changes = inventory.takeDelta(of: shard, idle: .skip)?.changes else {
                 continue
             }
-            // List the payments that began after the restore point. The new cluster asks the
-            // provider about earlier ones. It can't ask about those that the shop took itself
-            // (`external`), so these are also listed if they only ended after that point.
+            // List the payments that began after the restore point. Earlier ones are in the
+            // restored state, and the new cluster asks the provider how they ended. It can't ask
+            // about money that the shop took itself (`external`), so such a payment is also listed
+            // if it ended after the restore point.
             for row in changes.payments
             where row.createdAt >= since
                 || (row.provider == PaymentRow.external && (row.settledAt ?? .zero) >= since)
@@ -50,8 +51,9 @@ struct LeftOutMoney {
             // may have reached the provider.
             for row in changes.refunds where row.createdAt >= since {
                 refunds[shard, default: []].insert(row.number)
-                // After a dispute is won, a new refund repeats the part that the dispute had
-                // covered. Don't count it if its original is already listed.
+                // A refund may be settled by a chargeback. If the shop then wins that dispute, the
+                // money is owed again, in a new refund whose `original` is the first. Don't count
+                // both.
                 guard let payment = inventory.refund(row.id)?.payment,
                     refunds[shard]?.contains(row.original ?? 0) != true
                 else { continue }

@@ -5,9 +5,10 @@ import SystemIO
 
 /// The checks of `holdfast check-shop` that call the cluster as buyers and the shop would.
 ///
-/// The writes lack their idempotency keys, so nothing is sold. A node checks the caller's role
-/// first, so 401 or 403 means "not allowed", and 400 means "allowed". Each node answers these
-/// itself, without the leader, whose settings would hide a follower's wrong ones.
+/// The writes lack an `Idempotency-Key` header, so they are invalid, and nothing is sold. A node
+/// checks the caller's role before that header, so 401 or 403 means "not allowed", and 400 means
+/// "allowed". An invalid request isn't forwarded to the leader, so each node's own settings are
+/// tested.
 extension ShopCheck {
     /// A certificate that expires within three weeks gets a warning. Let's Encrypt's certificates
     /// are renewed before that.
@@ -24,8 +25,8 @@ extension ShopCheck {
     }
 
     func buyers() throws -> String {
-        // A payment token is refused only for a real hold, which this check doesn't make. So it
-        // relies on the `provider` check to show that buyers can't pay with a token.
+        // Buyers could also book by paying with a provider's token. Testing that would need a real
+        // hold, so rely on the `provider` check, which shows that there is no provider.
         guard (try? provider()) != nil else {
             throw CommandError("buyers may be able to book with a token. Fix `provider` first.")
         }

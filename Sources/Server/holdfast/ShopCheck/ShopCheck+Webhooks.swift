@@ -43,8 +43,8 @@ extension ShopCheck {
             )
         }
         let isStandby = arguments.contains("--standby")
-        // The cursor must be the latest, or must have moved since the first look. During a sale, a
-        // saved cursor is never the latest.
+        // The program works if its cursor is the latest, as in a quiet cluster, or has moved since
+        // the first look, as during a sale.
         var first: String?
         return try retrying(for: isStandby ? Self.takeoverTime : Self.retryTime) {
             guard isLocked(cursorFile + ".lock") else {

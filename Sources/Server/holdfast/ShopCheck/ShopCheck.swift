@@ -9,8 +9,9 @@ struct ShopCheck {
     typealias Answer = ClusterClient.Answer
 
     let directory: String
-    /// The nodes' URLs. They come from the cluster's folder, because an operator's key could change
-    /// the addresses that a node reports.
+    /// The nodes' URLs. They come from the cluster's folder, and not from a node's list of members.
+    /// Anybody with an operator's API key can change that list, and would then receive the keys
+    /// that these checks send.
     let nodeURLs: [String]
     let origins: [String]
     let admin: ClusterClient
@@ -45,7 +46,7 @@ struct ShopCheck {
     func nodes() throws -> String {
         try retrying {
             let statuses = try nodeURLs.map(status)
-            guard let leader = statuses.first(where: { $0.role == "leader" }),
+            guard let leader = statuses.first(where: { $0.role == .leader }),
                 statuses.allSatisfy({ $0.cluster == leader.cluster && $0.leader == leader.node })
             else {
                 throw CommandError(
@@ -95,7 +96,8 @@ struct ShopCheck {
     func backup() throws -> String {
         let before = try backupTime()
         return try retrying {
-            // The first value after a restart proves nothing, so a later one has to follow it.
+            // After a restart, a node sets the time at the backup's first request, whatever the
+            // backup has (`BackupLag`). So only a second, later value proves anything.
             let first = before > 0 ? before : try backupTime()
             admin.wait(.seconds(2))
             guard first > 0, try backupTime() > first else {

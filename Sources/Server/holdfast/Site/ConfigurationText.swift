@@ -28,11 +28,12 @@ struct ConfigurationText {
         func value(_ text: [UInt8]) -> JSONValue? {
             try? JSONValue(parsing: text, dialect: .configuration)
         }
-        // Only white space and comments follow a trailing comma.
-        let end = elements.last.flatMap(value) == nil ? elements.suffix(1) : []
+        // After a trailing comma, the last "element" is only white space and comments. It doesn't
+        // parse, and stays at the end.
+        let trailer = elements.last.flatMap(value) == nil ? elements.suffix(1) : []
         // Keep the elements that parse and aren't to be removed.
         elements = elements.filter { value($0).map(isRemoved) == false }
-        elements += additions.map { Array($0.utf8) } + end
+        elements += additions.map { Array($0.utf8) } + trailer
         bytes.replaceSubrange((first + 1)..<last, with: Array(elements.joined(separator: ",".utf8)))
     }
 

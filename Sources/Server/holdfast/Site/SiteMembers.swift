@@ -5,8 +5,8 @@ import SystemIO
 /// Updates the folder that `holdfast new-cluster` wrote after the cluster's members have changed.
 ///
 /// Only the members' ids come from the cluster. Their addresses come from the nodes' own files in
-/// the folder. Otherwise, somebody with an operator's key could change an address, and so receive
-/// other programs' keys.
+/// the folder. Otherwise, somebody with an operator's API key could change an address, and so
+/// receive other programs' API keys.
 struct SiteMembers {
     /// An element of `members`.
     private struct Member {
@@ -51,7 +51,8 @@ struct SiteMembers {
             members.append(member)
             listed += entries
         }
-        // After a restore, only the files of newer members may have the new id.
+        // One match is enough. A restore gives the cluster a new id, and the folder may have it
+        // only for members that were added since.
         guard configurations.contains(where: { $0.settings["cluster_id"]?.text == cluster }) else {
             throw CommandError(
                 "\(folder.path) is not the folder of cluster \(cluster). After a restore, correct "
