@@ -142,12 +142,13 @@ package enum EventCommand {
         if arguments.has("--all") { query.append(("listed", "any")) }
         if let search = arguments.value("--search") { query.append(("q", search)) }
         let events = try OrganizerClient(arguments).listInAllGroups("/events", query)
-            .sorted { $0["starts_at"]?.text ?? "" < $1["starts_at"]?.text ?? "" }
-        guard arguments.form == .text else { return writeList(events) }
-        let rows = events.map { event in
-            ["event_id", "starts_at", "status", "name"].map { event[$0]?.text ?? "" }
+            .map { (document: $0, overview: EventOverview($0)) }
+            .sorted { $0.overview.startsAt < $1.overview.startsAt }
+        guard arguments.form == .text else { return writeList(events.map(\.document)) }
+        let rows = events.map(\.overview).map { event in
+            [event.id, event.startsAt.description, event.status?.description, event.name]
         }
-        writeToStandardOutput(textTable(["EVENT", "STARTS", "STATUS", "NAME"], rows))
+        writeToStandardOutput(textTable(["EVENT", "STARTS", "STATUS", "NAME"], sparse: rows))
     }
 
     private static func show(_ arguments: ParsedArguments) throws {
@@ -170,7 +171,7 @@ package enum EventCommand {
         guard arguments.form == .text, let event = answer.document else {
             return writeToStandardOutput(json: answer.bytes)
         }
-        writeToStandardOutput(EventSummary(event, seats).text)
+        writeToStandardOutput(EventSummary(EventOverview(event), seats).text)
     }
 
     private static func resume(_ arguments: ParsedArguments) throws {
@@ -191,11 +192,10 @@ package enum EventCommand {
     static func end(
         _ status: APIEventStatus, _ arguments: ParsedArguments, _ question: (String) -> String
     ) throws {
-        let event = try OrganizerClient(arguments).read(path("/events", arguments.positionals[0]))
-        let name = event.document?["name"]?.text ?? ""
-        let start = EventSummary.withLocalTime(
-            event.document?["starts_at"]?.text ?? "", in: event.document?["time_zone"]?.text)
-        try confirm(question("\"\(name)\" of \(start)"), arguments)
+        let answer = try OrganizerClient(arguments).read(path("/events", arguments.positionals[0]))
+        let event = EventOverview(answer.document)
+        let start = EventSummary.withLocalTime(event.startsAt, in: event.timeZone)
+        try confirm(question("\"\(event.name ?? "")\" of \(start)"), arguments)
         try setStatus(status, arguments)
     }
 }

@@ -8,55 +8,44 @@ struct EventSummary {
     let text: String
 
     /// - Parameter seats: the number of seats in each state.
-    init(_ event: JSONValue, _ seats: JSONValue?) {
-        let currency = event.currency
-        func field(_ key: String, _ none: String) -> String { event[key]?.text ?? none }
-        let zone = event["time_zone"]?.text
-        func time(_ key: String, _ none: String) -> String {
-            event[key]?.text.map { Self.withLocalTime($0, in: zone) } ?? none
-        }
-        var lines = [
-            ("event", field("event_id", "")), ("name", field("name", "")),
-            ("venue", field("venue_id", "")), ("status", field("status", "")),
-            ("starts", time("starts_at", "")), ("on sale", time("on_sale_at", "immediately")),
-            ("off sale", time("off_sale_at", "no end")),
-        ]
-        if event["ends_at"]?.text != nil { lines.insert(("ends", time("ends_at", "")), at: 5) }
-        if event["cancel_at"]?.text != nil {
-            lines.insert(("cancel at", time("cancel_at", "")), at: 4)
-        }
-        if let zone { lines.insert(("time zone", zone), at: 3) }
-        func addPrices(of owner: JSONValue) {
-            for price in owner["prices"]?.members ?? [] {
-                let amount = price.value.integer.map(currency.text) ?? ""
-                let section = price.key == "*" ? "all else" : price.key.isEmpty ? "-" : price.key
-                lines.append(("price", "\(amount) \(currency.code)  \(section)"))
+    init(_ event: EventOverview, _ seats: JSONValue?) {
+        func local(_ time: RecordedTime) -> String { Self.withLocalTime(time, in: event.timeZone) }
+        var lines = [("event", event.id ?? ""), ("name", event.name ?? "")]
+        lines.append(("venue", event.venue ?? ""))
+        if let zone = event.timeZone { lines.append(("time zone", zone)) }
+        lines.append(("status", event.status?.description ?? ""))
+        if let time = event.cancelAt { lines.append(("cancel at", local(time))) }
+        lines.append(("starts", local(event.startsAt)))
+        if let time = event.endsAt { lines.append(("ends", local(time))) }
+        lines.append(("on sale", event.onSaleAt.map(local) ?? "immediately"))
+        lines.append(("off sale", event.offSaleAt.map(local) ?? "no end"))
+        func add(_ prices: [EventOverview.Price]) {
+            for price in prices {
+                let amount = price.amount.map(event.currency.text) ?? ""
+                let section = price.section == "*" ? "all else" : price.section.nonEmpty ?? "-"
+                lines.append(("price", "\(amount) \(event.currency.code)  \(section)"))
             }
         }
-        addPrices(of: event)
-        if case .array(let types)? = event["ticket_types"] {
-            for type in types {
-                lines.append(("type", "\(type["id"]?.text ?? "")  \(type["name"]?.text ?? "")"))
-                addPrices(of: type)
-            }
+        add(event.prices)
+        for type in event.ticketTypes {
+            lines.append(("type", "\(type.id ?? "")  \(type.name ?? "")"))
+            add(type.prices)
         }
-        if let number = event["max_seats_per_user"]?.integer {
+        if let number = event.seatsPerUserMax {
             lines.append(("each user", "at most \(number) seats"))
         }
-        if let refunds = event["refunds"] {
-            let (done, due) = (refunds["done"]?.integer ?? 0, refunds["due"]?.integer ?? 0)
-            lines.append(("refunds", "\(done) done, \(due) due"))
+        if let refunds = event.refunds {
+            lines.append(("refunds", "\(refunds.done) done, \(refunds.due) due"))
         }
         let counts = (seats?.members ?? []).map { "\($0.value.integer ?? 0) \($0.key)" }
         if !counts.isEmpty { lines.append(("seats", counts.joined(separator: ", "))) }
         text = factList(lines)
     }
 
-    static func withLocalTime(_ text: String, in zone: String?) -> String {
-        guard let zone, let time = WallTime(rfc3339: Array(text.utf8)),
-            let local = localTime(time, in: zone)
-        else { return text }
-        return "\(text)  (\(local))"
+    static func withLocalTime(_ time: RecordedTime, in zone: String?) -> String {
+        guard let zone, let wallTime = time.wallTime, let local = localTime(wallTime, in: zone)
+        else { return time.description }
+        return "\(time)  (\(local))"
     }
 }
 

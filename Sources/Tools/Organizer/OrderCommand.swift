@@ -103,12 +103,14 @@ package enum OrderCommand {
         }
         let list = try client.list(orders, status.map { [("status", $0)] } ?? [])
         guard arguments.form == .text else { return writeList(list) }
-        let rows = list.map { order in
-            ["order_id", "status", "user_id"].map { order[$0]?.text ?? "" }
-                + [money("amount", of: order), money("refunded", of: order), seats(order)]
+        let rows = list.map(OrderOverview.init).map { order -> [String?] in
+            [
+                order.id, order.status, order.user, order.money(order.amount),
+                order.money(order.refunded), order.seats.joined(separator: " "),
+            ]
         }
         let head = ["ORDER", "STATUS", "USER", "AMOUNT", "REFUNDED", "SEATS"]
-        writeToStandardOutput(textTable(head, rows))
+        writeToStandardOutput(textTable(head, sparse: rows))
     }
 
     private static func eraseUser(_ arguments: ParsedArguments) throws {
@@ -142,13 +144,14 @@ package enum OrderCommand {
         let (needsConfirmation, refundText) = (
             seats.isEmpty && !arguments.has("--yes"), arguments.value("--refund")
         )
-        let found = needsConfirmation || refundText != nil ? try client.read(order).document : nil
-        let currency = (found ?? .null).currency
+        let needsOrder = needsConfirmation || refundText != nil
+        let found = OrderOverview(needsOrder ? try client.read(order).document : nil)
+        let currency = found.currency
         let refund = try refundText.map { try currency.minorUnits(of: $0) }
         if needsConfirmation {
-            let amount = currency.text(refund ?? found?["amount"]?.integer ?? 0)
+            let amount = currency.text(refund ?? found.amount)
             try confirm(
-                "Cancel the order of \(found?["user_id"]?.text ?? "") and refund \(amount) "
+                "Cancel the order of \(found.user ?? "") and refund \(amount) "
                     + "\(currency.code)?", arguments)
         }
         let body = jsonBody { object in
@@ -169,39 +172,23 @@ package enum OrderCommand {
             try client.create(order + "/refunds", body, key: arguments.value("--key")), arguments)
     }
 
-    private static func seats(_ order: JSONValue) -> String {
-        order.seatIDs.joined(separator: " ")
-    }
-
-    private static func money(
-        _ field: String, of value: JSONValue, in order: JSONValue? = nil
-    ) -> String {
-        let currency = (order ?? value).currency
-        return "\(currency.text(value[field]?.integer ?? 0)) \(currency.code)"
-    }
-
     /// Shows an order as it is now.
     static func printOrder(_ answer: ClusterClient.Answer, _ arguments: ParsedArguments) {
-        guard arguments.form == .text, let order = answer.document else {
+        guard arguments.form == .text, let order = answer.document.map(OrderOverview.init) else {
             return writeToStandardOutput(json: answer.bytes)
         }
-        var lines = [
-            ("order", order["order_id"]?.text), ("event", order["event_id"]?.text),
-            ("user", order["user_id"]?.text), ("status", order["status"]?.text),
-            ("seats", seats(order)), ("amount", money("amount", of: order)),
-            ("refunded", money("refunded", of: order)), ("confirmed", order["confirmed_at"]?.text),
+        var lines: [(String, String?)] = [
+            ("order", order.id), ("event", order.event), ("user", order.user),
+            ("status", order.status), ("seats", order.seats.joined(separator: " ")),
+            ("amount", order.money(order.amount)), ("refunded", order.money(order.refunded)),
+            ("confirmed", order.confirmedAt?.description), ("number", order.number),
         ]
-        lines.append(("number", order["number"]?.text))
-        if let reference = order["reference"]?.text { lines.append(("reference", reference)) }
-        let holder = ["name", "email"].compactMap { order["holder"]?[$0]?.text }
+        if let reference = order.reference { lines.append(("reference", reference)) }
+        let holder = [order.holder.name, order.holder.email].compactMap(\.self)
         if !holder.isEmpty { lines.append(("holder", holder.joined(separator: "  "))) }
-        for payment in order.list("payments") {
-            let cells = ["payment_id", "provider", "status"].map { payment[$0]?.text ?? "" }
-            lines.append(
-                (
-                    "payment",
-                    (cells + [money("amount", of: payment, in: order)]).joined(separator: "  ")
-                ))
+        for payment in order.payments {
+            let cells = [payment.id, payment.provider, payment.status, order.money(payment.amount)]
+            lines.append(("payment", cells.map { $0 ?? "" }.joined(separator: "  ")))
         }
         writeToStandardOutput(factList(lines.map { ($0, $1 ?? "-") }))
     }

@@ -71,7 +71,7 @@ enum OrderRepairs {
     ) throws {
         let amount = try order.currency.minorUnits(of: arguments.positionals[1])
         let body = jsonBody { object in
-            object.field("status", "succeeded")
+            object.field("status", APIPaymentStatus.succeeded.rawValue)
             object.field("expected_amount", amount)
             if let method = arguments.value("--method") { object.field("method", method) }
             if let text = arguments.value("--reference") { object.field("reference", text) }

@@ -10,6 +10,16 @@ import Primitives
 /// A *group* is one of several clusters that share an address. Lists such as `/events` are read
 /// from each group in turn.
 struct OrganizerClient {
+    /// One page of a list.
+    private struct Page {
+        let elements: [JSONValue]
+        let nextCursor: String?
+
+        init(_ page: JSONValue?) {
+            (elements, nextCursor) = (page?.list("data") ?? [], page?["next_cursor"]?.text)
+        }
+    }
+
     private let client: ClusterClient
     private var url: String { client.nodes[0] }
 
@@ -43,13 +53,14 @@ struct OrganizerClient {
     }
 
     /// Creates a resource, or finds the one that the same request created earlier.
-    /// - Parameter key: an explicit key, to create another one from the same request.
+    /// - Parameter key: an explicit idempotency key, to create a second resource from the same
+    ///   request.
     func create(
         _ path: String, _ body: [UInt8], key: String?
     ) throws(CommandError) -> ClusterClient.Answer {
         var call = call(.post, path, body)
-        // The key is derived from the body, so a command with an unknown outcome can safely be run
-        // again.
+        // The idempotency key is derived from the body, so a command with an unknown outcome can
+        // safely be run again.
         let digest = Hex.encode(SHA256.digest(body).bytes.prefix(16).map(\.self))
         call.headers.append(("Idempotency-Key", key ?? "shell-\(digest)"))
         let answer = try client.answerOfAnyNode(to: call)
@@ -99,12 +110,10 @@ struct OrganizerClient {
             let parts = (query + (cursor.map { [("cursor", $0)] } ?? [])).map {
                 "\($0)=\(percentEncoded($1))"
             }
-            let page = try read(
-                ([path] + parts).enumerated().reduce("") { text, part in
-                    text + (part.offset == 0 ? "" : part.offset == 1 ? "?" : "&") + part.element
-                })
-            elements += page.document?.list("data") ?? []
-            cursor = page.document?["next_cursor"]?.text
+            let target = parts.isEmpty ? path : "\(path)?\(parts.joined(separator: "&"))"
+            let page = Page(try read(target).document)
+            elements += page.elements
+            cursor = page.nextCursor
         } while cursor != nil
         return elements
     }
@@ -189,22 +198,21 @@ extension OrganizerClient {
         }
         let events = try listInAllGroups("/events", query)
         let number = OrderNumber(typed: typed)?.text
-        var found: [JSONValue] = []
-        for event in events.compactMap({ $0["event_id"]?.text }) {
-            found += try list(path("/events", event, "/orders"), [("q", typed)]).filter {
-                $0["reference"]?.text == typed || number != nil && $0["number"]?.text == number
+        var found: [OrderOverview] = []
+        for event in events.compactMap({ EventOverview($0).id }) {
+            let matches = try list(path("/events", event, "/orders"), [("q", typed)])
+            found += matches.map(OrderOverview.init).filter {
+                $0.reference == typed || number != nil && $0.number == number
             }
         }
         // Prefer orders that weren't exchanged, because an order's replacement has its reference
         // too.
         let current = found.filter { !$0.wasExchanged }
         if !current.isEmpty { found = current }
-        if found.count == 1 { return path("/orders", found[0]["order_id"]?.text ?? "") }
+        if found.count == 1 { return path("/orders", found[0].id ?? "") }
         guard !found.isEmpty else { throw CommandError("no order has the number \(typed)") }
-        let rows = found.map { order in
-            ["order_id", "event_id", "status", "user_id"].map { order[$0]?.text ?? "" }
-        }
-        writeToStandardError(textTable(["ORDER", "EVENT", "STATUS", "USER"], rows))
+        let rows = found.map { [$0.id, $0.event, $0.status, $0.user] }
+        writeToStandardError(textTable(["ORDER", "EVENT", "STATUS", "USER"], sparse: rows))
         throw CommandError("\(found.count) orders have the number \(typed); name one by its id")
     }
 }

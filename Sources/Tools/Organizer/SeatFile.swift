@@ -37,7 +37,7 @@ struct SeatFile {
     private static func name(of path: String) -> String {
         let file = path.split(separator: "/").last.map(String.init) ?? path
         let stem = file.split(separator: ".").dropLast().joined(separator: ".")
-        return path == "-" ? "Venue" : stem.isEmpty ? file : stem
+        return path == "-" ? "Venue" : stem.nonEmpty ?? file
     }
 
     private static func failure(
@@ -71,7 +71,7 @@ struct SeatFile {
         return rows.isEmpty ? "" : textTable(["COLUMN", "NAME", "READ AS"], rows)
     }
 
-    /// How the file was read: its columns, which seats go first, and the notes.
+    /// How the file was read: its columns, which seats are sold first, and the notes.
     var explanation: String {
         (file.columns.isEmpty ? "" : Self.table(of: file.columns) + Self.advice) + salesOrder
             + notes
@@ -80,7 +80,7 @@ struct SeatFile {
     /// One line for each value that was reinterpreted.
     var notes: String { file.notes.map { "note: \($0)\n" }.joined() }
 
-    /// Which seats go first, and how to change that.
+    /// Which seats are sold first, and how to change that.
     private var salesOrder: String {
         let option = file.plan.sections.count > 1 ? "use --first SECTION, or " : ""
         let advice = "For a venue with another order, \(option)reorder the file."
@@ -104,7 +104,8 @@ struct SeatFile {
         return Self.joined(body, jsonBody { $0.field("drawing", drawing) })
     }
 
-    /// Joins two objects, so that a large plan isn't parsed again.
+    /// Joins the bytes of two JSON objects, so that a large plan isn't parsed again: `{"a":1}` and
+    /// `{"b":2}` give `{"a":1,"b":2}`.
     private static func joined(_ one: [UInt8], _ other: [UInt8]) -> [UInt8] {
         Array(one.dropLast()) + [UInt8(ascii: ",")] + other.dropFirst()
     }

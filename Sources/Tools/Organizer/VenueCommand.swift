@@ -104,7 +104,7 @@ package enum VenueCommand {
         let answer = try client.create(
             path("/venues", in: group.map { GroupID($0) }), file.body, key: arguments.value("--key")
         )
-        let id = answer.document?["venue_id"]?.text ?? ""
+        let id = VenueOverview(answer.document).id ?? ""
         switch arguments.form {
         case .json: writeToStandardOutput(json: answer.bytes)
         case .text:
@@ -163,33 +163,33 @@ package enum VenueCommand {
         switch arguments.form {
         case .json: writeToStandardOutput(json: answer.bytes)
         case .text:
-            let facts = [("venue", "venue_id"), ("name", "name"), ("time zone", "time_zone")]
-            writeToStandardOutput(
-                factList(facts.map { ($0.0, answer.document?[$0.1]?.text ?? "none") }))
+            let venue = VenueOverview(answer.document)
+            let facts = [("venue", venue.id), ("name", venue.name), ("time zone", venue.timeZone)]
+            writeToStandardOutput(factList(facts.map { ($0.0, $0.1 ?? "none") }))
         }
     }
 
     private static func list(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let venues = try client.listInAllGroups("/venues", [("limit", "200")])
-        var counts: [String: Int64] = [:]
+        var counts: [String?: Int64] = [:]
         for event in try client.listInAllGroups("/events", [("limit", "200")]) {
-            counts[event["venue_id"]?.text ?? "", default: 0] += 1
+            counts[EventOverview(event).venue, default: 0] += 1
         }
-        func events(at venue: JSONValue) -> Int64 { counts[venue["venue_id"]?.text ?? ""] ?? 0 }
+        func eventCount(at venue: VenueOverview) -> Int64 { counts[venue.id] ?? 0 }
         switch arguments.form {
         case .text:
-            let rows = venues.map { venue in
-                [
-                    venue["venue_id"]?.text ?? "", "\(events(at: venue))",
-                    venue["name"]?.text ?? "",
-                    venue["time_zone"]?.text ?? "-",
-                ]
+            let rows = venues.map(VenueOverview.init).map { venue in
+                [venue.id, "\(eventCount(at: venue))", venue.name, venue.timeZone ?? "-"]
             }
-            writeToStandardOutput(textTable(["VENUE", "EVENTS", "NAME", "TIME ZONE"], rows))
+            writeToStandardOutput(
+                textTable(["VENUE", "EVENTS", "NAME", "TIME ZONE"], sparse: rows))
         case .json:
-            writeList(
-                venues.map { .object($0.members + [.init("events", .integer(events(at: $0)))]) })
+            let counted = venues.map { venue -> JSONValue in
+                let count = eventCount(at: VenueOverview(venue))
+                return .object(venue.members + [.init("events", .integer(count))])
+            }
+            writeList(counted)
         }
     }
 }

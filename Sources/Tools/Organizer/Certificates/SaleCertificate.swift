@@ -63,6 +63,7 @@ struct SaleCertificate {
 
     static func hash(_ text: String) -> String { Hex.encode(SHA256.digest(Array(text.utf8)).bytes) }
 
+    /// The text with a paragraph of recomputed totals, as `holdfast certificate` writes it.
     var file: String {
         var totals = ["orders \(orders.count)", "buyers \(buyers.count)", "sold \(orders.seats)"]
         totals += seatsByBasis.map { "sold_by_\($0) \($1)" }
@@ -91,8 +92,9 @@ struct SaleCertificate {
     /// highest limit among a buyer's orders applies.
     private var buyersOverLimit: Int {
         buyers.values.count { orders in
-            orders.reduce(0) { $0 + max(0, $1.seats - $1.received) }
-                > orders.map { $0.limit ?? .max }.max() ?? 0
+            let bought = orders.reduce(0) { $0 + max(0, $1.seats - $1.received) }
+            let highestLimit = orders.map { $0.limit ?? .max }.max() ?? 0
+            return bought > highestLimit
         }
     }
 

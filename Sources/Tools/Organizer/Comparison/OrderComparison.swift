@@ -83,7 +83,11 @@ enum OrderComparison {
             let unlocked = "Lost orders are sold again only after `holdfast event resume`.\n"
             let skip = arguments.has("--honour") ? ", except those that repeat your mistake" : ""
             say("Settle these lines\(skip), and run the command again.\n")
-            say(comparison.input.lock.isHeld ? locked : comparison.bookings.isEmpty ? "" : unlocked)
+            if comparison.input.lock.isHeld {
+                say(locked)
+            } else if !comparison.bookings.isEmpty {
+                say(unlocked)
+            }
             return unfinishedExitCode
         }
         if comparison.input.lock.isHeld {
@@ -121,7 +125,7 @@ enum OrderComparison {
         let groups = client.groupsThatKnowKey
         func isCompared(_ id: String?) -> Bool {
             // An id that names no existing group, such as a provider's id, is always compared.
-            let group = Int(GroupID(ofID: (id ?? "").utf8)?.rawValue ?? .max)
+            let group = Int(id.flatMap { GroupID(ofID: $0.utf8) }?.rawValue ?? .max)
             return group >= groups.count || groups.numbers.contains(group)
         }
         let (allCharges, allChanges) = (export?.charges ?? [], files.flatMap(\.changes))
@@ -148,8 +152,9 @@ enum OrderComparison {
             unreadFiles: zip(paths, files).filter { $0.1.isUnread }.map { $0.0 },
             allotment: allotment,
             lock: try RepairLock(client))
+        let scopeWithoutHonour: Repair.Scope = applies ? .everything : .none
         let repair = try Repair(
-            client, input, scope: honours ? .lostOrders : applies ? .everything : .none,
+            client, input, scope: honours ? .lostOrders : scopeWithoutHonour,
             events: arguments.values("--event") + arguments.values("--keep-paused"),
             secretFile: arguments.value("--secret-file"))
         return (repair, summary.compactMap(\.self).joined(separator: ", "))
@@ -159,7 +164,7 @@ enum OrderComparison {
     {
         let (lines, honoured) = (comparison.lines, comparison.honoured)
         let head = ["PAYMENT", "AMOUNT", "PAID", "BUYER", "EVENT", "SEATS", "CONTACT", "DO"]
-        if !lines.isEmpty { writeToStandardOutput(textTable(head, lines.map(row))) }
+        if !lines.isEmpty { writeToStandardOutput(textTable(head, sparse: lines.map(row))) }
         writeToStandardOutput("\(summary); \(lines.count) lines need your attention\n")
         let events = Set(comparison.bookings.map(\.order.event))
         let codeLines = codes.filter { events.contains($0.key) }.map { "  \($0)  \($1)\n" }.sorted()
@@ -174,23 +179,23 @@ enum OrderComparison {
         }
         guard !honoured.isEmpty else { return }
         let rows = honoured.map {
-            [$0.order?.user ?? "", $0.contact, $0.order?.id ?? "", "/#order/\($0.newOrder ?? "")"]
+            [$0.order?.user, $0.contact, $0.order?.id, "/#order/\($0.newOrder ?? "")"]
         }
         writeToStandardOutput(
             "Write to these buyers. Their old links and ticket codes no longer work:\n"
-                + textTable(["BUYER", "CONTACT", "OLD ORDER", "NEW LINK"], rows))
+                + textTable(["BUYER", "CONTACT", "OLD ORDER", "NEW LINK"], sparse: rows))
     }
 
-    private static func row(_ line: Comparison.Line) -> [String] {
+    private static func row(_ line: Comparison.Line) -> [String?] {
         let (charge, order) = (line.charge, line.order)
         let currency = charge?.currency ?? order?.currency
         let amount = charge.map { $0.amount - $0.refunded } ?? order?.amount
         let money = currency.flatMap { code in amount.map { "\(code.text($0)) \(code.code)" } }
-        let receipt = [order?.payment?.method, order?.payment?.reference].compactMap(\.self)
+        let receipt = [order?.payment?.method?.description, order?.payment?.reference]
+            .compactMap(\.self).joined(separator: " ")
         return [
-            line.id, money ?? "", charge?.paidAt ?? receipt.joined(separator: " "),
-            order?.user ?? charge?.payer ?? "", order?.event ?? "",
-            order?.listedSeats.joined(separator: " ") ?? "", line.contact, line.advice,
+            line.id, money, charge == nil ? receipt : charge?.paidAt, order?.user ?? charge?.payer,
+            order?.event, order?.listedSeats.joined(separator: " "), line.contact, line.advice,
         ]
     }
 
@@ -207,7 +212,7 @@ enum OrderComparison {
             object.field("user_id", order?.user)
             object.field("seat_ids", JSONValue.texts(order?.listedSeats ?? []))
             object.field("code", order.flatMap { codes[$0.event] })
-            object.field("contact", line.contact.isEmpty ? nil : line.contact)
+            object.field("contact", line.contact)
             object.field("new_order_id", line.newOrder)
             object.field("advice", line.advice)
         }
@@ -217,7 +222,5 @@ enum OrderComparison {
 
 extension Comparison.Line {
     /// Whom to write to.
-    fileprivate var contact: String {
-        [order?.holder.contact, charge?.payer].compactMap(\.self).first { !$0.isEmpty } ?? ""
-    }
+    fileprivate var contact: String? { order?.holder.contact ?? charge?.payer }
 }

@@ -12,9 +12,16 @@ import SystemIO
 struct BeaconFetcher {
     /// The draw of an event's waiting room, or of its ballot (a lottery for seats).
     private struct Draw: Hashable {
+        /// The raw value is the last part of the draw's path.
+        enum Kind: String, CaseIterable {
+            case waitingRoom = "queue"
+            case ballot = "wishes"
+        }
+
         var event: String
-        /// The last part of the draw's path: `queue` or `wishes`.
-        var list: String
+        var kind: Kind
+
+        var target: String { path("/events", event, "/\(kind.rawValue)") }
     }
 
     /// How long before its sale an event's draws are first polled.
@@ -30,8 +37,8 @@ struct BeaconFetcher {
     private var fetched: [Int64: String] = [:]
     private var draws: Set<Draw> = []
     /// The `on_sale_at` of each event when its draws were added.
-    private var known: [String: WallTime] = [:]
-    private var lastComplaint = ""
+    private var saleStarts: [String: WallTime] = [:]
+    private var lastComplaint: String?
 
     init(_ arguments: ParsedArguments) throws(CommandError) {
         let spares = arguments.values("--url").dropLast().map(\.withoutTrailingSlashes)
@@ -74,7 +81,7 @@ struct BeaconFetcher {
     }
 
     private static func draws(of event: String) -> [Draw] {
-        ["queue", "wishes"].map { Draw(event: event, list: $0) }
+        Draw.Kind.allCases.map { Draw(event: event, kind: $0) }
     }
 
     private mutating func findDraws() throws(CommandError) {
@@ -85,26 +92,17 @@ struct BeaconFetcher {
         for group in groups.count > 1 ? groups.numbers : [] {
             do { events += try cluster.list("/events", query, in: group) } catch { complain(error) }
         }
-        for event in events {
-            let time = event.time("on_sale_at")
-            guard let id = event["event_id"]?.text, let time, time <= now + Self.lead,
-                known.updateValue(time, forKey: id) != time
+        for event in events.map(EventOverview.init) {
+            guard let id = event.id, let time = event.onSaleAt?.wallTime, time <= now + Self.lead,
+                saleStarts.updateValue(time, forKey: id) != time
             else { continue }
             draws.formUnion(Self.draws(of: id))
         }
     }
 
-    /// Nil if there is no such draw, or it names no round of this chain.
-    private func state(
-        of draw: Draw
-    ) throws(CommandError) -> (round: Int64, hasValue: Bool, isDrawn: Bool)? {
-        guard let found = try cluster.readIfKnown(path("/events", draw.event, "/\(draw.list)")),
-            let shown = found["draw"], let beacon = shown["beacon"],
-            beacon["chain"]?.text == Drand.quicknet, let round = beacon["round"]?.integer
-        else { return nil }
-        // A draw without entries needs no value. A draw's secret is published once it is drawn.
-        let isEmpty = shown["entries"]?.integer == 0
-        return (round, beacon["value"]?.text != nil || isEmpty, shown["secret"] != nil)
+    /// Nil if there is no such draw, or it names no round of drand's chain `quicknet`.
+    private func state(of draw: Draw) throws(CommandError) -> DrawState? {
+        DrawState(try cluster.readIfKnown(draw.target)?["draw"])
     }
 
     /// Passes in every value that is due. Failures are tried again at the next call.
@@ -117,14 +115,13 @@ struct BeaconFetcher {
                     draws.remove(draw)
                     continue
                 }
-                let name = "\(draw.event)/\(draw.list)"
+                let name = "\(draw.event)/\(draw.kind.rawValue)"
                 if state.isDrawn {
                     say("\(name): the draw has taken place without round \(state.round)")
                     areAllServed = false
                 } else if Drand.time(ofRound: state.round) <= SystemClock.wallNow() {
                     let body = #"{"value": "\#(try value(ofRound: state.round))"}"#
-                    let target = path("/events", draw.event, "/\(draw.list)")
-                    _ = try cluster.sendWrite(.put, target, Array(body.utf8))
+                    _ = try cluster.sendWrite(.put, draw.target, Array(body.utf8))
                     say("\(name): passed in round \(state.round)")
                 } else {
                     continue
@@ -148,13 +145,9 @@ struct BeaconFetcher {
             let url = Drand.url(ofRound: round, at: relay)
             do throws(CommandError) {
                 let answer = try drand.send(.init(method: .get, url: url), with: .none)
-                let document = answer.document
-                let signature = (document?["signature"]?.text).flatMap { Hex.decode($0.utf8) }
-                if let value = signature.map({ Hex.encode(SHA256.digest($0).bytes) }),
-                    value == document?["randomness"]?.text, document?["round"]?.integer == round
-                {
-                    fetched[round] = value
-                    return value
+                if let relayed = RelayedRound(answer.document), relayed.round == round {
+                    fetched[round] = relayed.value
+                    return relayed.value
                 }
                 reasons.append("\(url) has answered \(answer.status) without that round")
             } catch {
@@ -193,5 +186,37 @@ enum Drand {
 
     static func url(ofRound round: Int64, at relay: String = relays[0]) -> String {
         "\(relay)/\(hash)/public/\(round)"
+    }
+}
+
+/// How far a draw that waits for a round of drand has come.
+private struct DrawState {
+    let round: Int64
+    let hasValue, isDrawn: Bool
+
+    init?(_ draw: JSONValue?) {
+        guard let draw, let beacon = draw["beacon"], beacon["chain"]?.text == Drand.quicknet,
+            let round = beacon["round"]?.integer
+        else { return nil }
+        self.round = round
+        // A draw without entries needs no value.
+        hasValue = beacon["value"]?.text != nil || draw["entries"]?.integer == 0
+        // A draw's secret is published once it is drawn.
+        isDrawn = draw["secret"] != nil
+    }
+}
+
+/// A relay's answer.
+private struct RelayedRound {
+    let round: Int64
+    let value: String
+
+    /// Nil unless the value is the SHA-256 of the signature.
+    init?(_ answer: JSONValue?) {
+        guard let signature = (answer?["signature"]?.text).flatMap({ Hex.decode($0.utf8) }),
+            let round = answer?["round"]?.integer
+        else { return nil }
+        (self.round, value) = (round, Hex.encode(SHA256.digest(signature).bytes))
+        guard value == answer?["randomness"]?.text else { return nil }
     }
 }

@@ -37,9 +37,8 @@ struct DrawEvidence {
         }
         // The beacon's value is final only once the draw has taken place, which reveals the secret.
         let wasDrawn = before?["secret"] != nil
-        let settled = wasDrawn ? ["value"] : []
-        for name in ["chain", "round"] + settled
-        where before?["beacon"]?[name] != draw["beacon"]?[name] {
+        let fixedFields = wasDrawn ? ["chain", "round", "value"] : ["chain", "round"]
+        for name in fixedFields where before?["beacon"]?[name] != draw["beacon"]?[name] {
             return "another value of beacon.\(name)"
         }
         // Everybody who had joined before the sale opened must have an entry in the list.

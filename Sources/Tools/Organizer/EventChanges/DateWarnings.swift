@@ -8,7 +8,7 @@ struct DateWarnings {
     private let arguments: ParsedArguments
     private let client: OrganizerClient
 
-    /// How long a show without an end time is assumed to occupy its hall.
+    /// How long an event without an end time is assumed to occupy its hall.
     private static let lengthMin = Milliseconds.seconds(3_600)
     /// A time up to this far in the past causes no warning, because the user means "now".
     private static let tolerance = Milliseconds.seconds(600)
@@ -36,34 +36,35 @@ struct DateWarnings {
         guard let start = typed("--starts"), let venue = arguments.value("--venue") else {
             return []
         }
-        return pastTimes + otherShows(in: venue, from: start, to: typed("--ends"), than: id)
+        return pastTimes
+            + overlappingEvents(in: venue, from: start, to: typed("--ends"), except: id)
     }
 
     /// Warnings for `holdfast event set`, such as an end that stays although the start moves.
     func ofChange(to id: String) throws(CommandError) -> [String] {
         guard arguments.hasAny(["--starts", "--ends"]), let event = try read(id),
-            let former = event.time("starts_at"), let venue = event["venue_id"]?.text
+            let former = event.startsAt.wallTime, let venue = event.venue
         else { return pastTimes }
         let start = typed("--starts") ?? former
-        let end = arguments.hasAny(["--ends"]) ? typed("--ends") : event.time("ends_at")
+        let end = arguments.hasAny(["--ends"]) ? typed("--ends") : event.endsAt?.wallTime
         var warnings = pastTimes
-        for (option, field, warning) in [
-            ("--ends", "ends_at", "the show still ends"),
-            ("--off-sale", "off_sale_at", "sales still close"),
+        for (option, current, warning) in [
+            ("--ends", event.endsAt, "the show still ends"),
+            ("--off-sale", event.offSaleAt, "sales still close"),
         ] where start != former && !arguments.hasAny([option]) {
-            guard let time = event.time(field) else { continue }
+            guard let time = current?.wallTime else { continue }
             warnings.append(
                 "\(warning) at \(time.text). To move that, too, use "
                     + "\(option) \((time + (start - former)).text)")
         }
-        return warnings + otherShows(in: venue, from: start, to: end, than: id)
+        return warnings + overlappingEvents(in: venue, from: start, to: end, except: id)
     }
 
-    /// Warns if resuming a long-past show would get it archived. Recent shows cause no warning,
+    /// Warns if resuming a long-past event would get it archived. Recent events cause no warning,
     /// because they are all resumed after a restore.
     func ofResuming(_ id: String) throws(CommandError) -> [String] {
-        guard let event = try read(id), event.eventStatus == .paused,
-            let end = event.time("ends_at") ?? event.time("starts_at"),
+        guard let event = try read(id), event.status == .paused,
+            let end = event.endsAt?.wallTime ?? event.startsAt.wallTime,
             SystemClock.wallNow() - end >= Self.archiveAge
         else { return [] }
         return [
@@ -72,10 +73,10 @@ struct DateWarnings {
         ]
     }
 
-    /// Warns of other shows in the same venue at the same time. If the list of events can't be
+    /// Warns of other events in the same venue at the same time. If the list of events can't be
     /// read, there are no warnings, and the command goes on.
-    private func otherShows(
-        in venue: String, from start: WallTime, to end: WallTime?, than id: String?
+    private func overlappingEvents(
+        in venue: String, from start: WallTime, to end: WallTime?, except id: String?
     ) -> [String] {
         let end = end ?? min(start + Self.lengthMin, WallTime.rfc3339Range.upperBound)
         var query = [
@@ -85,18 +86,20 @@ struct DateWarnings {
         if let group = GroupID(ofID: venue.utf8), group != .first {
             query.append(("group", "\(group.rawValue)"))
         }
-        return ((try? client.list("/events", query)) ?? []).compactMap { show in
-            guard let other = show["event_id"]?.text, other != id, show["venue_id"]?.text == venue,
-                show.eventStatus != .cancelled, let from = show.time("starts_at"),
-                from < end, start < show.time("ends_at") ?? from + Self.lengthMin
+        let events = ((try? client.list("/events", query)) ?? []).map(EventOverview.init)
+        return events.compactMap { event in
+            guard let other = event.id, other != id, event.venue == venue,
+                event.status != .cancelled, let from = event.startsAt.wallTime, from < end,
+                start < (event.endsAt?.wallTime ?? from + Self.lengthMin)
             else { return nil }
-            return "\"\(show["name"]?.text ?? "")\" (\(other)) is in the same venue at "
+            return "\"\(event.name ?? "")\" (\(other)) is in the same venue at "
                 + "\(from.text), so each seat can be sold in both shows"
         }
     }
 
-    private func read(_ id: String) throws(CommandError) -> JSONValue? {
+    private func read(_ id: String) throws(CommandError) -> EventOverview? {
         try client.read(path("/events", id, "?consistency=linearizable")).document
+            .map(EventOverview.init)
     }
 
     private func typed(_ option: String) -> WallTime? {

@@ -32,28 +32,33 @@ struct EventEdit {
 
     static func add(_ arguments: ParsedArguments) throws {
         let edit = try EventEdit(arguments)
-        let currency = Currency(arguments.value("--currency") ?? "")
+        let currency = Currency(try arguments.required("--currency"))
         let prices = try edit.prices(currency, changing: [])
         var fields = try edit.fields()
-        fields.append(.init("venue_id", .string(arguments.value("--venue") ?? "")))
+        let venue = try arguments.required("--venue")
+        fields.append(.init("venue_id", .string(venue)))
         fields.append(.init("currency", .string(currency.code)))
         fields.append(.init("prices", .object(prices)))
-        // A second request sets `off_sale_at`. The idempotency key comes from the first one's body,
-        // so it stays the same as in earlier releases, and repeating the command finds the same
-        // event.
-        let end = fields.firstIndex { $0.key == "off_sale_at" }.map { fields.remove(at: $0) }
+        // A second request sets `off_sale_at`. `OrganizerClient.create` derives the idempotency key
+        // from the body, and earlier releases had no `off_sale_at` there. Leaving it out keeps the
+        // key the same, so a command that is repeated after an upgrade creates no second event.
+        let offSaleIndex = fields.firstIndex { $0.key == "off_sale_at" }
+        let offSaleField = offSaleIndex.map { fields.remove(at: $0) }
         let client = try OrganizerClient(arguments)
-        let group = GroupID(ofID: (arguments.value("--venue") ?? "").utf8)
+        // The event is created in the group (cluster) that has its venue.
+        let group = GroupID(ofID: venue.utf8)
         let warnings = DateWarnings(arguments, client)
+        // A person is asked before the event is created. A script is only warned, further below.
         if arguments.allowsQuestions { try confirm(despite: warnings.ofNewEvent(nil), arguments) }
         var answer = try client.create(
             path("/events", in: group), jsonBody(fields), key: arguments.value("--key"))
-        if let end, let id = answer.document?["event_id"]?.text {
-            answer = try client.sendWrite(.patch, path("/events", id), jsonBody([end]))
+        if let offSaleField, let id = EventOverview(answer.document).id {
+            answer = try client.sendWrite(.patch, path("/events", id), jsonBody([offSaleField]))
         }
-        // A script is warned afterwards, so that a repeated command doesn't find its own show.
+        // Only now is the event's id known. Without the id, a script that runs twice would be
+        // warned that the event overlaps with the one from its first run, which is the same event.
         if !arguments.allowsQuestions {
-            try confirm(despite: warnings.ofNewEvent(answer.document?["event_id"]?.text), arguments)
+            try confirm(despite: warnings.ofNewEvent(EventOverview(answer.document).id), arguments)
         }
         EventCommand.printEvent(answer, arguments)
     }
@@ -62,7 +67,7 @@ struct EventEdit {
         let edit = try EventEdit(arguments)
         let fields = try edit.fields()
         let client = try OrganizerClient(arguments)
-        let event = path("/events", arguments.positionals[0])
+        let eventPath = path("/events", arguments.positionals[0])
         let warnings = try DateWarnings(arguments, client).ofChange(to: arguments.positionals[0])
         try confirm(despite: warnings, arguments)
         guard arguments.value("--price") != nil else {
@@ -71,15 +76,16 @@ struct EventEdit {
                     "set requires an option that says what to change")
             }
             return EventCommand.printEvent(
-                try client.sendWrite(.patch, event, jsonBody(fields)), arguments)
+                try client.sendWrite(.patch, eventPath, jsonBody(fields)), arguments)
         }
-        // The API replaces all prices at once, so read the current prices first.
+        // The API replaces all prices at once, so read the current prices first. If the event
+        // changes between the read and the write, the write returns nil, and the loop tries again.
         for _ in 0..<attemptsMax {
-            let old = try client.read(event + "?consistency=linearizable")
+            let old = try client.read(eventPath + "?consistency=linearizable")
             let currency = (old.document ?? .null).currency
             let prices = try edit.prices(currency, changing: old.document?["prices"]?.members ?? [])
             let body = jsonBody(fields + [.init("prices", .object(prices))])
-            if let new = try client.sendWrite(.patch, event, body, ifUnchangedSince: old) {
+            if let new = try client.sendWrite(.patch, eventPath, body, ifUnchangedSince: old) {
                 return EventCommand.printEvent(new, arguments)
             }
         }
@@ -184,8 +190,8 @@ enum EventCancellation {
         let id = arguments.positionals[0]
         let body = jsonBody([.init("cancel_at", time.map { .string($0) } ?? .null)])
         let answer = try OrganizerClient(arguments).sendWrite(.patch, path("/events", id), body)
-        let isCancelled = answer.document?.eventStatus == .cancelled
-        let isScheduled = answer.document?["cancel_at"]?.text != nil
+        let event = EventOverview(answer.document)
+        let (isCancelled, isScheduled) = (event.status == .cancelled, event.cancelAt != nil)
         // Check the result, because a leader of an older version ignores `cancel_at` and answers
         // 200.
         if time == nil, isCancelled { throw CommandError("The event is permanently cancelled.") }

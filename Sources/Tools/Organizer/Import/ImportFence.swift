@@ -15,7 +15,7 @@ import SystemIO
 /// `on_sale_at` to the last possible moment, which keeps the public out. An allotment without seats
 /// remembers the former time. All of this is stored in the cluster, so the next run can undo it.
 ///
-/// For example, a paused show ends on 16 January at 22:00, and has been on sale since 1 December.
+/// For example, a paused event ends on 16 January at 22:00, and has been on sale since 1 December.
 /// During the import it has the status `on_sale`, with a sale that starts on 16 January at 22:00.
 /// Afterwards it is paused again, with the start on 1 December.
 struct ImportFence {
@@ -32,7 +32,7 @@ struct ImportFence {
         let id: String
         let status: APIEventStatus
         let onSaleAt, offSaleAt: WallTime?
-        /// The show's end, or else its start.
+        /// The event's end, or else its start.
         let end: WallTime
         let isCancellationScheduled: Bool
 
@@ -48,6 +48,8 @@ struct ImportFence {
     /// The name of the allotment without seats. Its `closes_at` stores the `on_sale_at` that the
     /// import has set, and its `code` stores the event's original `on_sale_at`.
     static let pauseRecord = "import-pause"
+    /// That allotment's `code` if the event had no `on_sale_at`.
+    private static let codeForNoTime = "none"
     /// Marks the import's holds, so that the next run can release those that a crash has left.
     static let holdPrefix = "import_"
 
@@ -75,7 +77,7 @@ struct ImportFence {
             }
         }
         leftHolds = try client.list(eventPath + "/reservations").compactMap(OpenHold.init)
-            .filter { $0.key.hasPrefix(Self.holdPrefix) }
+            .filter { $0.hasKey(withPrefix: Self.holdPrefix) }
         for hold in leftHolds {
             let allotment = hold.allotment.flatMap(Allotment.init) ?? .blocked
             for seat in hold.seats { keptSeats[seat] = allotment }
@@ -194,9 +196,11 @@ struct ImportFence {
         return time != nil && time == event.onSaleAt
     }
 
-    /// The event's own `on_sale_at`, or `none`.
-    private var originalOnSaleAt: String {
-        (isLeftResumed ? terms(of: Self.pauseRecord)?.code : event.onSaleAt?.text) ?? "none"
+    /// The event's own `on_sale_at`. Nil if its sale had no start time.
+    private var originalOnSaleAt: String? {
+        guard isLeftResumed else { return event.onSaleAt?.text }
+        let stored = terms(of: Self.pauseRecord)?.code
+        return stored == Self.codeForNoTime ? nil : stored
     }
 
     /// The latest `on_sale_at` that the event accepts.
@@ -239,16 +243,17 @@ struct ImportFence {
     func resume() throws {
         guard isPaused else { return }
         let time = isLeftResumed ? event.document["on_sale_at"] : .string(latestOnSaleAt.text)
-        try put(Self.pauseRecord, ["code": .string(originalOnSaleAt), "closes_at": time])
-        try patch(["status": .string("on_sale"), "on_sale_at": time])
+        let storedTime = originalOnSaleAt ?? Self.codeForNoTime
+        try put(Self.pauseRecord, ["code": .string(storedTime), "closes_at": time])
+        try patch(["status": .string(APIEventStatus.onSale.description), "on_sale_at": time])
     }
 
     /// Undoes `resume`, also that of an earlier run.
     func restorePause(hasResumed: Bool) throws {
         guard isLeftResumed || isPaused && hasResumed else { return }
         try patch([
-            "status": .string("paused"),
-            "on_sale_at": originalOnSaleAt == "none" ? .null : .string(originalOnSaleAt),
+            "status": .string(APIEventStatus.paused.description),
+            "on_sale_at": originalOnSaleAt.map(JSONValue.string) ?? JSONValue.null,
         ])
         try put(Self.pauseRecord, ["code": .null, "closes_at": .null])
     }

@@ -90,7 +90,8 @@ struct ImportPlan {
         let email = booked.holder.email
         let types = Dictionary(booked.fares.map { ($0.seat, $0.ticketType) }) { first, _ in first }
         let hasOtherType = order.tickets.contains {
-            $0.type != nil && types[$0.seat] ?? $0.type != $0.type
+            guard let type = $0.type, let bookedType = types[$0.seat] else { return false }
+            return bookedType != type
         }
         if hasOtherType || email != order.email || booked.holder.name != order.name {
             notes.append(
@@ -162,8 +163,7 @@ extension [OrderState] {
     /// order that it replaces, so exchanges are left out.
     var byImportReference: [String: OrderState] {
         var orders: [String: OrderState] = [:]
-        for order in self where order.exchange == nil && order.payment?.method == ImportMark.method
-        {
+        for order in self where order.exchange == nil && order.payment?.method == .imported {
             orders[order.payment?.reference ?? ""] = order
         }
         return orders

@@ -70,7 +70,7 @@ final class ImportWorkers: Sendable {
 
     private func book(_ job: Job, _ client: OrganizerClient) throws {
         let hold = try client.sendWrite(.post, path("/events", event, "/reservations"), job.hold)
-        let commit = path("/reservations", hold.document?["hold_id"]?.text ?? "", "/commit")
+        let commit = path("/reservations", NewHold(hold.document).id, "/commit")
         _ = try client.sendWrite(.post, commit, job.commit)
         let now = SystemClock.monotonicNow()
         let booked: Int? = progress.withLock { progress in

@@ -225,7 +225,8 @@ struct OrderImport {
             else { return nil }
             // A handover removes the holder unless the request repeats it.
             return (
-                booked.id, .fields(["user_id": .string(user), "holder": booked.holder.details])
+                booked.id,
+                .fields(["user_id": .string(user), "holder": booked.holder.details?.json])
             )
         }
         for (index, order) in due.enumerated() {

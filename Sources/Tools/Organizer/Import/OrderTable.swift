@@ -44,6 +44,22 @@ struct SoldOrder {
 struct OrderTable {
     private typealias Line = Spreadsheet<OrderColumn>.Line
 
+    /// What a line's status says about its order.
+    private enum Status {
+        case paid, pending, void
+
+        /// Nil if the word isn't one that ticketing systems are known to use.
+        init?(_ word: String) {
+            switch word.lowercased() {
+            case "confirmed", "paid", "sold", "booked", "completed", "valid", "bezahlt":
+                self = .paid
+            case "pending": self = .pending
+            case "cancelled", "canceled", "refunded", "failed", "expired", "storniert": self = .void
+            default: return nil
+            }
+        }
+    }
+
     private(set) var orders: [SoldOrder] = []
     /// The lines whose status isn't `paid`, each as an order without tickets.
     private(set) var voidLines: [SoldOrder] = []
@@ -53,20 +69,16 @@ struct OrderTable {
     private let sheet: Spreadsheet<OrderColumn>
     private let hall: HallSeats
     private let currency: Currency
-    private let ticketTypes: [JSONValue]
+    private let ticketTypes: [EventOverview.TicketType]
+    /// The column that says what was paid. `OrderColumn.money` lists the candidates.
     private let moneyColumn: OrderColumn
     private let numberColumn: OrderColumn?
     /// Whether `holdfast order list --csv` wrote the table, which then has minor units.
     private let isExport: Bool
     private var indexByNumber: [String: Int] = [:]
+    /// What each order cost, by its number, if the table has totals and not prices.
     private var totals: [String: Int64] = [:]
 
-    private static let paidStatuses = [
-        "confirmed", "paid", "sold", "booked", "completed", "valid", "bezahlt",
-    ]
-    private static let voidStatuses = [
-        "cancelled", "canceled", "refunded", "failed", "expired", "storniert",
-    ]
     private static let symbols = ["EUR": "€", "GBP": "£", "JPY": "¥", "INR": "₹"]
 
     init(_ sheet: Spreadsheet<OrderColumn>, for event: JSONValue, _ hall: HallSeats)
@@ -86,10 +98,11 @@ struct OrderTable {
                     + "\"Order total\"")
         }
         (self.sheet, self.hall, errors, moneyColumn) = (sheet, hall, sheet.errors, money)
-        (currency, ticketTypes) = (event.currency, event.list("ticket_types"))
+        let overview = EventOverview(event)
+        (currency, ticketTypes) = (overview.currency, overview.ticketTypes)
         isExport =
             sheet.name(of: .order) == "order_id"
-            && sheet.lines.contains { OrderID($0.cells[.order] ?? "") != nil }
+            && sheet.lines.contains { $0.cells[.order].flatMap { OrderID($0) } != nil }
         numberColumn = [.order, .reference].first(where: has)
         notes = [sheet.encodingNote].compactMap(\.self) + columnNotes
         // Skip a line of totals, which begins with a word such as "Sum". If such a line names
@@ -105,7 +118,7 @@ struct OrderTable {
                 Self.spread(total, over: &orders[index].tickets)
             }
         }
-        checkUnit(event)
+        checkUnit(against: overview.prices)
         checkQuantities()
     }
 
@@ -132,12 +145,14 @@ struct OrderTable {
     }
 
     private mutating func isSold(_ line: Line) throws(PlanError) -> Bool {
-        guard let status = line.cells[.status]?.lowercased(), !Self.paidStatuses.contains(status)
-        else { return true }
-        if status == "pending" {
+        guard let word = line.cells[.status] else { return true }
+        switch Status(word) {
+        case .paid: return true
+        case .void: break
+        case .pending:
             notes.append(
                 "line \(line.number) is left out because it isn't paid, so its seats stay on sale")
-        } else if !Self.voidStatuses.contains(status) {
+        case nil:
             throw sheet.makeError(line, .status, "is unknown; write paid, pending or cancelled")
         }
         if let number = try? number(in: line, (try? tickets(in: line)) ?? []) {
@@ -222,8 +237,8 @@ struct OrderTable {
 
     /// Reports prices that look like minor units. A price of 4500 without decimals, for seats that
     /// cost 45.00 today, is probably in cents.
-    private mutating func checkUnit(_ event: JSONValue) {
-        let highest = event["prices"]?.members.compactMap(\.value.integer).max() ?? 0
+    private mutating func checkUnit(against current: [EventOverview.Price]) {
+        let highest = current.compactMap(\.amount).max() ?? 0
         let prices = orders.flatMap(\.tickets).map(\.price).filter { $0 > 0 }.sorted()
         let isMedianFarTooHigh = !prices.isEmpty && prices[prices.count / 2] / 20 > highest
         guard !isExport, moneyColumn != .minorPrice, currency.decimals > 0, highest > 0,
@@ -284,7 +299,8 @@ extension OrderTable {
             return Array(
                 repeating: SoldOrder.Ticket(seat: standing, isAnyPlace: true), count: count)
         }
-        // Ids may contain any separator, so a text is split only if it names no seat.
+        // Ids may contain any separator, so a text is split only if it names no seat. It is split
+        // at punctuation first, and then at blanks: `1, 3-5` gives 1, 3, 4 and 5.
         func labels(in text: String, _ separators: ArraySlice<String>) -> [String] {
             guard matches(text).isEmpty else { return [text] }
             guard let next = separators.first else { return Self.range(text) ?? [text] }
@@ -319,6 +335,7 @@ extension OrderTable {
     }
 
     private func money(in line: Line) throws(PlanError) -> Int64 {
+        // Currencies whose code ends in D, such as USD and CAD, are taken to be dollars.
         let signs = [
             currency.code,
             Self.symbols[currency.code] ?? (currency.code.hasSuffix("D") ? "$" : currency.code),
@@ -356,12 +373,12 @@ extension OrderTable {
 
     private func ticketType(in line: Line) throws(PlanError) -> String? {
         guard let text = line.cells[.ticketType] else { return nil }
-        let ids = ticketTypes.compactMap { $0["id"]?.text }
+        let ids = ticketTypes.compactMap(\.id)
         if ids.contains(text) { return text }
         let type = ticketTypes.first { type in
-            ["id", "name"].contains { type[$0]?.text?.lowercased() == text.lowercased() }
+            [type.id, type.name].contains { $0?.lowercased() == text.lowercased() }
         }
-        if let id = type?["id"]?.text { return id }
+        if let id = type?.id { return id }
         throw sheet.makeError(
             line, .ticketType,
             ids.isEmpty
@@ -381,10 +398,12 @@ extension OrderTable {
             try text(line, .firstName, bytesMax: 127), try text(line, .lastName, bytesMax: 127),
         ].compactMap(\.self)
         let name = try text(line, .name, bytesMax: parts.isEmpty ? 256 : 127)
-        // Beside a first name, "Name" is the last name.
+        // Without a column for last names, "Name" is the last name: "Ann" and "Lee" give "Ann Lee".
+        // But if "Name" already contains the other parts, it is the whole name.
         let nameParts = line.cells[.lastName] == nil ? parts + [name].compactMap(\.self) : parts
         let isWhole = name.map { name in parts.allSatisfy { name.contains($0) } } ?? false
-        buyer.name = isWhole ? name : nameParts.isEmpty ? nil : nameParts.joined(separator: " ")
+        let joinedName = nameParts.isEmpty ? nil : nameParts.joined(separator: " ")
+        buyer.name = isWhole ? name : joinedName
         guard isExport else { return buyer }
         buyer.reference = try text(line, .reference, bytesMax: 128)
         guard let text = line.cells[.metadata] else { return buyer }

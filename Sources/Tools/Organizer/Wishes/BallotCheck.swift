@@ -51,7 +51,7 @@ struct BallotCheck {
 
     /// Compares the hall with its digest in these answers of `GET /events/{id}/wishes`.
     func finding(ofHallIn answers: [JSONValue?]) -> DrawCheck.Finding {
-        let digests = answers.compactMap { $0?["hall_digest"]?.text }
+        let digests = answers.compactMap { BallotStatus($0).hallDigest }
         return .init(
             "hall", "its seats and prices have the digest \(hallDigest)",
             isSound: digests.allSatisfy { $0 == hallDigest },
@@ -75,7 +75,8 @@ struct BallotCheck {
     /// - Parameter shown: the wish as its owner sees it.
     func finding(ofWish shown: JSONValue?) -> DrawCheck.Finding {
         func wrong(_ text: String) -> DrawCheck.Finding { .init("wish", text, .wrong) }
-        guard let id = (shown?["wish_id"]?.text).flatMap({ WishID($0) }) else {
+        let wish = WishOverview(shown)
+        guard let id = wish.id.flatMap({ WishID($0) }) else {
             return wrong("the cluster doesn't know it")
         }
         // A wish's id ends with its position in the order of arrival. A wish from before the draw
@@ -87,7 +88,7 @@ struct BallotCheck {
         guard let number = draw.number.map({ Int($0) }) else {
             return .init("wish", "it was made after the lobby closed, and follows the lot")
         }
-        guard shown?["number"]?.integer == Int64(number) else {
+        guard wish.number == Int64(number) else {
             return wrong("its number is \(number), but the cluster says otherwise")
         }
         guard number <= due.count else { return .init("wish", "number \(number)", .unproven) }
@@ -95,19 +96,30 @@ struct BallotCheck {
         guard listed == SeatPick(shown: shown?["pick"], layout) else {
             return wrong("the list has another pick for it")
         }
-        let (state, reason) = (shown?.wishState, shown?["reason"]?.text)
         guard let seats = due[number - 1]?.map(layout.seatName) else {
             return .init(
-                "wish", "number \(number); it was over before its turn (\(reason ?? ""))",
-                isSound: state == .over, fault: "it is marked as absent, but isn't over")
+                "wish", "number \(number); it was over before its turn (\(wish.reason ?? ""))",
+                isSound: wish.state == .over, fault: "it is marked as absent, but isn't over")
         }
         if seats.isEmpty { return .init("wish", "number \(number); no seats that fit were left") }
         let text = "number \(number), which won \(seats.joined(separator: ", "))"
-        if reason == "offer_ended" || shown?["seat_ids"] == .array(seats.map { .string($0) }) {
+        if wish.hasOfferEnded || shown?["seat_ids"] == .array(seats.map { .string($0) }) {
             return .init("wish", text)
         }
         // Buyers can change their holds, and a restore takes offers back.
         return .init("wish", "\(text); it doesn't have exactly these seats now", .unproven)
+    }
+}
+
+/// What `GET /events/{id}/wishes` says about the ballot.
+struct BallotStatus {
+    let isFinished: Bool
+    /// The digest of the seats and prices that the ballot began with.
+    let hallDigest: String?
+
+    init(_ answer: JSONValue?) {
+        isFinished = answer?["ballot"]?["ended_at"]?.text != nil
+        hallDigest = answer?["hall_digest"]?.text
     }
 }
 
@@ -118,13 +130,15 @@ extension HallRow {
             return members.map { SectionPrice(section: $0.key, amount: $0.value.integer ?? 0) }
         }
         self.init(
-            eventNumber: 0, free: Hex.decode((hall?["free"]?.text ?? "").utf8) ?? [],
+            eventNumber: 0, free: hall?["free"]?.text.flatMap { Hex.decode($0.utf8) } ?? [],
             prices: prices("prices"), typePrices: prices("ticket_type_prices"))
     }
 }
 
 extension SeatPick {
-    /// Parses the fields of a line that `WishRow.entryLine` has written.
+    /// Parses the fields of a line that `WishRow.entryLine` has written: the wish's hash, the
+    /// number of seats, the sections, the highest price, whether the seats must be together, and
+    /// how many must be accessible.
     fileprivate init?(entry fields: [Substring]) {
         guard fields.count == 6, let quantity = UInt32(fields[1]),
             1...HoldSeats.seatsMax ~= Int(quantity), UInt32(fields[5]) ?? 0 <= quantity

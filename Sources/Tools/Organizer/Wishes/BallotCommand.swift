@@ -52,15 +52,15 @@ package enum BallotCommand {
             return text
         }
         let status = try get("\(event)/wishes").document
-        let show = try get(event).document
-        evidence.opensAt = show?.time("on_sale_at")
+        let overview = EventOverview(try get(event).document)
+        evidence.opensAt = overview.onSaleAt?.wallTime
         var draw = try DrawCheck(status?["draw"], ticket: wish, evidence: evidence)
-        guard status?["ballot"]?["ended_at"]?.text != nil else {
+        guard BallotStatus(status).isFinished else {
             throw CommandError("the ballot isn't finished; it runs only while the sale is open")
         }
         let (entries, results) = (try list("entries"), try list("results"))
         draw.take(entries)
-        let venue = show?["venue_id"]?.text ?? ""
+        let venue = overview.venue ?? ""
         guard let layout = Layout(venue: try get(root + path("/venues", venue)).bytes) else {
             throw CommandError("the venue can't be read")
         }

@@ -22,31 +22,36 @@ extension ChangeType {
 /// When a change was made. Sorting by stamp puts changes into the order in which they were made,
 /// even across a restore.
 struct Stamp: Comparable {
-    /// The time in RFC 3339, which sorts correctly as text. Empty if the change has no time.
-    let at: String
-    /// The log's index, the shard and the step. Empty if the change has no cursor.
-    private(set) var position: [UInt64] = []
+    /// Where a change is in the feed.
+    enum Position: Comparable {
+        /// The change has no cursor. It sorts before those that have one.
+        case unknown
+        case known(logIndex: UInt64, shard: UInt8, step: UInt32)
+
+        var logIndex: UInt64? { if case .known(let index, _, _) = self { index } else { nil } }
+    }
+
+    let at: RecordedTime
+    private(set) var position = Position.unknown
     /// Identifies the period between two restores in which the change was made. Nil if the change
     /// has no cursor.
     private(set) var history: UInt32?
 
     /// Reads the cursor as the API's `FeedCursor` writes it.
-    init(at: String?, cursor: String?) {
-        self.at = at ?? ""
-        var reader = ByteReader(Base32.decode((cursor ?? "").utf8) ?? [])
+    init(at: RecordedTime, cursor: String?) {
+        self.at = at
+        var reader = ByteReader(cursor.flatMap { Base32.decode($0.utf8) } ?? [])
         // The first byte is the version of the cursor's format.
         guard (try? reader.u8()) != nil, let history = try? reader.u32(),
             let index = try? reader.u64(), let shard = try? reader.u8(),
             let step = try? reader.u32()
         else { return }
-        (self.history, position) = (history, [index, UInt64(shard), UInt64(step)])
+        (self.history, position) = (history, .known(logIndex: index, shard: shard, step: step))
     }
 
     static func == (a: Stamp, b: Stamp) -> Bool { a.at == b.at && a.position == b.position }
 
-    static func < (a: Stamp, b: Stamp) -> Bool {
-        a.at == b.at ? a.position.lexicographicallyPrecedes(b.position) : a.at < b.at
-    }
+    static func < (a: Stamp, b: Stamp) -> Bool { (a.at, a.position) < (b.at, b.position) }
 }
 
 /// One change of the feed, with the state of the order, refund or event that it is about.
@@ -84,7 +89,8 @@ struct Change {
 
     /// Seats that were offered to a wish, which is a buyer's standing request for seats.
     struct Offer {
-        let wish, hold, expiresAt: String
+        let wish, hold: String
+        let expiresAt: RecordedTime
     }
 
     let type: ChangeType
@@ -98,8 +104,8 @@ struct Change {
     let changesVenue: Bool
     let offer: Offer?
 
-    /// The id of the change's event or key, which shows what group (cluster) the change belongs to.
-    /// Nil if the change concerns every group.
+    /// The id of the change's event or API key. Each id names the group (cluster) that it belongs
+    /// to. Nil if the change concerns every group.
     var ownerID: String? {
         switch subject {
         case .order(let order), .refund(_, let order): order.event
@@ -114,17 +120,18 @@ struct Change {
         let (order, event) = (change.value("order"), change["event"])
         let hasOrderOrEvent = order?["order_id"] != nil || event?["event_id"] != nil
         // A shop's own records may have no types, so the type is then inferred from the fields.
-        let implied: ChangeType? =
-            order == nil ? .eventChanged : change["refund"] == nil ? .orderChanged : .refundDue
+        let impliedByOrder: ChangeType = change["refund"] == nil ? .orderChanged : .refundDue
+        let implied: ChangeType? = order == nil ? .eventChanged : impliedByOrder
         let name = change["type"]?.text
         guard let type = name.map(ChangeType.init) ?? (hasOrderOrEvent ? implied : nil) else {
-            guard ChangeType.mayBeNew(name ?? ""), hasOrderOrEvent || change["cursor"] != nil else {
+            guard let name, ChangeType.mayBeNew(name), hasOrderOrEvent || change["cursor"] != nil
+            else {
                 throw CommandError("this is neither a change, nor a webhook's body, nor a page")
             }
             return nil
         }
         self.type = type
-        stamp = Stamp(at: change["at"]?.text, cursor: change["cursor"]?.text)
+        stamp = Stamp(at: RecordedTime(change["at"]?.text), cursor: change["cursor"]?.text)
         movedTo = change["moved_to"]?.text
         changesVenue = change["venue_changed"] == .boolean(true)
         seller = change["seller"]?.text.map {
@@ -135,7 +142,7 @@ struct Change {
         offer = change.value("wish").map {
             Offer(
                 wish: $0["wish_id"]?.text ?? "", hold: $0["hold_id"]?.text ?? "",
-                expiresAt: $0["expires_at"]?.text ?? "")
+                expiresAt: RecordedTime($0["expires_at"]?.text))
         }
         func needed(_ text: String?, _ name: String) throws(CommandError) -> String {
             guard let text else { throw CommandError("this \(type.rawValue) has no \(name)") }
@@ -161,7 +168,7 @@ struct Change {
     }
 }
 
-/// The key that has sold an order. No other seller may cancel it, or pay its refunds out.
+/// The API key that has sold an order. No other seller may cancel it, or pay its refunds out.
 struct Seller {
     let name: String
     let organization: String?
@@ -200,7 +207,7 @@ struct Refund {
     var isRenewed = false
     /// The person whom the money is owed to.
     var creditor: Holder?
-    let dueAt: String
+    let dueAt: RecordedTime
     let stamp: Stamp
 
     var toWhom: String { creditor.map { " to \($0.text)" } ?? "" }
@@ -220,12 +227,18 @@ struct Refund {
         isExternal = refund.isExternal
         isByHand = isExternal || status == .failed || change.changeType == .refundFailed
         creditor = change["creditor"].map(Holder.init)
-        dueAt = refund["created_at"]?.text ?? stamp.at
+        dueAt = refund["created_at"]?.text.map(RecordedTime.init) ?? stamp.at
     }
 }
 
 /// A file with changes, webhooks' bodies or pages of the feed, one after another or in arrays.
 struct ChangeFile {
+    /// The types of the webhooks that aren't changes, and are skipped.
+    private enum Notice: String {
+        case webhooksChecked = "webhooks.checked"
+        case clusterRestored = "cluster.restored"
+    }
+
     private(set) var changes: [Change] = []
     /// How many changes have a type that this version doesn't know.
     private(set) var unknownCount = 0
@@ -257,7 +270,7 @@ struct ChangeFile {
             // A database exports each stored body as a JSON string, so parse what the string
             // contains.
             try read(body)
-        } else if !["webhooks.checked", "cluster.restored"].contains(document["type"]?.text) {
+        } else if document.decode("type", as: Notice.self) == nil {
             let change = try Change(document["data"] ?? document)
             if let change { changes.append(change) } else { unknownCount += 1 }
         }

@@ -24,8 +24,23 @@ struct Charge {
     var isOwn = false
     /// Only the export of the shop's own provider lists the refunds one by one.
     var refunds: [(reference: String, amount: Int64)] = []
-    var paidAt = ""
-    var payer = ""
+    /// The time and the payer's email address, if the export has them. They are only printed.
+    var paidAt, payer: String?
+}
+
+extension Charge {
+    /// Decodes an element of `GET /charges`. Nil if it lacks an amount or an id.
+    fileprivate init?(_ charge: JSONValue) {
+        let holdfastID = charge["attempt_id"]?.text
+        let names = [holdfastID, charge["payment_id"]?.text].compactMap(\.self)
+        let refunded = charge["amount_refunded"] == nil ? 0 : charge.money("amount_refunded")
+        guard let amount = charge.money("amount"), let refunded, let id = names.last else {
+            return nil
+        }
+        self.init(
+            id: id, names: names, amount: amount, refunded: refunded, currency: charge.currency,
+            isOurs: holdfastID != nil)
+    }
 }
 
 /// A list of charges: a CSV from Stripe's or Razorpay's dashboard or from the shop's own provider,
@@ -66,17 +81,11 @@ struct ChargeFile {
         guard report["has_more"] != .boolean(true) else {
             throw CommandError("\(path) has only the first page of the charges")
         }
-        charges = try report.list("data").map { charge throws(CommandError) in
-            let names = ["attempt_id", "payment_id"].compactMap { charge[$0]?.text }
-            let refunded = charge["amount_refunded"] == nil ? 0 : charge.money("amount_refunded")
-            guard let amount = charge.money("amount"), let refunded, !names.isEmpty else {
+        charges = try report.list("data").map { document throws(CommandError) in
+            guard let charge = Charge(document) else {
                 throw CommandError("\(path) has a charge without an amount or an id")
             }
-            return Charge(
-                id: names.last ?? "", names: names, amount: amount,
-                refunded: refunded,
-                currency: charge.currency,
-                isOurs: charge["attempt_id"]?.text != nil)
+            return charge
         }
     }
 
@@ -114,13 +123,14 @@ struct ChargeFile {
 
     /// A charge, or a refund of the charge that `refundOf` names.
     private struct ShopRow {
-        let reference, refundOf: String
+        let reference: String
+        let refundOf: String?
         let currency: Currency
         let amount: Int64
 
         init(_ cells: [String], _ head: [String]) throws(CommandError) {
             let row = Dictionary(zip(head, cells)) { first, _ in first }
-            (reference, refundOf) = (row["reference"] ?? "", row["refund_of"] ?? "")
+            (reference, refundOf) = (row["reference"] ?? "", row["refund_of"]?.nonEmpty)
             currency = Currency(row["currency"] ?? "")
             amount = try currency.minorUnits(inTable: row["amount"] ?? "")
             guard !reference.isEmpty, currency.code.count == 3, cells.count <= head.count else {
@@ -130,9 +140,12 @@ struct ChargeFile {
     }
 
     private mutating func addShopCharges(_ rows: [ShopRow], _ path: String) throws(CommandError) {
-        var refunds = Dictionary(grouping: rows.filter { !$0.refundOf.isEmpty }, by: \.refundOf)
+        var refunds: [String: [ShopRow]] = [:]
+        for row in rows {
+            if let charge = row.refundOf { refunds[charge, default: []].append(row) }
+        }
         var seen: Set<String> = []
-        for row in rows where row.refundOf.isEmpty {
+        for row in rows where row.refundOf == nil {
             guard seen.insert(row.reference).inserted else {
                 throw CommandError("\(path) has the charge \(row.reference) twice")
             }
@@ -160,10 +173,14 @@ private struct ChargeColumns {
     private static let idColumns = ["id", "payment_id"]
     private static let refundColumns = ["amount_refunded"]
     private static let orderIDColumn = "order_id"
-    /// Statuses in which no money was taken.
-    private static let unpaid: Set = [
-        "failed", "canceled", "cancelled", "blocked", "created", "authorized", "uncaptured",
-    ]
+
+    /// The statuses that the two dashboards export, in lower case.
+    private enum Status: String {
+        case paid, succeeded, captured, refunded
+        case failed, canceled, cancelled, blocked, created, authorized, uncaptured
+
+        var hasTakenMoney: Bool { [.paid, .succeeded, .captured, .refunded].contains(self) }
+    }
 
     init(_ names: [String], _ path: String) throws(CommandError) {
         columnIndexes = Dictionary(zip(names, names.indices)) { first, _ in first }
@@ -189,31 +206,31 @@ private struct ChargeColumns {
 
     /// Nil if no money was taken.
     func charge(_ cells: [String]) throws(CommandError) -> Charge? {
-        func cell(_ names: [String]) -> String {
+        /// The cell in the first of these columns that the table has. Nil if it is blank.
+        func cell(_ names: [String]) -> String? {
             let index = names.lazy.compactMap { columnIndexes[$0] }.first
-            return index.flatMap { cells.indices.contains($0) ? cells[$0] : nil } ?? ""
+            return index.flatMap { cells.indices.contains($0) ? cells[$0].nonEmpty : nil }
         }
-        let id = cell(Self.idColumns)
-        let status = cell(["status"]).lowercased()
-        // Stripe lists an attempt that has charged nothing without an id.
-        guard !id.isEmpty || !["", "paid", "succeeded", "captured", "refunded"].contains(status)
-        else {
+        let statusText = cell(["status"])?.lowercased()
+        let status = statusText.flatMap(Status.init)
+        guard let id = cell(Self.idColumns) else {
+            // Stripe lists an attempt that has charged nothing without an id.
+            if statusText != nil, status?.hasTakenMoney != true { return nil }
             throw CommandError("this charge has no id")
         }
-        guard !id.isEmpty, !["false", "0"].contains(cell(["captured"]).lowercased()),
-            !Self.unpaid.contains(status)
-        else { return nil }
-        let notes = try? JSONValue(parsing: Array(cell(["notes"]).utf8))
-        let holdfastID = notes?[Self.ourIDField]?.text ?? cell([Self.ourIDKey])
+        // A charge with an id counts as paid, unless a cell says that it isn't.
+        let isUncaptured = ["false", "0"].contains(cell(["captured"])?.lowercased())
+        guard !isUncaptured, status?.hasTakenMoney != false else { return nil }
+        let notes = cell(["notes"]).flatMap { try? JSONValue(parsing: Array($0.utf8)) }
+        let holdfastID = (notes?[Self.ourIDField]?.text ?? cell([Self.ourIDKey]))?.nonEmpty
         let names = [holdfastID, cell(["paymentintent_id"]), cell([Self.orderIDColumn]), id]
-        let currency = Currency(cell(["currency"]))
-        let amount = try currency.minorUnits(inTable: cell(["amount"]))
-        let refunded = cell(Self.refundColumns)
+        let currency = Currency(cell(["currency"]) ?? "")
+        let amount = try currency.minorUnits(inTable: cell(["amount"]) ?? "")
+        var refunded = status == .refunded ? amount : 0
+        if let text = cell(Self.refundColumns) { refunded = try currency.minorUnits(inTable: text) }
         return Charge(
-            id: id, names: names.filter { !$0.isEmpty }, amount: amount,
-            refunded: refunded.isEmpty
-                ? status == "refunded" ? amount : 0 : try currency.minorUnits(inTable: refunded),
-            currency: currency, isOurs: !holdfastID.isEmpty,
+            id: id, names: names.compactMap(\.self), amount: amount, refunded: refunded,
+            currency: currency, isOurs: holdfastID != nil,
             paidAt: cell(["created_date_(utc)", "created_(utc)", "created_at"]),
             payer: cell(["customer_email", "email"]))
     }

@@ -20,22 +20,76 @@ struct ClusterBooks {
         let id, reference: String
         let amount: Int64
         /// Nil until the buyer has the money.
-        let settledAt: String?
+        let settledAt: RecordedTime?
         /// Whether the refund was paid by another method than the payment, such as in cash for a
         /// card payment.
-        let hasOtherMethod: Bool
+        var hasOtherMethod = false
     }
 
     /// An entry in an event's log.
     struct LogEntry {
-        let at: String
+        /// What an entry has done to the event's `cancel_at`.
+        enum Cancellation {
+            case scheduled(RecordedTime)
+            case takenBack
+        }
+
+        let at: RecordedTime
+        /// The API key that has made the change.
         let keyName, organization: String?
         let isCreation: Bool
-        /// The fields of the event that this entry has set.
-        let fields: JSONValue
+        /// The names of the event's fields that this entry has set.
+        let changedFields: Set<String>
+        /// Nil if the entry hasn't set the status.
+        let status: APIEventStatus?
+        let cancellation: Cancellation?
         let edit: Change.EventEdit?
 
-        var status: APIEventStatus? { fields.eventStatus }
+        init(_ entry: JSONValue) {
+            let (type, changes) = (entry.changeType, entry["changes"] ?? .null)
+            let fields = type == .eventCreated || type == .eventChanged ? changes : .null
+            at = RecordedTime(entry["at"]?.text)
+            (keyName, organization) = (entry["key_name"]?.text, entry["organization"]?.text)
+            isCreation = type == .eventCreated
+            (changedFields, status) = (Set(fields.members.map(\.key)), fields.eventStatus)
+            cancellation = fields["cancel_at"].map { time in
+                time.text.map { .scheduled(RecordedTime($0)) } ?? .takenBack
+            }
+            edit = Change.EventEdit(type, changes)
+        }
+    }
+
+    /// A row of `GET /events/{id}/payments`.
+    private struct LedgerRow {
+        enum Kind {
+            case payment(Payment)
+            case refund(PaymentRefund, ofPayment: String?)
+        }
+
+        let kind: Kind
+        /// How the row's money last moved.
+        let method: PaymentMethod?
+
+        init(_ row: JSONValue) {
+            method = row.list("movements").last?["method"]?.text.map(PaymentMethod.init)
+            let (paymentID, reference) = (row["payment_id"]?.text, row["reference"]?.text)
+            let amount = row.money("amount") ?? 0
+            if let id = row["refund_id"]?.text {
+                let isSettled = row.decode("status", as: Refund.Status.self) == .succeeded
+                let refund = PaymentRefund(
+                    id: id, reference: reference ?? "", amount: amount,
+                    settledAt: isSettled ? RecordedTime(row["settled_at"]?.text) : nil)
+                kind = .refund(refund, ofPayment: paymentID)
+            } else {
+                let payment = Payment(
+                    id: paymentID ?? "", order: row["order_id"]?.text ?? "",
+                    buyer: row["user_id"]?.text ?? "", reference: reference, amount: amount,
+                    isExternal: row.isExternal,
+                    hasFailed: [.declined, .cancelled].contains(row.paymentStatus),
+                    disputes: row.list("disputes").compactMap(Dispute.init))
+                kind = .payment(payment)
+            }
+        }
     }
 
     private let client: OrganizerClient
@@ -70,7 +124,9 @@ struct ClusterBooks {
                 continue
             }
             let orders = try client.list(path("/events", id, "/orders"))
-            sales[id] = (try orders.map(OrderState.init), Self.payments(in: rows))
+            sales[id] = (
+                try orders.map(OrderState.init), Self.payments(in: rows.map(LedgerRow.init))
+            )
             events[id] = EventState(try client.read(path("/events", id)).document ?? .null)
             logs[id] = try log(of: id)
         }
@@ -93,38 +149,24 @@ struct ClusterBooks {
     }
 
     /// - Parameter rows: each refund comes after its payment.
-    private static func payments(in rows: [JSONValue]) -> [Payment] {
-        var payments: [Payment] = []
-        var methods: [String?] = []
+    private static func payments(in rows: [LedgerRow]) -> [Payment] {
+        var found: [(payment: Payment, method: PaymentMethod?)] = []
         for row in rows {
-            let method = row.list("movements").last?["method"]?.text
-            let amount = row.money("amount") ?? 0
-            if let id = row["refund_id"]?.text {
-                let index = payments.lastIndex { $0.id == row["payment_id"]?.text }
-                let isSettled = row.decode("status", as: Refund.Status.self) == .succeeded
-                let refund = PaymentRefund(
-                    id: id, reference: row["reference"]?.text ?? "", amount: amount,
-                    settledAt: isSettled ? row["settled_at"]?.text ?? "" : nil,
-                    hasOtherMethod: index.map { methods[$0] != method } ?? false)
-                if let index { payments[index].refunds.append(refund) }
-                continue
+            switch row.kind {
+            case .payment(let payment): found.append((payment, row.method))
+            case .refund(var refund, let id):
+                guard let index = found.lastIndex(where: { $0.payment.id == id }) else { continue }
+                refund.hasOtherMethod = found[index].method != row.method
+                found[index].payment.refunds.append(refund)
             }
-            methods.append(method)
-            payments.append(
-                Payment(
-                    id: row["payment_id"]?.text ?? "", order: row["order_id"]?.text ?? "",
-                    buyer: row["user_id"]?.text ?? "", reference: row["reference"]?.text,
-                    amount: amount, isExternal: row.isExternal,
-                    hasFailed: [.declined, .cancelled].contains(row.paymentStatus),
-                    disputes: row.list("disputes").compactMap(Dispute.init)))
         }
-        return payments
+        return found.map(\.payment)
     }
 
+    /// The ids of the wishes (places on the waiting list) that have no offer yet.
     func waitingWishes(of event: String) throws -> Set<String> {
         let open = try client.listIfKnown(path("/events", event, "/wishes/open")) ?? []
-        return Set(
-            open.filter { $0.wishState == .waiting }.compactMap { $0["wish_id"]?.text })
+        return Set(open.map(WishOverview.init).filter { $0.state == .waiting }.compactMap(\.id))
     }
 
     /// Oldest first. An order that has replaced another comes after it, whatever their times are.
@@ -158,15 +200,7 @@ struct ClusterBooks {
     }
 
     func log(of event: String) throws -> [LogEntry] {
-        try client.list(path("/events", event, "/log")).map { entry in
-            let type = entry.changeType
-            let changes = entry["changes"] ?? .null
-            return LogEntry(
-                at: entry["at"]?.text ?? "", keyName: entry["key_name"]?.text,
-                organization: entry["organization"]?.text, isCreation: type == .eventCreated,
-                fields: type == .eventCreated || type == .eventChanged ? changes : .null,
-                edit: Change.EventEdit(type, changes))
-        }
+        try client.list(path("/events", event, "/log")).map(LogEntry.init)
     }
 }
 
@@ -185,58 +219,84 @@ extension ShopRecords {
 /// lost. It also shows what has happened since the restore, because tills work even while a sale is
 /// paused.
 struct ClusterFeed {
+    private struct Page {
+        let changes: [Change]
+        /// Whether the page has no changes, not even of types that this version doesn't know.
+        let isEmpty: Bool
+        let nextCursor: String?
+
+        init(_ page: JSONValue?) throws {
+            let documents = page?.list("data") ?? []
+            changes = try documents.compactMap { try Change($0) }
+            (isEmpty, nextCursor) = (documents.isEmpty, page?["next"]?.text)
+        }
+    }
+
+    /// The answer to `rewind=restore`.
+    private struct RestorePoint {
+        let position: Stamp.Position
+
+        /// Nil if the group was never restored.
+        init?(_ page: JSONValue?) {
+            guard let cursor = page?["next"]?.text else { return nil }
+            position = Stamp(at: .unknown, cursor: cursor).position
+        }
+    }
+
     private let client: OrganizerClient
     /// For each group (cluster): the path of its feed, the cursor up to which it was read, and the
-    /// log position that it was restored to.
-    private var groups: [(path: String, next: String, restored: [UInt64]?)] = []
+    /// position that it was restored to. An empty cursor asks for the start of the feed.
+    private var groups: [(path: String, next: String, restored: Stamp.Position?)] = []
     private var oldest: Stamp?
     /// The last change of each order and event that the restore has kept.
     private var kept: [String: Stamp] = [:]
-    /// The time of the last change that the restore has kept. Empty if the feed has no such change.
-    private(set) var restoredAt = ""
+    /// The time of the last change that the restore has kept. Unknown if the feed has none.
+    private(set) var restoredAt = RecordedTime.unknown
     /// The orders and refunds that have had a change since the restore.
     private(set) var recent: Set<String> = []
     /// When an order was last edited between the restore and the start of this command.
-    private(set) var edits: [String: String] = [:]
+    private(set) var edits: [String: RecordedTime] = [:]
     /// The events that the restore itself has paused. Their change is in the last restored entry.
     private(set) var changedByRestore: Set<String> = []
     /// When each venue was last changed since the restore.
-    private(set) var venueEdits: [String: String] = [:]
+    private(set) var venueEdits: [String: RecordedTime] = [:]
 
     init(_ client: OrganizerClient) throws {
         self.client = client
         let reached = client.groupsThatKnowKey
         for group in reached.numbers {
             let feed = "/changes?limit=1000" + (reached.count > 1 ? "&group=\(group)" : "")
-            let cursor = try client.readIfKnown("\(feed)&rewind=restore")?["next"]?.text
-            groups.append((feed, "", cursor.map { Stamp(at: nil, cursor: $0).position }))
+            let restored = RestorePoint(try client.readIfKnown("\(feed)&rewind=restore"))
+            groups.append((feed, "", restored?.position))
         }
         try follow(recordsEdits: true)
     }
 
+    /// Reads the changes that are new since the last call.
+    /// - Parameter recordsEdits: true only for the first call, so that `edits` leaves out what the
+    ///   repair itself does.
     mutating func follow(recordsEdits: Bool = false) throws {
         for (index, group) in groups.enumerated() {
             while true {
                 let after = "\(group.path)&after=\(percentEncoded(groups[index].next))"
-                let page = try client.read(after).document ?? .null
-                for document in page.list("data") {
-                    guard let change = try Change(document) else { continue }
+                let page = try Page(client.read(after).document)
+                for change in page.changes {
                     // Whether the change was made after the restore. Nil if the group wasn't
                     // restored.
-                    let isNew = group.restored?.lexicographicallyPrecedes(change.stamp.position)
+                    let isNew = group.restored.map { $0 < change.stamp.position }
                     record(change, isNew: isNew ?? false, recordsEdits)
                     guard change.type == .eventChanged, case .event(let event, _) = change.subject
                     else { continue }
                     if change.changesVenue {
                         if isNew == true { venueEdits[event.venue] = change.stamp.at }
-                    } else if change.stamp.position.first == group.restored?.first {
+                    } else if change.stamp.position.logIndex == group.restored?.logIndex {
                         // The change is in the last restored log entry, so the restore itself made
                         // it.
                         changedByRestore.insert(event.id)
                     }
                 }
-                let next = page["next"]?.text ?? groups[index].next
-                if next == groups[index].next || page.list("data").isEmpty { break }
+                let next = page.nextCursor ?? groups[index].next
+                if next == groups[index].next || page.isEmpty { break }
                 groups[index].next = next
             }
         }
@@ -268,7 +328,7 @@ struct ClusterFeed {
     /// record. That change must then not be repeated.
     func hasLost(_ stamp: Stamp, of id: String) -> Bool {
         // Without a time, or without a kept change to compare with, the change counts as lost.
-        guard !stamp.at.isEmpty, let lastKept = kept[id] ?? oldest else { return true }
+        guard stamp.at != .unknown, let lastKept = kept[id] ?? oldest else { return true }
         return lastKept < stamp
     }
 

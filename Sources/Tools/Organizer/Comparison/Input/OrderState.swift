@@ -4,8 +4,7 @@ import Inventory
 import Primitives
 
 // The API's documents of orders, events, allotments and holds, decoded once. Commands that compare,
-// repair and import orders decide on these types. Amounts are in minor units, and times are RFC
-// 3339 texts, which sort correctly.
+// repair and import orders decide on these types. Amounts are in minor units, such as cents.
 
 /// An order, as a change or the cluster shows it.
 struct OrderState {
@@ -21,15 +20,14 @@ struct OrderState {
     struct Payment {
         let id: String
         let provider: String
-        let method: String?
+        /// Whether a seller takes the money, and not the cluster's provider.
+        let isExternal: Bool
+        let method: PaymentMethod?
         let reference: String?
         let amount: Int64?
         let isPayLater: Bool
-        let createdAt: String
+        let createdAt: RecordedTime
         let disputes: [Dispute]
-
-        /// Whether a seller takes the money, and not the cluster's provider.
-        var isExternal: Bool { provider == "external" }
     }
 
     /// The seats of another order that this order has replaced.
@@ -68,7 +66,7 @@ struct OrderState {
     let payment: Payment?
     let exchange: Exchange?
     let openRefunds: [OpenRefund]
-    let createdAt: String
+    let createdAt: RecordedTime
     /// Whether money was given back for a seat that the order still has.
     let hasRebate: Bool
 
@@ -118,7 +116,8 @@ struct OrderState {
                 creditor: Holder($0),
                 isPayout: wait == .payout || wait == .review)
         }
-        createdAt = order["confirmed_at"]?.text ?? payments.first?.createdAt ?? ""
+        let confirmedAt = order["confirmed_at"]?.text.map(RecordedTime.init)
+        createdAt = confirmedAt ?? payments.first?.createdAt ?? .unknown
     }
 }
 
@@ -126,28 +125,61 @@ extension OrderState.Payment {
     fileprivate init(_ payment: JSONValue) {
         self.init(
             id: payment["payment_id"]?.text ?? "", provider: payment["provider"]?.text ?? "",
-            method: payment["method"]?.text, reference: payment["reference"]?.text,
+            isExternal: payment.isExternal, method: payment["method"]?.text.map(PaymentMethod.init),
+            reference: payment["reference"]?.text,
             amount: payment.money("amount"), isPayLater: payment["reservation"] != nil,
-            createdAt: payment["created_at"]?.text ?? "",
+            createdAt: RecordedTime(payment["created_at"]?.text),
             disputes: payment.list("disputes").compactMap(Dispute.init))
+    }
+}
+
+/// How a seller was paid. Sellers may use any word. Its description is the API's text.
+enum PaymentMethod: Equatable, CustomStringConvertible {
+    case cash, card
+    /// Another system took the money, and `holdfast order import` has booked the order.
+    case imported
+    case other(String)
+
+    init(_ text: String) {
+        let known: [Self] = [.cash, .card, .imported]
+        self = known.first { $0.description == text } ?? .other(text)
+    }
+
+    var description: String {
+        switch self {
+        case .cash: "cash"
+        case .card: "card"
+        case .imported: ImportMark.method
+        case .other(let text): text
+        }
     }
 }
 
 /// Somebody who has an order, or whom a refund is owed to.
 struct Holder {
-    let user: String
-    /// Their name and email address. Nil if they have none, or if these were erased.
-    var details: JSONValue?
+    /// The API's `holder` object.
+    struct Details: Equatable {
+        let name, email: String?
+        /// The whole object, which a repair sends back unchanged.
+        let json: JSONValue
 
-    var name: String? { details?["name"]?.text }
-    var email: String? { details?["email"]?.text }
-    var contact: String {
-        [name, email].compactMap(\.self).joined(separator: " ")
+        init(_ json: JSONValue) {
+            (name, email, self.json) = (json["name"]?.text, json["email"]?.text, json)
+        }
     }
-    var text: String { contact.isEmpty ? user : "\(user) \(contact)" }
+
+    let user: String
+    /// Nil if they have given none, or if these were erased.
+    var details: Details?
+
+    var name: String? { details?.name }
+    var email: String? { details?.email }
+    var contact: String? { [name, email].compactMap(\.self).joined(separator: " ").nonEmpty }
+    var text: String { contact.map { "\(user) \($0)" } ?? user }
 
     init(_ document: JSONValue) {
-        (user, details) = (document["user_id"]?.text ?? "", document.value("holder"))
+        user = document["user_id"]?.text ?? ""
+        details = document.value("holder").map(Details.init)
     }
 
     /// Whether this is another user, or has other details. Missing details don't count as a
@@ -197,9 +229,10 @@ struct EventState {
         "hold_ttl_seconds", "max_seats_per_user", "description", "image_url", "listed",
     ]
 
-    let id, name, startsAt, venue, currency: String
+    let id, name, venue, currency: String
+    let startsAt: RecordedTime
     let status: APIEventStatus
-    let cancelAt: String?
+    let cancelAt: RecordedTime?
     let ticketTypes: [String]
     let holdSecondsMax: Int64?
     let settings: [JSONValue.Member]
@@ -208,10 +241,11 @@ struct EventState {
 
     init(_ event: JSONValue) {
         func text(_ key: String) -> String { event[key]?.text ?? "" }
-        (id, name, startsAt) = (text("event_id"), text("name"), text("starts_at"))
+        (id, name) = (text("event_id"), text("name"))
+        startsAt = RecordedTime(event["starts_at"]?.text)
         (venue, currency) = (text("venue_id"), text("currency"))
         status = APIEventStatus(text("status"))
-        cancelAt = event["cancel_at"]?.text
+        cancelAt = event["cancel_at"]?.text.map(RecordedTime.init)
         venueFields = JSONValue.members([
             "address": event["venue_address"], "time_zone": event["time_zone"],
         ])
@@ -249,15 +283,30 @@ struct AllotmentState {
 struct OpenHold {
     let id: String
     /// Its `client_reservation_id`, whose prefix shows who has made the hold.
-    let key: String
+    private let key: String?
     let allotment: String?
     let seats: [String]
+
+    /// Whether the cluster has made the hold, to offer its seats to a buyer on the waiting list.
+    var isOffer: Bool { hasKey(withPrefix: "wish_") }
+
+    func hasKey(withPrefix prefix: String) -> Bool { key?.hasPrefix(prefix) == true }
 
     /// Nil if the hold is booked or has ended.
     init?(_ hold: JSONValue) {
         guard hold.holdStatus == .held else { return nil }
-        (id, key) = (hold["hold_id"]?.text ?? "", hold["client_reservation_id"]?.text ?? "")
+        (id, key) = (hold["hold_id"]?.text ?? "", hold["client_reservation_id"]?.text)
         (allotment, seats) = (hold["allotment"]?.text, hold.seatIDs)
+    }
+}
+
+/// The answer to a request for a hold.
+struct NewHold {
+    let id: String
+    let amount: Int64
+
+    init(_ hold: JSONValue?) {
+        (id, amount) = (hold?["hold_id"]?.text ?? "", hold?["amount"]?.integer ?? 0)
     }
 }
 

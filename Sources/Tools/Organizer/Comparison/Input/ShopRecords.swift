@@ -27,7 +27,7 @@ struct ShopRecords {
         /// The refunds that have reached the buyer. A refund that was paid twice is here twice.
         var settledRefunds: [Refund] = []
         /// When refunds for its seats became due, and to whom.
-        var creditors: [(at: String, holder: Holder)] = []
+        var creditors: [(at: RecordedTime, holder: Holder)] = []
         /// Whether money was given back without cancelling a seat.
         var hasGoodwill = false
     }
@@ -37,25 +37,25 @@ struct ShopRecords {
         var stamp: Stamp
         var venueChange: Stamp?
         /// Nil unless the event is cancelled.
-        var cancelledAt: String?
+        var cancelledAt: RecordedTime?
         var edits = EventEdits()
     }
 
     private(set) var orders: [String: Order] = [:]
     private(set) var events: [String: Event] = [:]
-    private(set) var erasures: [(user: String, organization: String?, at: String)] = []
+    private(set) var erasures: [(user: String, organization: String?, at: RecordedTime)] = []
     private(set) var revokedKeys: Set<String> = []
     /// The last order that has booked or reserved a seat, by event and seat.
     private(set) var takers: [[String]: String] = [:]
     /// Every change that has blocked, unblocked or allotted seats, by event. Unlike `Event.edits`,
     /// this list keeps a change even if the seat is sold later.
-    private(set) var blocks: [String: [(edit: Change.EventEdit, at: String)]] = [:]
+    private(set) var blocks: [String: [(edit: Change.EventEdit, at: RecordedTime)]] = [:]
     /// The seats that were offered to buyers on the waiting list, by event.
     private(set) var offers: [String: [Change.Offer]] = [:]
     /// The time of the last change.
-    private(set) var endsAt = ""
+    private(set) var endsAt = RecordedTime.unknown
     /// When a dispute was last won, by payment.
-    private var wins: [String: String] = [:]
+    private var wins: [String: RecordedTime] = [:]
 
     /// - Parameter changes: in any order. Those without a time and a cursor keep their order.
     init(_ changes: [Change]) {
@@ -75,7 +75,9 @@ struct ShopRecords {
         let at = change.stamp.at
         endsAt = at
         if let payment = change.wonPayment { wins[payment] = at }
-        if let offer = change.offer { offers[change.ownerID ?? "", default: []].append(offer) }
+        if let offer = change.offer, let event = change.ownerID {
+            offers[event, default: []].append(offer)
+        }
         if case .event(let event, let edit?) = change.subject, change.type == .seatsBlocked {
             blocks[event.id, default: []].append((edit, at))
         }
@@ -139,8 +141,8 @@ struct ShopRecords {
 extension ShopRecords.Order {
     /// Removes the names that were erased later, so that the repair doesn't bring them back.
     /// - Parameter erasedAt: the time of each user's last erasure.
-    fileprivate func erasing(_ erasedAt: [String: String]) -> Self {
-        func isErased(_ user: String?, _ at: String) -> Bool {
+    fileprivate func erasing(_ erasedAt: [String: RecordedTime]) -> Self {
+        func isErased(_ user: String?, _ at: RecordedTime) -> Bool {
             user.flatMap { erasedAt[$0] }.map { at <= $0 } ?? false
         }
         var order = self
@@ -157,12 +159,12 @@ extension ShopRecords.Order {
 
 /// When each seat, each allotment and the waiting room of an event were last changed.
 struct EventEdits {
-    var seats: [String: (use: SeatUse, at: String)] = [:]
+    var seats: [String: (use: SeatUse, at: RecordedTime)] = [:]
     /// The time of each setting's last change, by the name that the output uses for the setting,
     /// such as `the allotment fans`.
-    private(set) var settings: [String: String] = [:]
+    private(set) var settings: [String: RecordedTime] = [:]
 
-    mutating func record(_ edit: Change.EventEdit, at: String) {
+    mutating func record(_ edit: Change.EventEdit, at: RecordedTime) {
         switch edit {
         case .seats(let ids, let use): for seat in ids { seats[seat] = (use, at) }
         case .allotment(let name): settings[Self.setting(ofAllotment: name)] = at

@@ -8,6 +8,17 @@ import SystemIO
 /// restore --repair` leaves a special API key in each restored group (cluster). The group is locked
 /// for as long as that key exists, so revoking the key ends the lock.
 struct RepairLock {
+    /// An element of `GET /keys`.
+    private struct IssuedKey {
+        let id: String
+        let isForRepair: Bool
+
+        init?(_ key: JSONValue) {
+            guard let id = key["key_id"]?.text else { return nil }
+            (self.id, isForRepair) = (id, key["repair"] == .boolean(true))
+        }
+    }
+
     static let keyName = "repair"
     /// The name under which the repair opens a sale just to hold seats. In the event's log, this
     /// name distinguishes those changes from a person's.
@@ -32,8 +43,9 @@ struct RepairLock {
             guard error.problem == .forbidden else { throw error }
             return
         }
-        validKeys = Set(all.compactMap { $0["key_id"]?.text })
-        keys = all.filter { $0["repair"] == .boolean(true) }.compactMap { $0["key_id"]?.text }
+        let issued = all.compactMap(IssuedKey.init)
+        validKeys = Set(issued.map(\.id))
+        keys = issued.filter(\.isForRepair).map(\.id)
     }
 
     /// Whether the group of this order or event is locked.
@@ -87,10 +99,10 @@ struct Repair {
     private var books: ClusterBooks
     private var feed: ClusterFeed
     private(set) var keeper: SeatKeeper?
-    /// The keys of the steps that were taken. Each step is taken once, even if the next comparison
-    /// asks for it again.
+    /// The fingerprints of the steps that were taken. Each step is taken once, even if the next
+    /// comparison asks for it again.
     private var taken: Set<String> = []
-    /// Why the cluster has refused a step, by the step's key.
+    /// Why the cluster has refused a step, by the step's fingerprint.
     private var refusals: [String: String] = [:]
     /// The events whose rules `relaxEventRules` has already changed.
     private var relaxedEvents: Set<String> = []
@@ -130,7 +142,7 @@ struct Repair {
             } else {
                 // Nothing more can be done. Add the cluster's reason to each refused line.
                 for (index, line) in comparison.lines.enumerated() {
-                    guard let reason = refusals[line.key] else { continue }
+                    guard let reason = refusals[line.fingerprint] else { continue }
                     comparison.lines[index].note += ". That can't be done now: \(reason)"
                 }
                 return comparison
@@ -142,7 +154,8 @@ struct Repair {
     }
 
     private func isWanted(_ line: Comparison.Line, _ comparison: Comparison) -> Bool {
-        guard line.isReady, !taken.contains(line.key), refusals[line.key] == nil else {
+        guard line.isReady, !taken.contains(line.fingerprint), refusals[line.fingerprint] == nil
+        else {
             return false
         }
         switch scope {
@@ -162,7 +175,8 @@ struct Repair {
     /// while. The event then differs from the shop's last record, so a later step sets it back.
     /// - Returns: whether it has changed an event.
     private mutating func relaxEventRules(_ comparison: Comparison) throws -> Bool {
-        let refused = comparison.lines.filter { refusals[$0.key] != nil }.compactMap(\.order)
+        let refused = comparison.lines.filter { refusals[$0.fingerprint] != nil }.compactMap(
+            \.order)
         var hasChanged = false
         for (id, orders) in Dictionary(grouping: refused, by: \.event).sorted(by: {
             $0.key < $1.key
@@ -185,7 +199,8 @@ struct Repair {
             } catch let failure as CommandError where failure.isRefusal {
                 continue
             }
-            // Forget the steps taken for this event, so that its settings can be set back.
+            // Forget the steps taken for this event, so that its settings can be set back. Their
+            // fingerprints begin with the event's id.
             taken = taken.filter { !$0.hasPrefix("\(id) ") }
             hasChanged = true
         }
@@ -243,7 +258,7 @@ struct Repair {
             let (client, secretFile) = (client, secretFile)
             guard try attempt(line, { try line.step?.take(with: client, secretFile: secretFile) })
             else { continue }
-            taken.insert(line.key)
+            taken.insert(line.fingerprint)
             if case .eraseUser(let user)? = line.step { input.erasedUsers.insert(user) }
             if case .revokeKey? = line.step { input.lock = try RepairLock(client) }
         }
@@ -256,7 +271,7 @@ struct Repair {
     /// lock, a person must resume the sale.
     private mutating func sell(_ sales: [(line: Comparison.Line, booking: Booking)]) throws {
         guard let keeper else { return }
-        var holds: [(line: Comparison.Line, booking: Booking, hold: SeatKeeper.Hold)] = []
+        var holds: [(line: Comparison.Line, booking: Booking, hold: NewHold)] = []
         let byEvent = Dictionary(grouping: sales, by: \.booking.order.event)
         for (id, sales) in byEvent.sorted(by: { $0.key < $1.key }) {
             let event = books.events[id]
@@ -273,7 +288,7 @@ struct Repair {
         }
         for (line, booking, hold) in holds {
             if try attempt(line, { try keeper.commit(hold, as: booking) }) {
-                taken.insert(line.key)
+                taken.insert(line.fingerprint)
             } else {
                 _ = try? client.sendWrite(.delete, path("/reservations", hold.id))
             }
@@ -287,7 +302,7 @@ struct Repair {
             try act()
             return true
         } catch let failure as CommandError where failure.isRefusal {
-            refusals[line.key] = failure.reason
+            refusals[line.fingerprint] = failure.reason
             return false
         }
     }
@@ -333,7 +348,7 @@ struct Repair {
 extension Comparison.Line {
     /// Identifies the line's step. It includes the order's refunded amount and seat count, so that
     /// the same step at a later point of the order's life counts as a new one.
-    fileprivate var key: String {
+    fileprivate var fingerprint: String {
         let stage = order.map { "\($0.id) \($0.refunded ?? 0) \($0.seats.count)" }
         return "\(id) \(stage ?? "") \(step?.text ?? "")"
     }

@@ -56,11 +56,6 @@ struct Booking {
 /// sale. Both seats are put into `fans` and sold from there. An order with only A-2 is sold from
 /// the allotment `repair`.
 struct SeatKeeper {
-    struct Hold {
-        let id: String
-        let amount: Int64
-    }
-
     private struct Allotment {
         let name: String
         let code: String?
@@ -115,8 +110,7 @@ struct SeatKeeper {
             // the seats would go to the next wish.
             let isPaused = books.events[event]?.status == .paused
             try releaseHolds(of: event) { hold in
-                isPaused && hold.key.hasPrefix("wish_")
-                    && hold.seats.contains(where: seats.contains)
+                isPaused && hold.isOffer && hold.seats.contains(where: seats.contains)
             }
             try block.take(with: client, secretFile: nil)
         }
@@ -151,7 +145,8 @@ struct SeatKeeper {
         guard let home = order.listedSeats.compactMap({ homes[order.event]?[$0] }).first else {
             return Allotment(name: allotment, code: codes[order.event])
         }
-        // Without the lock, others could buy the seats from the organizer's allotment.
+        // Unless `RepairLock` keeps shops out, others could buy the seats from the organizer's
+        // allotment.
         return try input.lock.covers(order.event) ? home : openAside(in: order.event)
     }
 
@@ -179,7 +174,7 @@ struct SeatKeeper {
             try put(.fields(["code": .string(code)]), in: event)
         }
         if existingCode != nil {
-            try releaseHolds(of: event) { $0.key.hasPrefix(Self.holdPrefix) }
+            try releaseHolds(of: event) { $0.hasKey(withPrefix: Self.holdPrefix) }
         }
         codes[event] = code
     }
@@ -216,7 +211,7 @@ struct SeatKeeper {
 
     /// Holds the kept seats with the prices, ticket types and names of the lost order. This is the
     /// only request of a repair that needs an open sale.
-    func hold(_ booking: Booking, seconds: Int64?) throws -> Hold {
+    func hold(_ booking: Booking, seconds: Int64?) throws -> NewHold {
         let home = try self.home(of: booking.order)
         do {
             return try hold(booking, from: home, seconds: seconds)
@@ -230,7 +225,7 @@ struct SeatKeeper {
         }
     }
 
-    private func hold(_ booking: Booking, from home: Allotment, seconds: Int64?) throws -> Hold {
+    private func hold(_ booking: Booking, from home: Allotment, seconds: Int64?) throws -> NewHold {
         let order = booking.order
         if homes[order.event]?.isEmpty == false, !booking.seatsToKeep.isEmpty {
             // Move the seats into this order's allotment. An earlier order with some of the same
@@ -249,19 +244,18 @@ struct SeatKeeper {
             "user_id": .string(order.user), "seat_ids": .texts(order.listedSeats),
             "allotment": .string(home.name), "code": home.code.map(JSONValue.string),
             "ttl_seconds": seconds.map(JSONValue.integer), "reference": order.reference,
-            "metadata": order.metadata, "holder": order.holder.details, "exchange": exchange,
+            "metadata": order.metadata, "holder": order.holder.details?.json, "exchange": exchange,
         ])
         let body = JSONValue.object(members + Booking.fields(of: order.fares))
         let target = path("/events", order.event, "/reservations")
-        let hold = try client.sendWrite(.post, target, body.bytes).document
-        return Hold(id: hold?["hold_id"]?.text ?? "", amount: hold?["amount"]?.integer ?? 0)
+        return NewHold(try client.sendWrite(.post, target, body.bytes).document)
     }
 
     /// Books the hold with the lost payment's method and reference, in its seller's name.
-    func commit(_ hold: Hold, as booking: Booking) throws {
+    func commit(_ hold: NewHold, as booking: Booking) throws {
         let order = booking.order
         let paid: JSONValue = .fields([
-            "method": .string(order.payment?.method ?? "card"),
+            "method": .string((order.payment?.method ?? .card).description),
             "reference": .string(booking.reference), "amount": .integer(max(0, hold.amount)),
             "currency": .string(order.currency.code),
         ])

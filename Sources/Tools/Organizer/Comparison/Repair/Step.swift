@@ -8,7 +8,7 @@ import Primitives
 /// order as it is before the step.
 enum Step {
     case cancel(OrderState, seats: [String], refund: Int64?)
-    /// The key keeps a repeated request from giving the money back twice.
+    /// The idempotency key keeps a repeated request from giving the money back twice.
     case refund(OrderState, Int64, key: String)
     case give(OrderState, to: Holder)
     case annotate(OrderState, [JSONValue.Member])
@@ -50,7 +50,8 @@ enum Step {
         case .changeReservation(let order, _): return "change the reservation" + change(order)
         case .recordPayment(let order, let paid, _):
             let options = [
-                ("--method", paid.payment?.method), ("--reference", paid.payment?.reference),
+                ("--method", paid.payment?.method?.description),
+                ("--reference", paid.payment?.reference),
             ]
             .flatMap { name, value in value.map { [name, $0] } ?? [] }
             let sum = order.currency.text(paid.payment?.amount ?? paid.amount)
@@ -96,16 +97,16 @@ enum Step {
             ])
         case .refund(_, let amount, _): .fields(["amount": .integer(amount)])
         case .give(_, let holder), .reissue(_, let holder, _):
-            .fields(["user_id": .string(holder.user), "holder": holder.details])
+            .fields(["user_id": .string(holder.user), "holder": holder.details?.json])
         case .annotate(_, let fields), .changeReservation(_, let fields),
             .changeEvent(_, let fields), .changeVenue(_, let fields):
             .object(fields)
         case .eraseHolder: .fields(["holder": .null])
         case .recordPayment(_, let paid, _):
             .fields([
-                "status": .string("succeeded"),
+                "status": .string(APIPaymentStatus.succeeded.rawValue),
                 "expected_amount": .integer(paid.payment?.amount ?? paid.amount),
-                "method": paid.payment?.method.map(JSONValue.string),
+                "method": paid.payment?.method.map { .string($0.description) },
                 "reference": paid.payment?.reference.map(JSONValue.string),
             ])
         case .confirmRefund(_, let payout):
@@ -215,8 +216,8 @@ func shellLine(_ arguments: [String]) -> String {
 }
 
 extension Seller {
-    /// The headers that make a call with the repair's key count as this seller's. Other keys can't
-    /// use them.
+    /// The headers that make a call with the repair's API key count as this seller's. Other API
+    /// keys can't use them.
     var headers: [(name: StaticString, value: String)] {
         var headers: [(name: StaticString, value: String)] = [("Holdfast-Seller", name)]
         if let organization { headers.append(("Holdfast-Organization", organization)) }

@@ -99,7 +99,7 @@ extension Comparison {
         guard !fields.isEmpty else { return }
         let edit = log.last { entry in
             entry.at > feed.restoredAt && !entry.isCreation
-                && fields.contains { entry.fields[$0.key] != nil }
+                && fields.contains { entry.changedFields.contains($0.key) }
         }
         let doubt = doubt(about: id, editedAt: edit?.at)
         lines.append(Line(id: id, step: .changeEvent(id, fields), doubt: doubt))
@@ -108,18 +108,19 @@ extension Comparison {
     /// Reports an event that was cancelled or ended after the backup, or whose cancellation was
     /// scheduled. The restore has only paused such an event, so it would sell again, and has
     /// removed the schedule. Ending and cancelling can't be undone, so a person decides.
-    private mutating func compareEnd(of event: EventState, _ was: APIEventStatus?) {
+    private mutating func compareEnd(of event: EventState, _ recorded: APIEventStatus?) {
         let id = event.id
         let start = "Unless that was a mistake, settle its other lines, then"
         let verbs: [APIEventStatus: String] = [.cancelled: "cancel", .ended: "end"]
-        if let was, event.status != was, let verb = verbs[was] {
+        if let recorded, event.status != recorded, let verb = verbs[recorded] {
             let paid = cancelledPayouts[id].map { ", and \($0) of its refunds were paid out" } ?? ""
             let note =
-                "this event was \(was) after the backup\(paid). \(start) run: holdfast event "
+                "this event was \(recorded) after the backup\(paid). \(start) run: holdfast event "
                 + "\(verb) \(id)"
             lines.append(Line(id: id, note: note))
         }
-        guard was != .cancelled, event.cancelAt == nil, let time = intendedSale(of: event).cancelAt
+        guard recorded != .cancelled, event.cancelAt == nil,
+            let time = intendedSale(of: event).cancelAt
         else { return }
         let note =
             "this event was to be cancelled at \(time). \(start) send: PATCH /events/\(id) "
@@ -167,7 +168,7 @@ extension Comparison {
         var seats: [SeatUse: [String]] = [:]
         for (seat, (use, at)) in edits.seats where !ownUses.contains(use) {
             let last = known.seats[seat]
-            let isLostChange = (last?.at ?? "") < at && (last?.use ?? .onSale) != use
+            let isLostChange = (last?.at ?? .unknown) < at && (last?.use ?? .onSale) != use
             if isLostChange, books.owners[[id, seat]] == nil {
                 seats[use, default: []].append(seat)
             }
@@ -182,7 +183,7 @@ extension Comparison {
         let ignored = (own + [ImportFence.pauseRecord]).map(EventEdits.setting)
         let ofImport = ImportFence.Allotment.allCases.map(\.rawValue).map(EventEdits.setting)
         for (setting, at) in edits.settings.sorted(by: { $0.key < $1.key })
-        where known.settings[setting] ?? "" < at && !ignored.contains(setting) {
+        where known.settings[setting, default: .unknown] < at && !ignored.contains(setting) {
             let advice =
                 ofImport.contains(setting)
                 ? "run `holdfast order import \(id) FILE` again, which sets \(setting)"
@@ -197,14 +198,15 @@ extension Comparison {
     }
 
     /// Works out what the sale's status should be. It applies the restored log, then the lost
-    /// changes, then people's requests since the restore.
+    /// changes, then people's requests since the restore. It skips the entries of
+    /// `RepairLock.opener`, which opens a sale only for a moment, to hold seats.
     private func intendedSale(of event: EventState, _ withLostChanges: Bool = true) -> IntendedSale
     {
         let log = (books.logs[event.id] ?? []).filter {
-            $0.status != nil || $0.fields["cancel_at"] != nil
+            $0.status != nil || $0.cancellation != nil
         }
         // A feed that has no restored change doesn't tell when the restore was, or what it paused.
-        let knowsRestoreTime = !feed.restoredAt.isEmpty
+        let knowsRestoreTime = feed.restoredAt != .unknown
         // The first entry since the restore. If its time is unknown, use the repair's first entry.
         let start = log.firstIndex {
             $0.at > feed.restoredAt && !$0.isCreation
@@ -231,19 +233,20 @@ extension Comparison {
 /// Whether a sale is open, and when it is to be cancelled, according to its event's log.
 private struct IntendedSale {
     var isOpen = true
-    var cancelAt: String?
+    var cancelAt: RecordedTime?
     /// Whether the sale reopens if its scheduled cancellation is taken back.
     var resumes = false
 
     mutating func apply(_ entry: ClusterBooks.LogEntry) {
         if let status = entry.status { isOpen = status == .onSale }
-        if let time = entry.fields["cancel_at"]?.text {
-            // A cancellation was scheduled, which pauses the sale.
+        switch entry.cancellation {
+        case .scheduled(let time):
+            // Scheduling a cancellation pauses the sale.
             (isOpen, cancelAt, resumes) = (false, time, isOpen || resumes)
-        } else if entry.fields["cancel_at"] != nil {
-            // `cancel_at` was set to null, which takes the scheduled cancellation back.
+        case .takenBack:
+            // The sale reopens if it was open before, unless this entry sets another status.
             (isOpen, cancelAt, resumes) = (isOpen || resumes && entry.status == nil, nil, false)
-        } else {
+        case nil:
             // Only the status has changed. Opening the sale removes a scheduled cancellation.
             (cancelAt, resumes) = (isOpen ? nil : cancelAt, false)
         }

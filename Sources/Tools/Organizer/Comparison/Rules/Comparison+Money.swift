@@ -6,7 +6,8 @@ import CommandSupport
 ///
 /// A *payout* is a refund that staff have paid by hand. A *family* is an order together with the
 /// orders that exchanges link it to, which share its payments. An order is *unsettled* while it has
-/// a line that must be carried out first.
+/// a line that must be carried out first. An `OrderHistory` has the shop's records of one order,
+/// and its `current` is the cluster's order, if there is one.
 extension Comparison {
     /// The most partial sums that `parts(of:in:)` tries. Their number doubles with each open
     /// refund.
@@ -89,7 +90,7 @@ extension Comparison {
                 // Find open refunds that add up to the payout, preferably of the order's own
                 // payments. While the family is unsettled, more refunds may become due, so only a
                 // single refund of the same amount counts.
-                let own = books.paymentsByOrder[history.current?.id ?? ""]?.flatMap(\.refunds) ?? []
+                let own = currentPayments(of: history).flatMap(\.refunds)
                 let owed = open.filter(payout.isOwed)
                 let ofPayment = owed.filter { refund in own.contains { $0.id == refund.id } }
                 let parts =
@@ -106,6 +107,11 @@ extension Comparison {
             }
             for history in members { compareUnpaidRefunds(of: history, hasOpen: !open.isEmpty) }
         }
+    }
+
+    /// The payments of the cluster's order. Empty if the order is still lost.
+    private func currentPayments(of history: OrderHistory) -> [ClusterBooks.Payment] {
+        history.current.flatMap { books.paymentsByOrder[$0.id] } ?? []
     }
 
     /// The refunds that reached the buyer, and that the cluster's provider won't report. These
@@ -134,6 +140,7 @@ extension Comparison {
         among payouts: [(refund: Refund, history: OrderHistory)],
         _ known: [ClusterBooks.PaymentRefund]
     ) -> [(refund: Refund, history: OrderHistory)] {
+        // A refund that the cluster has as paid isn't lost, unless it has another reference there.
         var lost = payouts.filter { payout, _ in
             !known.contains {
                 $0.id == payout.id && $0.settledAt != nil
@@ -184,11 +191,10 @@ extension Comparison {
         // For each sum that can be reached, the fewest refunds that reach it.
         var sums: [Int64: [OrderState.OpenRefund]] = [0: []]
         for refund in open where sums.count < sumsMax {
-            for (sum, parts) in sums
-            where sum + refund.amount <= amount
-                && parts.count + 1 < sums[sum + refund.amount]?.count ?? .max
-            {
-                sums[sum + refund.amount] = parts + [refund]
+            for (sum, parts) in sums where sum + refund.amount <= amount {
+                let newSum = sum + refund.amount
+                let fewestSoFar = sums[newSum]?.count ?? .max
+                if parts.count + 1 < fewestSoFar { sums[newSum] = parts + [refund] }
             }
         }
         return sums[amount]
@@ -203,11 +209,11 @@ extension Comparison {
         let paid = Payout(
             sum: order.money(payout.amount), order: order.id, reference: payout.reference,
             method: payout.method, toWhom: payout.toWhom)
-        // If the order is lost or its show was cancelled, that already has a line. The payout then
+        // If the order is lost or its event was cancelled, that already has a line. The payout then
         // gets no line of its own.
         if parts.isEmpty, cancelledFamilies.contains(family(of: order.id)) {
-            let show = histories[origin(of: payout.beneficiary)]?.last.order.event ?? order.event
-            cancelledPayouts[show, default: 0] += 1
+            let event = histories[origin(of: payout.beneficiary)]?.last.order.event ?? order.event
+            cancelledPayouts[event, default: 0] += 1
         } else if parts.isEmpty, history.current != nil {
             lines.append(Line(id: payout.id, order: order, note: paid.text(isDue: false)))
         }
@@ -338,7 +344,7 @@ extension Comparison {
                 // If staff have sold the order again by hand, the payment's reference may be the
                 // lost order's id, and not the charge's.
                 payments = orders.filter { self.charge(of: $0.booking.order)?.id == charge.id }
-                    .flatMap { books.paymentsByOrder[$0.current?.id ?? ""] ?? [] }
+                    .flatMap(currentPayments)
                     .filter { $0.isExternal && !$0.hasFailed }
             }
             let ids = orders.map(\.id) + payments.map(\.order)
@@ -437,8 +443,10 @@ extension Comparison {
                 order.amount == charge.amount
                 ? "refund: the order was cancelled"
                 : "unclear: the order was cancelled. Should all of the money be refunded?"
+        } else {
+            return
         }
-        if !line.note.isEmpty { lines.append(line) }
+        lines.append(line)
     }
 }
 

@@ -5,6 +5,9 @@ import HTTPProtocol
 /// cancellations, refunds and payments. That includes the orders that the repair has sold again.
 /// Each finding becomes a line of the report (see `Comparison`). A *handover* gives an order to
 /// another person, and *goodwill* is a refund for which no seat is cancelled.
+///
+/// An `OrderHistory` has the shop's records of one order. Its `booking` is the state in which the
+/// order was sold, its `course` the states from then on, and `current` the cluster's order.
 extension Comparison {
     mutating func compareBookedOrder(_ history: OrderHistory) {
         guard let order = history.current, order.isBooked else { return }
@@ -41,10 +44,11 @@ extension Comparison {
             // Work out how much this change has refunded. If the previous change is missing,
             // compare with the cluster's order instead.
             let followsPrevious = previous.map { Set($0.seats) == Set(replay.seats) } ?? false
-            let before =
+            let refundedBefore =
                 followsPrevious ? max(previous?.refunded ?? 0, replay.refunded) : replay.refunded
-            let refund = state.refunded.map { max(0, $0 - before) }
-            let creditor = refund ?? 0 > 0 ? history.creditor(at: snapshot.stamp.at) : nil
+            let refund = state.refunded.map { max(0, $0 - refundedBefore) }
+            let hasRefund = (refund ?? 0) > 0
+            let creditor = hasRefund ? history.creditor(at: snapshot.stamp.at) : nil
             let lost = replay.seats.filter { !state.seats.contains($0) }
             replay.at = snapshot.stamp.at
             if !lost.isEmpty {
@@ -105,14 +109,14 @@ extension Comparison {
     private mutating func add(_ replay: Replay) {
         let order = replay.order
         // The lines after a handover depend on it, because they make refunds due to the holder.
-        var doubt = replay.overwrites ? doubt(about: order) : ""
-        if doubt.isEmpty, replay.namesUnnamedOrder, !input.lock.covers(order.id) {
+        var doubt = replay.overwrites ? doubt(about: order) : nil
+        if doubt == nil, replay.namesUnnamedOrder, !input.lock.covers(order.id) {
             doubt = "unclear: was the name on \(order.id) erased since the restore? If not, "
         }
         for (index, (step, at)) in replay.steps.enumerated() {
             var line = Line(id: order.id, order: order, step: step, doubt: doubt)
             line.waits = index > 0 || disputedFamilies.contains(family(of: order.id))
-            // Cancellations that follow from the show's cancellation aren't repeated, because the
+            // Cancellations that follow from the event's cancellation aren't repeated, because the
             // restore may have been made to undo that.
             if let cancelledAt = input.shop.events[order.event]?.cancelledAt, at >= cancelledAt,
                 books.events[order.event]?.status != .cancelled
@@ -127,8 +131,9 @@ extension Comparison {
     /// Whether the order that repeats a lost one was booked for another amount.
     func isPartial(_ order: OrderState, of history: OrderHistory) -> Bool {
         let paid = history.booking.order.payment
-        return order.id != history.id && (paid == nil || paid?.amount != nil)
-            && order.payment?.amount ?? 0 != paid?.amount ?? 0
+        let isAmountKnown = paid == nil || paid?.amount != nil
+        return order.id != history.id && isAmountKnown
+            && (order.payment?.amount ?? 0) != (paid?.amount ?? 0)
     }
 
     /// Finds money that was taken twice, and money that changes are missing for.
@@ -218,7 +223,7 @@ extension Comparison {
         if !dropped.isEmpty { change.append(.init("release_seat_ids", .texts(dropped))) }
         guard agreed.user == order.user else { return change }
         let fields = [
-            ("holder", agreed.holder.details, order.holder.details),
+            ("holder", agreed.holder.details?.json, order.holder.details?.json),
             ("reference", agreed.reference, order.reference),
             ("metadata", agreed.metadata, order.metadata),
         ]
@@ -235,8 +240,8 @@ private struct Replay {
     private var amount: Int64
     private var holder: Holder
     /// The time of the change that is being repeated.
-    var at = ""
-    private(set) var steps: [(step: Step, at: String)] = []
+    var at = RecordedTime.unknown
+    private(set) var steps: [(step: Step, at: RecordedTime)] = []
     /// Whether a step could undo a newer change.
     private(set) var overwrites = false
     /// Whether a step gives a name to an order that has none, perhaps because it was erased.

@@ -9,6 +9,8 @@ import CommandSupport
 /// For example, the backup is from 12:00, and the shop's records show that Ann bought A-1 at 12:05.
 /// If A-1 is free, her line says to *honour* the order, which means to sell it to her again. If Bob
 /// has bought A-1 online since the restore, her line says to refund her.
+///
+/// "The lock" is `RepairLock`, which keeps shops and tills out of the cluster during a repair.
 struct Comparison {
     /// What stays the same from one comparison to the next.
     struct Input {
@@ -34,14 +36,14 @@ struct Comparison {
         /// What to do without a step, or what to know besides it.
         var note = ""
         /// A question that a person must answer before the step is taken.
-        var doubt = ""
+        var doubt: String?
         /// Whether other steps have to come first.
         var waits = false
         /// The order that honours a lost one.
         var newOrder: String?
 
-        var advice: String { doubt + (step?.text ?? "") + note }
-        var isReady: Bool { step != nil && doubt.isEmpty && !waits }
+        var advice: String { [doubt, step?.text, note].compactMap(\.self).joined() }
+        var isReady: Bool { step != nil && doubt == nil && !waits }
     }
 
     let input: Input
@@ -67,10 +69,10 @@ struct Comparison {
     private(set) var unsettledFamilies: Set<String> = []
     /// The families whose dispute must be recorded first, because it may cover their refunds.
     var disputedFamilies: Set<String> = []
-    /// The families that were cancelled with their show, in a cancellation that the restore has
-    /// lost. They get no lines, because the show's line covers them.
+    /// The families that were cancelled with their event, in a cancellation that the restore has
+    /// lost. They get no lines, because the event's line covers them.
     var cancelledFamilies: Set<String> = []
-    /// How many of their refunds were already paid, by show.
+    /// How many of their refunds were already paid, by event.
     var cancelledPayouts: [String: Int] = [:]
     /// The lost exchanges that can be repeated now, because their old order is back in the state
     /// that it had when they were made.
@@ -143,15 +145,15 @@ struct Comparison {
     }
 
     /// Returns the question to ask before a step overwrites what somebody has done since the
-    /// restore. It is empty if nobody has done anything, which the repair's lock guarantees.
+    /// restore. Nil if nobody has done anything, which the repair's lock guarantees.
     /// - Parameter editedAt: nil if the order or event hasn't changed since the restore.
-    func doubt(about id: String, editedAt: String?) -> String {
-        guard let editedAt, !input.lock.covers(id) else { return "" }
+    func doubt(about id: String, editedAt: RecordedTime?) -> String? {
+        guard let editedAt, !input.lock.covers(id) else { return nil }
         return "unclear: has somebody else changed \(id) since the restore? Its last change was at "
             + "\(editedAt). If not, "
     }
 
-    func doubt(about order: OrderState) -> String {
+    func doubt(about order: OrderState) -> String? {
         doubt(about: order.id, editedAt: feed.edits[order.id])
     }
 

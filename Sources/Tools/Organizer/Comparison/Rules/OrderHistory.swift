@@ -60,7 +60,7 @@ struct OrderHistory {
     /// The person who gets the refund for the change at this time. That is the creditor of the
     /// first refund from then on, because the refund becomes due a moment later if another event's
     /// payment has the money.
-    func creditor(at: String) -> Holder? {
+    func creditor(at: RecordedTime) -> Holder? {
         record.creditors.filter { $0.at >= at }.min { $0.at < $1.at }?.holder
     }
 }
@@ -228,7 +228,7 @@ struct OrderMatcher {
     ) -> String? {
         let reference = order.payment?.isExternal == true ? order.payment?.reference : nil
         let isShared =
-            order.payment?.method == "cash"
+            order.payment?.method == .cash
             || sharedReferences.contains([order.event, reference ?? ""])
         for fact in facts(of: order) + [.named(reference ?? "")] {
             // A seat or a shared reference identifies an order only together with its user.
