@@ -19,17 +19,17 @@ struct Auditor {
     /// Audits the orders that were confirmed to buyers. Any mismatch that remains after
     /// `settlingMax`, or at `deadline`, is final.
     func audit(
-        _ promises: [AcknowledgedOrder], of users: [String], settlingMax: Milliseconds,
+        _ acknowledged: [AcknowledgedOrder], of users: [String], settlingMax: Milliseconds,
         until deadline: MonotonicTime
     ) throws(BenchError) -> SaleAudit {
-        let settled = min(SystemClock.monotonicNow() + settlingMax, deadline)
+        let settlingEnd = min(SystemClock.monotonicNow() + settlingMax, deadline)
         while true {
             var evidence = readOrders(of: users, until: deadline)
             evidence.maps = try driver.nodes.indices.map(readMap)
             evidence.charges = try Charge.list(driver.loop, provider)
                 .filter { !earlierCharges.contains($0.attemptID) }
-            let audit = SaleAudit(evidence, promises, in: hall)
-            guard !audit.findings.isEmpty, driver.loop.now < settled else { return audit }
+            let audit = SaleAudit(evidence, acknowledged, in: hall)
+            guard !audit.findings.isEmpty, driver.loop.now < settlingEnd else { return audit }
             driver.progress.show(
                 "waiting for \(audit.findings.count) orders, refunds or seats to settle")
             driver.loop.run(until: driver.loop.now + .seconds(1))

@@ -19,7 +19,7 @@ struct AcknowledgedOrder: Hashable, Sendable {
         case cancelled
     }
 
-    /// Whether the cluster still shows what it promised.
+    /// Whether the cluster still shows the order as it was acknowledged.
     fileprivate func isKept(by shown: OrderReceipt) -> Bool {
         shown.holdID == order.holdID && shown.userID == order.userID
             && shown.seats == order.seats && shown.amount == order.amount
@@ -58,12 +58,13 @@ struct SaleAudit: Sendable {
     private var chargeByAttempt: [String: Charge] = [:]
     private let hall: Stadium
 
-    init(_ evidence: AuditEvidence, _ promises: [AcknowledgedOrder], in hall: Stadium) {
+    init(_ evidence: AuditEvidence, _ acknowledged: [AcknowledgedOrder], in hall: Stadium) {
         self.hall = hall
         findings = evidence.failures
         for charge in evidence.charges { record(charge) }
-        // A repeated call returns the same order again.
-        var promised = Dictionary(promises.map { ($0.order.orderID, $0) }) { first, _ in first }
+        // The acknowledged orders that no user's list has shown yet. An order may be acknowledged
+        // twice, because a repeated call returns it again.
+        var unlisted = Dictionary(acknowledged.map { ($0.order.orderID, $0) }) { first, _ in first }
         var listed: Set<String> = []
         for (user, orders) in evidence.orders {
             for order in orders {
@@ -73,11 +74,11 @@ struct SaleAudit: Sendable {
                         "\(user): \(order)")
                     continue
                 }
-                check(order, promised.removeValue(forKey: order.orderID))
+                check(order, unlisted.removeValue(forKey: order.orderID))
             }
         }
         // Sorted, so that the report is deterministic.
-        for order in promised.keys.sorted() {
+        for order in unlisted.keys.sorted() {
             findings.add("an acknowledged order is missing", order)
         }
         for charge in chargeByAttempt.values.sorted(by: { $0.attemptID < $1.attemptID })
@@ -99,21 +100,22 @@ struct SaleAudit: Sendable {
         }
     }
 
-    private mutating func check(_ order: OrderReceipt, _ promise: AcknowledgedOrder?) {
+    private mutating func check(_ order: OrderReceipt, _ acknowledgement: AcknowledgedOrder?) {
         let paid = order.payments.filter { $0.status == "succeeded" }
         switch order.status {
-        // Without a promise, no buyer was told that the order is confirmed, so it may fail.
-        case "failed" where promise == nil: return
+        // No buyer was told that this order is confirmed, so it was allowed to fail.
+        case "failed" where acknowledgement == nil: return
         // The order was cancelled after its payment was declined.
-        case "cancelled" where promise == nil && paid.isEmpty: return
+        case "cancelled" where acknowledgement == nil && paid.isEmpty: return
         case "confirmed": ordersConfirmed += 1
         case "cancelled": ordersCancelled += 1
         default: return findings.add("an order is not settled", "\(order)")
         }
-        if let promise, !promise.isKept(by: order) {
+        if let acknowledgement, !acknowledgement.isKept(by: order) {
             findings.add(
-                "an order differs from its acknowledgement", "\(promise.order) is now \(order)")
-        } else if promise == nil {
+                "an order differs from its acknowledgement",
+                "\(acknowledgement.order) is now \(order)")
+        } else if acknowledgement == nil {
             findings.add("an order was never acknowledged", "\(order)")
         }
         if order.status == "confirmed" { book(order) }
@@ -148,7 +150,8 @@ struct SaleAudit: Sendable {
         for (number, state) in map.states.enumerated() {
             let seat = SeatNumber(number)
             // No client is left, so a seat that is still held would stay held for ever.
-            guard state == .held || (state == .booked) != (owners[seat] != nil) else { continue }
+            let (isBookedOnMap, isInOrder) = (state == .booked, owners[seat] != nil)
+            guard state == .held || isBookedOnMap != isInOrder else { continue }
             findings.add(
                 "a seat map and the orders differ",
                 "node \(node): \(hall.name(of: seat)) is \(state)")

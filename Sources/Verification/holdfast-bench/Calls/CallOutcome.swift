@@ -37,8 +37,8 @@ enum CallOutcome: Hashable, Sendable {
         }
     }
 
-    /// The delay after attempt number `attempt`, counted from 1. A redirect is followed at once,
-    /// unless nodes keep pointing at each other.
+    /// The delay after attempt number `attempt`, counted from 1: 5 ms, 10 ms, and then always 20
+    /// ms. A redirect is followed at once, unless nodes keep pointing at each other.
     func pause(afterAttempt attempt: Int) -> Milliseconds {
         switch self {
         case .definite: .zero
@@ -49,6 +49,7 @@ enum CallOutcome: Hashable, Sendable {
     }
 
     private static var pauseMin: Int64 { 5 }
-    /// Longer pauses would distort the measured gaps.
+    /// The benchmark measures how long writes fail after a leader dies. A longer pause would add to
+    /// that time.
     private static var pauseMax: Int64 { 20 }
 }

@@ -3,8 +3,9 @@ import Primitives
 /// Writes requests as Chrome sends them from the buyer's page, for customers of a shop that signs
 /// tokens.
 ///
-/// Every hold comes from a new buyer with their own token, which they send again only to pay. So a
-/// node has to verify a token for every hold, however large its cache is.
+/// A buyer's token is a JSON Web Token that says who they are. Every hold comes from a new buyer,
+/// who sends their token again only to pay. So a node has to verify a token for every hold, however
+/// many verified tokens it caches.
 struct Browsers {
     /// The things that the page reads.
     enum Resource {
@@ -18,8 +19,8 @@ struct Browsers {
         case stream(after: String)
     }
 
-    /// By default, the kind of token that Stripe's form returns. An older `tok_` would cost one
-    /// more call to Stripe.
+    /// Stands for the buyer's card. The default is of the kind that Stripe's payment form returns.
+    /// The older kind, which begins with `tok_`, would cost one more call to Stripe.
     var paymentToken = "ctoken_visa"
     /// Whether writes have the buyer's IP address in `X-Forwarded-For`, as reads always do.
     var namesAddresses = false
@@ -175,6 +176,7 @@ struct Browsers {
         let (high, low) = (random & ~0xF000 | 0x4000, mix64(random) >> 2 | 1 << 63)
         for index in 0..<32 {
             if index % 4 == 0, (8...20).contains(index) { bytes.append(UInt8(ascii: "-")) }
+            // Each half has 16 digits of 4 bits, from the highest to the lowest.
             let digit = (index < 16 ? high : low) >> (60 - index % 16 * 4) & 15
             bytes.append(digits.utf8Start[Int(digit)])
         }

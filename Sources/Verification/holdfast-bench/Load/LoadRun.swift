@@ -32,9 +32,10 @@ final class LoadRun {
     private let options: LoadOptions
     private let workload: any Workload
     private var clients: [Client] = []
+    /// Connections that only stay open, to put a burden on the nodes. They send no load.
     private var idleCallers: [Caller] = []
     /// In a paced run, the connections that wait for the next request to be due.
-    private var idle: [Int] = []
+    private var freeClients: [Int] = []
     private var schedule: ArrivalSchedule?
     private var phase = Phase.warmingUp
     private var figures = LoadFigures()
@@ -124,7 +125,7 @@ final class LoadRun {
             }
         case .perSecond(let rate):
             schedule = ArrivalSchedule(perSecond: rate, from: SystemClock.monotonicNow())
-            idle = Array(clients.indices)
+            freeClients = Array(clients.indices)
         }
     }
 
@@ -192,7 +193,9 @@ final class LoadRun {
     /// counts as latency.
     private func sendDueRequests(at now: MonotonicTime) {
         guard isSending, schedule != nil else { return }
-        while !idle.isEmpty, let dueAt = schedule?.next(at: now), let number = idle.popLast() {
+        while !freeClients.isEmpty, let dueAt = schedule?.next(at: now),
+            let number = freeClients.popLast()
+        {
             clients[number].waited = Nanoseconds(from: dueAt, to: now)
             sendNextRequest(number, dueAt: dueAt)
         }
@@ -232,24 +235,25 @@ final class LoadRun {
             return sendNextRequest(
                 number, dueAt: MonotonicTime(nanoseconds: now.nanoseconds - waited))
         }
-        let span = Nanoseconds(from: clients[number].dueAt, to: now)
+        let latency = Nanoseconds(from: clients[number].dueAt, to: now)
         switch phase {
         case .warmingUp: break
         case .measuring:
-            figures.record(verdict, status, span)
+            figures.record(verdict, status, latency)
             // A counted run ends when it has the requested number of answers.
             if case .count(figures.answers) = options.length { stopMeasuring() }
-        case .draining: figures.recordLate(verdict, status, span)
+        case .draining: figures.recordLate(verdict, status, latency)
         }
         guard isSending, !clients[number].caller.isCalling else { return }
         if schedule == nil { return sendNextRequest(number, dueAt: now) }
-        idle.append(number)
+        freeClients.append(number)
         sendDueRequests(at: now)
     }
 }
 
-/// The send times of requests at a fixed rate, regardless of their answers. A request that a slow
-/// answer delays counts as late instead of being left out (coordinated omission).
+/// The send times of requests at a fixed rate, regardless of their answers. If a slow answer
+/// delays a request, the delay counts as that request's latency. Leaving it out would hide stalls,
+/// a mistake that is known as coordinated omission.
 struct ArrivalSchedule: Sendable {
     private let perSecond: UInt64
     private let startedAt: MonotonicTime
@@ -270,7 +274,7 @@ struct ArrivalSchedule: Sendable {
 
     /// The number of requests that are due.
     func countDue(at now: MonotonicTime) -> Int {
-        let span = now.nanoseconds - startedAt.nanoseconds
-        return Int(span / 1_000_000 * perSecond / 1_000) - Int(taken)
+        let elapsedMilliseconds = (now.nanoseconds - startedAt.nanoseconds) / 1_000_000
+        return Int(elapsedMilliseconds * perSecond / 1_000) - Int(taken)
     }
 }

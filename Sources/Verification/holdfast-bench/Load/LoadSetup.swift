@@ -41,7 +41,8 @@ struct LoadSetup {
         return load
     }
 
-    /// Waits for the events' rows to be written, so that this work doesn't distort the measurement.
+    /// Has each node write the new events to its database files. It would otherwise do that in the
+    /// background, during the measurement.
     func flush() throws(BenchError) {
         driver.progress.show("writing their rows")
         for node in nodes.indices where isResponding(node) {
@@ -108,9 +109,9 @@ struct LoadSetup {
     /// event.
     private func takeSeats(of eventID: String) throws(BenchError) -> WriteWorkload {
         driver.progress.show("taking seats")
-        let offer = options.seatsOnSale
-        var supply = SeatSupply(offer, eventCount: 1)
-        var writer = HoldWriter(offer, eventIDs: [eventID], run: "\(run)-first")
+        let onSale = options.seatsOnSale
+        var supply = SeatSupply(onSale, eventCount: 1)
+        var writer = HoldWriter(onSale, eventIDs: [eventID], run: "\(run)-first")
         var seats: [SeatNumber] = []
         for number in 0..<Self.holdsTaken {
             guard let next = supply.next() else { break }
@@ -119,7 +120,7 @@ struct LoadSetup {
             }
             seats.append(next.seat)
         }
-        writer = HoldWriter(offer, eventIDs: [eventID], run: run)
+        writer = HoldWriter(onSale, eventIDs: [eventID], run: run)
         return WriteWorkload("holds refused", expecting: 409) { [seats] number, bytes in
             writer.append(number: number, event: 0, seat: seats[number % seats.count], to: &bytes)
         }

@@ -27,26 +27,28 @@ struct SeatsOnSale: Hashable, Sendable {
     /// The number of events that `holds` holds need, as a multiple of `eventsAtOnce`.
     func eventsNeeded(holds: Int) -> Int {
         if case .sameSeats = whenSoldOut { return eventsAtOnce }
-        let perGroup = holdsPerEvent * eventsAtOnce
-        return (holds + perGroup - 1) / perGroup * eventsAtOnce
+        let holdsPerRound = holdsPerEvent * eventsAtOnce
+        let rounds = (holds + holdsPerRound - 1) / holdsPerRound
+        return rounds * eventsAtOnce
     }
 }
 
 /// Supplies groups of neighbouring seats that haven't been requested yet. Like real buyers, it
 /// scatters them over the event, so that no store profits from sequential access.
 struct SeatSupply: Sendable {
-    private let offer: SeatsOnSale
+    private let onSale: SeatsOnSale
     private let eventCount: Int
-    /// The step through the groups. It is coprime to their number and near its golden section, so
-    /// each group comes up once, and neighbours come up far apart.
+    /// The step through an event's groups. It is coprime to their number, so each group comes up
+    /// once. It is near 0.618 times their number, so neighbours come up far apart. With 10 groups
+    /// the step is 7, which gives 0, 7, 4, 1, 8 and so on.
     private let stride: Int
     private(set) var taken = 0
 
-    init(_ offer: SeatsOnSale, eventCount: Int) {
-        self.offer = offer
+    init(_ onSale: SeatsOnSale, eventCount: Int) {
+        self.onSale = onSale
         self.eventCount = eventCount
-        var stride = offer.holdsPerEvent * 618 / 1_000 + 1
-        while !Self.areCoprime(stride, offer.holdsPerEvent) { stride += 1 }
+        var stride = onSale.holdsPerEvent * 618 / 1_000 + 1
+        while !Self.areCoprime(stride, onSale.holdsPerEvent) { stride += 1 }
         self.stride = stride
     }
 
@@ -59,14 +61,15 @@ struct SeatSupply: Sendable {
     /// The next event and the first seat of a group, or nil if none is left.
     mutating func next() -> (event: Int, seat: SeatNumber)? {
         // A round sells out `atOnce` events, which take turns. A group is the seats of one hold.
-        let (groups, atOnce) = (offer.holdsPerEvent, offer.eventsAtOnce)
+        let (groups, atOnce) = (onSale.holdsPerEvent, onSale.eventsAtOnce)
         let (round, position) = taken.quotientAndRemainder(dividingBy: groups * atOnce)
         var event = round * atOnce + position % atOnce
-        if case .sameSeats = offer.whenSoldOut { event = position % atOnce }
+        if case .sameSeats = onSale.whenSoldOut { event = position % atOnce }
         guard event < eventCount else { return nil }
         taken += 1
-        let group = position / atOnce * stride % groups
-        return (event, SeatNumber(group * offer.seatsPerHold))
+        let earlierHoldsOfEvent = position / atOnce
+        let group = earlierHoldsOfEvent * stride % groups
+        return (event, SeatNumber(group * onSale.seatsPerHold))
     }
 }
 
@@ -76,12 +79,12 @@ struct HoldWriter {
     private let paths: [String]
     private let browsers: Browsers?
     private let run: [UInt8]
-    private let offer: SeatsOnSale
+    private let onSale: SeatsOnSale
     private var body: [UInt8] = []
 
-    /// - Parameter run: makes this run's keys unique.
+    /// - Parameter run: makes this run's idempotency keys unique.
     init(
-        _ offer: SeatsOnSale, eventIDs: [String], run: String, browsers: Browsers? = nil,
+        _ onSale: SeatsOnSale, eventIDs: [String], run: String, browsers: Browsers? = nil,
         key: AdminKey? = nil
     ) {
         let authorization = key.map { "Authorization: Bearer \($0.text)\r\n" } ?? ""
@@ -97,7 +100,7 @@ struct HoldWriter {
                 """.utf8)
         }
         self.run = Array(run.utf8)
-        self.offer = offer
+        self.onSale = onSale
     }
 
     /// Appends request `number` of the run, for the seats from `seat` on.
@@ -112,27 +115,27 @@ struct HoldWriter {
             body.append("\",\"user_id\":\"")
             appendName(number)
         }
-        if offer.holdsHaveNames {
+        if onSale.holdsHaveNames {
             body.append("\",\"reference\":\"order-")
             appendName(number)
         }
         body.append("\"")
-        if offer.holdsHaveNames || browsers != nil {
+        if onSale.holdsHaveNames || browsers != nil {
             body.append(",\"holder\":{\"name\":\"Alexandra Buyer ")
             body.appendDecimal(number)
             body.append("\",\"email\":\"buyer")
             body.appendDecimal(number)
             body.append("@example.com\"}")
         }
-        if offer.clusterPicksSeats {
+        if onSale.clusterPicksSeats {
             body.append(",\"pick\":{\"quantity\":")
-            body.appendDecimal(offer.seatsPerHold)
+            body.appendDecimal(onSale.seatsPerHold)
             body.append("}}")
         } else {
             body.append(",\"seat_ids\":[\"")
-            for offset in 0..<offer.seatsPerHold {
+            for offset in 0..<onSale.seatsPerHold {
                 if offset > 0 { body.append("\",\"") }
-                offer.stadium.appendName(of: SeatNumber(seat.rawValue + offset), to: &body)
+                onSale.stadium.appendName(of: SeatNumber(seat.rawValue + offset), to: &body)
             }
             body.append("\"]}")
         }

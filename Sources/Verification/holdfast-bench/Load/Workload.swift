@@ -167,8 +167,8 @@ final class ReadWorkload: Workload {
 final class MixedWorkload: Workload {
     let goal = "answers"
     private let parts: [any Workload]
-    /// By connection: the position in the round of its last request.
-    private var visits: [Int: Int] = [:]
+    /// By connection: the turn of its last request. Turn n uses `parts[n % parts.count]`.
+    private var turns: [Int: Int] = [:]
 
     /// - Parameter parts: each load, with its number of requests per round.
     init(_ parts: (count: Int, load: any Workload)...) {
@@ -177,12 +177,12 @@ final class MixedWorkload: Workload {
 
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
         // Connections start at different points in a round, so that the mixture is even.
-        let visit = visits[connection].map { $0 + 1 } ?? connection
-        visits[connection] = visit
-        return parts[visit % parts.count].next(on: connection, to: &bytes)
+        let turn = turns[connection].map { $0 + 1 } ?? connection
+        turns[connection] = turn
+        return parts[turn % parts.count].next(on: connection, to: &bytes)
     }
 
     func classify(_ status: UInt16, _ body: Span<UInt8>, on connection: Int) -> AnswerVerdict {
-        parts[(visits[connection] ?? 0) % parts.count].classify(status, body, on: connection)
+        parts[(turns[connection] ?? 0) % parts.count].classify(status, body, on: connection)
     }
 }

@@ -1,9 +1,9 @@
 import HTTPProtocol
 import Primitives
 
-/// A histogram of durations with fixed relative precision. Each bucket is 1/128 as wide as its
-/// values, so the range where latencies fall fits in the cache. The layout is HdrHistogram's
-/// (Tene): linear up to 256 ns, then 128 buckets for each doubling.
+/// A histogram of durations with fixed relative precision. The layout is that of Gil Tene's
+/// HdrHistogram: one bucket for each nanosecond up to 256, then 128 buckets for each doubling. So
+/// buckets are 2 ns wide from 256 ns, and 4 ns wide from 512 ns, and the error stays below 1 %.
 struct LatencyHistogram: Sendable {
     private static let stepBits = 7
     private static let steps = 1 << stepBits
@@ -38,6 +38,7 @@ struct LatencyHistogram: Sendable {
     static func bucket(of span: Nanoseconds) -> Int {
         let value = span.rawValue
         guard value >= UInt64(2 * steps) else { return Int(value) }
+        // Keep the value's highest 8 bits. For 1,000, the shift is 2, and the bucket 2 * 128 + 250.
         let shift = UInt64.bitWidth - value.leadingZeroBitCount - stepBits - 1
         return shift * steps + Int(value >> UInt64(shift))
     }

@@ -30,8 +30,8 @@ final class Progress {
 
     /// Prints a line now.
     func show(_ text: String) {
-        let seconds = Nanoseconds(from: startedAt, to: SystemClock.monotonicNow()).rawValue
-        write("\(seconds / 1_000_000_000) s  \(text)\n")
+        let nanoseconds = Nanoseconds(from: startedAt, to: SystemClock.monotonicNow()).rawValue
+        write("\(nanoseconds / 1_000_000_000) s  \(text)\n")
     }
 
     /// Call this often. Once a second, it prints the line that `text` returns.

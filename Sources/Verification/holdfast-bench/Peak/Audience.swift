@@ -27,6 +27,7 @@ final class Audience {
         /// When the next poll is due, and when the visitor may ask for a stream again.
         var pollAt: MonotonicTime
         var streamAt: MonotonicTime
+        /// Starts at the visitor's number, so that not all read the event in the same round.
         var polls: Int
         var refusals = 0
         /// Whether a stream has ended, so that the event's details must be read again.
@@ -86,8 +87,10 @@ final class Audience {
             let delay = Self.pollEvery.rawValue * Int64(number) / Int64(count)
             let arrival = start + Milliseconds(delay)
             var visitor = Visitor(pollAt: arrival, streamAt: arrival, polls: number)
-            // Start all but `streamsMax` visitors, who are evenly spread, as if they were refused.
-            if number * streamsMax % count >= streamsMax {
+            // Exactly `streamsMax` visitors ask at once, evenly spread. With 2 streams for 10
+            // visitors, those are the visitors 0 and 5.
+            let asksAtOnce = number * streamsMax % count < streamsMax
+            if !asksAtOnce {
                 visitor.refusals = 1
                 visitor.streamAt = arrival + draw(0..<Self.backoffMilliseconds[0] * 3 / 2)
             }

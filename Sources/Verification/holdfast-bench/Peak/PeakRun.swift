@@ -57,7 +57,8 @@ struct PeakRun {
     func runAtOnce() -> PeakReport {
         let deadline = SystemClock.monotonicNow() + .seconds(Int64(seconds))
         traffic.defersPayments = true
-        // With the page's pause, the result would be rounded up by as much as a second.
+        // The buyer's page repeats a pending payment only once a second. That pause would add up to
+        // a second to the result, so use a shorter one.
         traffic.paymentPause = Milliseconds(200)
         for _ in 0..<mix.holdsPerSecond { traffic.addBuyer(dueAt: loop.now) }
         loop.run(until: deadline) { traffic.isCalling }

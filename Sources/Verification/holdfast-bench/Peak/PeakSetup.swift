@@ -17,8 +17,8 @@ struct PeakSetup {
     }
 
     func prepareRun(_ loop: EventLoop, _ nodes: ClusterNodes) throws(BenchError) -> PeakRun {
-        let (holds, browsers) = try open(try stadiumOffer(), loop, nodes)
-        let smallHall = mix.sellsOut ? try open(smallOffer, loop, nodes).holds : nil
+        let (holds, browsers) = try open(try mainHallSeats(), loop, nodes)
+        let smallHall = mix.sellsOut ? try open(smallHallSeats, loop, nodes).holds : nil
         let traffic = PeakTraffic(
             loop: loop, nodes: nodes, mix: mix, workload: holds, smallHall: smallHall,
             browsers: browsers, connections: connections)
@@ -34,21 +34,22 @@ struct PeakSetup {
             watched: options.watched)
     }
 
-    /// The main hall. Visitors stay at one event, so it then needs seats for the whole run.
-    private func stadiumOffer() throws(BenchError) -> SeatsOnSale {
-        var offer = SeatsOnSale()
-        guard mix.visitors > 0, holdCount > offer.holdsPerEvent else { return offer }
-        // `Stadium` rounds down by less than this.
-        let seats = holdCount * offer.seatsPerHold + 5_000
+    /// The main hall. Normally the run moves on to another event when one is sold out. Visitors
+    /// watch the map of a single event, so with visitors that event needs seats for the whole run.
+    private func mainHallSeats() throws(BenchError) -> SeatsOnSale {
+        var onSale = SeatsOnSale()
+        guard mix.visitors > 0, holdCount > onSale.holdsPerEvent else { return onSale }
+        // `Stadium(about:)` rounds down to whole rows in each section, by less than 5,000 seats.
+        let seats = holdCount * onSale.seatsPerHold + 5_000
         guard seats <= 1_000_000 else {
             throw .usage("no hall has seats for this run with --visitors; lower --seconds")
         }
-        offer.stadium = Stadium(about: seats)
-        return offer
+        onSale.stadium = Stadium(about: seats)
+        return onSale
     }
 
     /// A hall with seats for one second's latecomers, who find it sold out after that.
-    private var smallOffer: SeatsOnSale {
+    private var smallHallSeats: SeatsOnSale {
         let rows = max(mix.latecomersPerSecond / 10, 1)
         return SeatsOnSale(
             stadium: Stadium(sections: 1, rowsPerSection: rows, seatsPerRow: 20),
@@ -57,10 +58,10 @@ struct PeakSetup {
 
     /// Creates the events for these seats, and returns the load that holds them.
     private func open(
-        _ offer: SeatsOnSale, _ loop: EventLoop, _ nodes: ClusterNodes
+        _ onSale: SeatsOnSale, _ loop: EventLoop, _ nodes: ClusterNodes
     ) throws(BenchError) -> (holds: HoldWorkload, browsers: Browsers) {
         var options = options
-        (options.seatsOnSale, options.length) = (offer, .count(holdCount))
+        (options.seatsOnSale, options.length) = (onSale, .count(holdCount))
         guard let file = options.tokenSecretFile else { throw .usage("--browser is required") }
         let driver = Driver(loop: loop, nodes: nodes, key: try AdminKey.read(options.keyFile))
         var browsers = try driver.browsers(secretFile: file)
@@ -95,7 +96,7 @@ struct PeakMix: Hashable, Sendable {
     var readsPerSecond: Int { share(of: wholeReadsPerSecond) / (visitors > 0 ? 2 : 1) }
     var latecomersPerSecond: Int { sellsOut ? holdsPerSecond / 10 : 0 }
 
-    /// Two of five buyers pay. The others abandon their holds.
+    /// Two of five buyers pay: the second and the fourth. The others abandon their holds.
     func pays(buyer: Int) -> Bool { isPaid && buyer % 5 % 2 == 1 }
 
     private func share(of whole: Int) -> Int { whole * percent / 100 / slowdown }

@@ -53,6 +53,7 @@ final class PeakTraffic {
         loop: loop, nodes: nodes, connections: connections
     ) {
         [unowned self] hold, caller in
+        // `workload` numbers the buyers itself. The payment must have the same buyer's token.
         invariant(hold.buyer == workload.nextBuyer, "buyer \(hold.buyer) is out of turn")
         caller.call(.leader) { _ = workload.next(on: 0, to: &$0) }
     } answered: { [unowned self] in
@@ -109,7 +110,8 @@ final class PeakTraffic {
 
     /// Each node gets a list of events and a seat map in turn, unless visitors read the maps.
     func addReader(dueAt: MonotonicTime) {
-        let isList = mix.visitors > 0 || readCount / reads.count % 2 == 0
+        let earlierReadsOfNode = readCount / reads.count
+        let isList = mix.visitors > 0 || earlierReadsOfNode % 2 == 0
         addRead(isList ? .list : .map(unless: ""), of: workload.eventOnSale, dueAt: dueAt)
     }
 

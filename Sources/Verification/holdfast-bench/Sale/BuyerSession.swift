@@ -5,7 +5,8 @@ import Primitives
 // For example, a session with the intent `buyAfterDecline` holds its seats, pauses to think, pays
 // with a card that is declined, pays with another card, and ends as `booked`.
 
-/// One call that a buyer makes. Its keys are derived from the call and the session's number.
+/// One call that a buyer makes. `SaleWriter` derives its idempotency key from the call and the
+/// session's number.
 enum SaleCall: Hashable, Sendable {
     case hold
     /// The first or second payment of the session.
@@ -49,7 +50,7 @@ struct BuyerSession: Sendable {
         case arriving
         /// Has a hold and thinks. → paying, dropping, releasing, lapsing
         case deciding
-        /// → paying (another key), authenticating, reporting, cancelling
+        /// → paying (another attempt), authenticating, reporting, cancelling
         case paying(PaymentMethod, attempt: Int)
         /// → paying
         case authenticating(PaymentMethod, attempt: Int)
@@ -74,7 +75,7 @@ struct BuyerSession: Sendable {
     /// The seats that were promised and not released.
     private(set) var seats: [SeatNumber] = []
 
-    /// The wait before a lapsed hold is checked. Its expiry is recorded within a second.
+    /// How long a buyer who lets their hold lapse waits before checking it: 1.25 times its life.
     private var lapseSpan: Milliseconds { Milliseconds(ttl.rawValue / 4 * 5) }
     private static var expiryPollInterval: Milliseconds { Milliseconds(500) }
     private static var expiryPollsMax: Int { 20 }

@@ -33,14 +33,14 @@ final class SaleRun {
     private var pool: SeatPool
     private var random: PRNG
     private var sessions = 0
-    private var nextSweepAt = MonotonicTime.zero
+    private var nextMapReadAt = MonotonicTime.zero
 
     private(set) var figures = SaleFigures()
     /// The orders that were confirmed to buyers, for the audit.
     private(set) var acknowledgedOrders: [AcknowledgedOrder] = []
     private(set) var findings = Findings()
 
-    private static var sweepInterval: Milliseconds { Milliseconds(500) }
+    private static var mapReadInterval: Milliseconds { Milliseconds(500) }
     /// The sale is abandoned after this many findings.
     private static var findingsMax: Int { 100 }
 
@@ -74,7 +74,7 @@ final class SaleRun {
         for buyer in buyers { buyer.enter() }
         while phase == .selling || buyers.contains(where: \.isInSession), loop.now < deadline {
             loop.iterate(waitingAtMost: Milliseconds(100))
-            progress.tick { line(&$0) }
+            progress.tick { progressLine(&$0) }
             progressFile?.show(perMille: figures.seatsBooked * 1_000 / options.stadium.seatCount)
             if phase == .selling { reconcileWithSeatMap() }
         }
@@ -87,7 +87,7 @@ final class SaleRun {
         }
     }
 
-    private func line(_ tick: inout Progress.Tick) -> String {
+    private func progressLine(_ tick: inout Progress.Tick) -> String {
         let booked = figures.seatsBooked
         let total = options.stadium.seatCount
         return "sold \(grouped(booked)) of \(grouped(total)) (\(booked * 100 / total)%), "
@@ -189,13 +189,13 @@ final class SaleRun {
 
     // MARK: the last seats
 
-    /// If no buyer has seats pending but some seats are unaccounted for, reads the map. An answer
-    /// may have been lost for good, or a hold may have lapsed unseen.
+    /// Reads the seat map if the sale is stuck: it isn't over, but no seat is believed to be free,
+    /// and no session is running. An answer may have been lost, or a hold may have lapsed unseen.
     private func reconcileWithSeatMap() {
         guard pool.count == 0, !buyers.contains(where: \.isInSession), !mapReader.isCalling,
-            loop.now >= nextSweepAt
+            loop.now >= nextMapReadAt
         else { return }
-        nextSweepAt = loop.now + Self.sweepInterval
+        nextMapReadAt = loop.now + Self.mapReadInterval
         mapReader.call(.leader) { $0.appendSeatMapRequest(eventID: writer.eventID) }
     }
 
@@ -208,11 +208,10 @@ final class SaleRun {
         for (seat, state) in map.states.enumerated() where state == .available {
             pool.release(SeatNumber(seat))
         }
-        let unexpectedSeats =
-            map.count(.booked)
-            - acknowledgedOrders.reduce(0) {
-                $0 + ($1.ending == .confirmed ? $1.order.seats.count : 0)
-            }
+        let acknowledgedSeats = acknowledgedOrders.reduce(0) {
+            $0 + ($1.ending == .confirmed ? $1.order.seats.count : 0)
+        }
+        let unexpectedSeats = map.count(.booked) - acknowledgedSeats
         if unexpectedSeats > 0, map.count(.available) == 0, map.count(.held) == 0 {
             findings.add(
                 "seats are booked without an acknowledged order", "\(unexpectedSeats) seats")
@@ -245,16 +244,16 @@ final class Till {
     func take(_ amount: Int64, reference: String, session: Int) throws(BenchError) {
         guard taken[session] == nil else { return }
         taken[session] = (reference, amount)
-        try recordSale(reference, amount)
+        try appendLine(reference, amount)
     }
 
     /// Gives the session's money back, if it has paid.
     func giveBack(session: Int) throws(BenchError) {
         guard let (reference, amount) = taken.removeValue(forKey: session) else { return }
-        try recordSale(reference, -amount)
+        try appendLine(reference, -amount)
     }
 
-    private func recordSale(_ reference: String, _ amount: Int64) throws(BenchError) {
+    private func appendLine(_ reference: String, _ amount: Int64) throws(BenchError) {
         let line = Array("\(reference),\(amount)\n".utf8)
         do throws(DiskError) {
             try disk.write(file, at: size, line)

@@ -3,12 +3,13 @@ import HTTPProtocol
 /// Writes the HTTP requests of the buyers in `holdfast-bench sale`.
 struct SaleWriter: Sendable {
     let eventID: String
+    /// The run's random name, which makes its idempotency keys unique.
     let run: String
     let stadium: Stadium
     let key: AdminKey
     var cards = CardProvider.simulated
 
-    /// Appends a call of this session. A repeated call has the same key.
+    /// Appends a call of this session. A repeated call has the same idempotency key.
     func append(_ call: SaleCall, of session: BuyerSession, to bytes: inout [UInt8]) {
         let number = session.plan.number
         let hold = "/reservations/\(session.holdID ?? "")"
@@ -17,11 +18,11 @@ struct SaleWriter: Sendable {
             bytes.appendRequest(
                 "POST", "/events/\(eventID)/reservations", body: holdBody(session))
         case .purchase(let method, let attempt):
-            // A payment without a card is reported by the shop, which needs the key for that.
+            // A payment without a card is reported by the shop, which needs the API key for that.
             bytes.appendRequest(
                 "POST", hold + "/commit", key: cards.token(for: method) == nil ? key : nil,
                 body: jsonObject { object in
-                    writeCall(method, of: session, to: &object)
+                    writePayment(method, of: session, to: &object)
                     object.field("idempotency_key", "\(run)-\(number)-pay-\(attempt)")
                 })
         case .authenticate(let path):
@@ -53,7 +54,7 @@ struct SaleWriter: Sendable {
     /// The reference of a session's payment in the shop's own books.
     func reference(of session: Int) -> String { "\(run)-\(session)" }
 
-    private func writeCall(
+    private func writePayment(
         _ method: PaymentMethod, of session: BuyerSession, to object: inout JSONObjectWriter
     ) {
         if let token = cards.token(for: method) {

@@ -77,10 +77,11 @@ struct SeatMap: Hashable, Sendable {
     init?(_ bytes: [UInt8], seatCount: Int) {
         let headBytes = 12
         guard bytes.count == headBytes + (seatCount + 3) / 4 else { return nil }
-        let stated = bytes[8..<headBytes].reversed().reduce(0) { $0 << 8 | Int($1) }
-        guard stated == seatCount else { return nil }
+        let statedCount = bytes[8..<headBytes].reversed().reduce(0) { $0 << 8 | Int($1) }
+        guard statedCount == seatCount else { return nil }
         states = (0..<seatCount).map { seat in
-            let bits = bytes[headBytes + seat / 4] >> UInt8(seat % 4 * 2) & 3
+            let (byte, shift) = (bytes[headBytes + seat / 4], UInt8(seat % 4 * 2))
+            let bits = (byte >> shift) & 0b11
             return State.allCases[Int(bits)]
         }
     }

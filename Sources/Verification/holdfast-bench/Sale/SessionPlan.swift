@@ -11,7 +11,7 @@ enum Intent: Hashable, Sendable, CaseIterable {
     case buySlowly
     /// Pays with a card whose charge succeeds although the provider's answer is lost.
     case buyWithLostAnswer
-    /// Is declined, then pays with another card under another key.
+    /// Is declined, then pays with another card under another idempotency key.
     case buyAfterDecline
     /// Gives one seat back, then pays for the rest.
     case buyFewer
@@ -59,7 +59,7 @@ enum Intent: Hashable, Sendable, CaseIterable {
 
 /// One session of a buyer at the sale.
 struct SessionPlan: Hashable, Sendable {
-    /// Unique within the run, counted from 1. Keys are derived from it.
+    /// Unique within the run, counted from 1. Idempotency keys are derived from it.
     var number: Int
     var seats: [SeatNumber]
     var intent: Intent
@@ -81,6 +81,8 @@ struct SessionPlan: Hashable, Sendable {
     private static var staleMapOneIn: UInt64 { 12 }
 
     /// Draws a session. Returns nil if no seat is believed to be free.
+    /// - Parameter shop: whether the sale goes through a shop, which also takes cash and has its
+    ///   own checkout.
     static func draw(
         number: Int, _ pool: SeatPool, _ stadium: Stadium, thinkMax: Milliseconds,
         in shop: Bool = false, _ random: inout PRNG

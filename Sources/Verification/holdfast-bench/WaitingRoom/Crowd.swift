@@ -77,6 +77,7 @@ final class Crowd {
             findings.add(
                 "the draw doesn't include everybody who joined", Hex.encode(draw.entriesDigest))
         }
+        // The cluster shuffles the entries with this key, so the same shuffle gives its numbers.
         let key = SHA256.digest(draw.secret + draw.entriesDigest + draw.beaconValue)
         let order = Shuffle(key: key, count: UInt32(count))
         numbers = Array(repeating: 0, count: count)
@@ -88,7 +89,8 @@ final class Crowd {
         }
     }
 
-    /// The ticket's position in order of arrival, which is in its last bits.
+    /// The ticket's position in order of arrival, which is in the lowest 32 bits of its id. The
+    /// last 7 digits have 35 bits, of which the lowest isn't part of the id.
     private static func arrival(ofTicket ticket: String) -> UInt32 {
         let digits = Array(ticket.utf8.suffix(7))
         return digits.withUnsafeBufferPointer { digits in

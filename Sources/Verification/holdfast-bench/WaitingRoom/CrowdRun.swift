@@ -5,6 +5,9 @@ import SystemIO
 /// Implements `holdfast-bench crowd`. A crowd joins a waiting room, is put in order by a random
 /// draw, and buys every seat in a stadium. The run then compares everything that anybody was told
 /// with the cluster's state.
+///
+/// Each person has a *place* in the waiting room. The draw gives each place a *number*, which is
+/// its rank in the order of admission. `serving` is the highest number that has been admitted.
 final class CrowdRun {
     private let driver: Driver
     private var loop: EventLoop { driver.loop }
@@ -48,15 +51,15 @@ final class CrowdRun {
         try setQueue(#"{"state": "open"}"#)
         let sale = try fixture.sell(at: edges, to: line)
         jumpers.end()
-        let end = try readQueue(.leader)
+        let finalQueue = try readQueue(.leader)
         let stillWaiting = awaitSoldOutNotices(line)
         driver.progress.show("\(grouped(options.stayingCount)) people read their places again")
         let served = measure(
-            places(options.stayingCount, serving: end.serving), count: options.stayingCount)
+            places(options.stayingCount, serving: finalQueue.serving), count: options.stayingCount)
         var findings = sale.findings
         for others in [crowd.findings, line.findings, jumpers.findings] { findings.add(others) }
-        if end.state != "sold_out" {
-            findings.add("the waiting room doesn't show that everything is sold", end.state)
+        if finalQueue.state != "sold_out" {
+            findings.add("the waiting room doesn't show that everything is sold", finalQueue.state)
         }
         if stillWaiting > 0 {
             findings.add("people still wait although everything is sold", "\(stillWaiting) of them")
@@ -66,7 +69,8 @@ final class CrowdRun {
         }
         return CrowdReport(
             options: options, sale: sale, joined: joined, numbered: numbered,
-            groups: CrowdGroups(crowd, line, serving: end.serving), serving: end.serving,
+            groups: CrowdGroups(crowd, line, serving: finalQueue.serving),
+            serving: finalQueue.serving,
             line: line.figures, jumpers: jumpers.attempts, findings: findings)
     }
 

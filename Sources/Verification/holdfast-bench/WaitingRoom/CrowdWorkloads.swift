@@ -18,7 +18,8 @@ final class CrowdJoinWorkload: Workload {
     /// One in this many requests repeats an earlier one.
     private static var repeatOneIn: Int { 100 }
 
-    /// How many requests a crowd makes.
+    /// How many requests a crowd makes. A repeated request follows every 99 people, except at the
+    /// very end, so 100 people make 101 requests.
     static func requests(of count: Int) -> Int { count + (count - 1) / (repeatOneIn - 1) }
 
     /// How many people have asked.
@@ -36,9 +37,9 @@ final class CrowdJoinWorkload: Workload {
             return nil
         }
         // The number of repeated requests so far. The nth repetition comes from person n.
-        let earlier = sentCount / Self.repeatOneIn
-        let isAgain = sentCount % Self.repeatOneIn == Self.repeatOneIn - 1
-        let person = Person(isAgain ? earlier : sentCount - earlier)
+        let repeatCount = sentCount / Self.repeatOneIn
+        let isRepeat = sentCount % Self.repeatOneIn == Self.repeatOneIn - 1
+        let person = Person(isRepeat ? repeatCount : sentCount - repeatCount)
         sentCount += 1
         asking[connection] = person
         let body = jsonObject { $0.field("user_id", crowd.user(person)) }

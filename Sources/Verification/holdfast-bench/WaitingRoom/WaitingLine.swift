@@ -25,9 +25,9 @@ final class WaitingLine: VisitorSource {
     private let request: [UInt8]
     /// Each person's state, indexed by their number minus 1.
     private var stages: [Stage]
-    /// The admitted people. Those from `arrivedFrom` on have yet to buy.
-    private var arrived: [Visitor] = []
-    private var arrivedFrom = 0
+    /// Those from `nextVisitorIndex` on have yet to buy.
+    private var admitted: [Visitor] = []
+    private var nextVisitorIndex = 0
     private(set) var waitingCount: Int
 
     /// The numbers of the people who poll in this round and in the next.
@@ -47,8 +47,8 @@ final class WaitingLine: VisitorSource {
     }
 
     private let streams: EventStreams
-    /// The numbers of the people who follow the stream.
-    private let listenerNumbers: [Int]
+    /// The numbers of the people who follow the stream, by their subscriber index in `streams`.
+    private let subscriberNumbers: [Int]
     private var scans: [QueueScan]
 
     private(set) var figures = LineFigures()
@@ -71,11 +71,11 @@ final class WaitingLine: VisitorSource {
         self.request = request
         waitingCount = options.stayingCount
         stages = Array(repeating: .waiting, count: options.stayingCount)
-        // Spread the listeners evenly over the line.
-        listenerNumbers = (0..<options.listeners).map {
+        // Spread the subscribers evenly over the line.
+        subscriberNumbers = (0..<options.listeners).map {
             $0 * options.stayingCount / options.listeners + 1
         }
-        let listening = Set(listenerNumbers)
+        let listening = Set(subscriberNumbers)
         // People poll in random order, not in the order of their numbers.
         var random = PRNG(seed: options.sale.seed)
         round = (1...options.stayingCount).filter { !listening.contains($0) }
@@ -90,7 +90,7 @@ final class WaitingLine: VisitorSource {
 
     /// Opens the streams and starts polling.
     func begin() {
-        for subscriber in listenerNumbers.indices { listen(subscriber) }
+        for subscriber in subscriberNumbers.indices { listen(subscriber) }
         roundBeganAt = SystemClock.monotonicNow()
         tick()
     }
@@ -104,14 +104,14 @@ final class WaitingLine: VisitorSource {
     }
 
     func next() -> Visitor? {
-        guard arrivedFrom < arrived.count else { return nil }
-        arrivedFrom += 1
-        return arrived[arrivedFrom - 1]
+        guard nextVisitorIndex < admitted.count else { return nil }
+        nextVisitorIndex += 1
+        return admitted[nextVisitorIndex - 1]
     }
 
     func leave(_ visitor: Visitor, with order: OrderReceipt?) {
         // A visitor who got nothing tries again, after the others who were admitted.
-        guard let order else { return arrived.append(visitor) }
+        guard let order else { return admitted.append(visitor) }
         guard let person = crowd.person(ofUser: visitor.user) else { return }
         stages[crowd.number(person) - 1] = .gone(seats: order.seats.count)
     }
@@ -140,6 +140,7 @@ final class WaitingLine: VisitorSource {
         guard waitingCount > 0 else { return }
         let now = SystemClock.monotonicNow()
         let age = now.milliseconds(since: roundBeganAt).rawValue
+        // A round's polls are spread evenly: after half of the interval, half of them are due.
         let due = Int(age) * round.count / Int(options.pollInterval.rawValue)
         while polledInRound < min(due, round.count), polls.hasFreeConnection {
             polledInRound += 1
@@ -155,7 +156,7 @@ final class WaitingLine: VisitorSource {
     // MARK: following the stream
 
     private func listen(_ subscriber: Int) {
-        guard isWaiting(listenerNumbers[subscriber]) else { return }
+        guard isWaiting(subscriberNumbers[subscriber]) else { return }
         scans[subscriber] = QueueScan()
         do throws(SystemError) {
             try streams.open(
@@ -172,8 +173,8 @@ final class WaitingLine: VisitorSource {
 
     private func handleStreamData(_ subscriber: Int, _ bytes: Span<UInt8>) {
         guard let queue = scans[subscriber].read(bytes) else { return }
-        update(listenerNumbers[subscriber], queue)
-        if !isWaiting(listenerNumbers[subscriber]) { streams.close(subscriber) }
+        update(subscriberNumbers[subscriber], queue)
+        if !isWaiting(subscriberNumbers[subscriber]) { streams.close(subscriber) }
     }
 
     // MARK: updates
@@ -184,7 +185,7 @@ final class WaitingLine: VisitorSource {
         guard isWaiting(number) else { return }
         if number <= queue.serving {
             stages[number - 1] = .buying
-            arrived.append(crowd.visitor(crowd.line[number - 1]))
+            admitted.append(crowd.visitor(crowd.line[number - 1]))
         } else if queue.state == "sold_out" {
             stages[number - 1] = .gone(seats: 0)
         } else {
