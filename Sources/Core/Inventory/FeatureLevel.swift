@@ -70,11 +70,13 @@ extension FeatureLevel {
     /// Whether holds and orders remember all the seats that they had, and holds remember many
     /// changes.
     var remembersSeats: Bool { self >= .v9 }
-    /// Whether seats that are given back are set off against the seats that replace them.
+    /// Whether the seats that an exchange gives back are set off against the seats that replace
+    /// them.
     var countsExchanges: Bool { self >= .v9 }
     /// Whether only an organizer can exchange one user's seats for another user's.
     package var keepsHolders: Bool { self >= .v9 }
-    /// Whether a text can replace another one that looks the same but has other bytes.
+    /// Whether a text can replace another one that Swift's `==` treats as equal, but that has other
+    /// bytes.
     var storesLookalikes: Bool { self >= .v9 }
     /// Whether an allotment's code matches regardless of case, spaces and hyphens.
     var matchesTypedCodes: Bool { self >= .v9 }

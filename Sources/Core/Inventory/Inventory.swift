@@ -20,14 +20,14 @@ package struct Inventory: Sendable {
     package let shardCount: Int
     /// Every shard's id, the system shard last.
     package let shards: [ShardID]
-    /// The current history, derived from the newest membership in the log. Only Raft can read that
-    /// membership.
+    /// Identifies the cluster's states since it was founded or last restored from a backup. The
+    /// node sets it, because it follows from the membership entries, which only Raft can read.
     package var history = HistoryID.none {
         didSet {
             for index in eventShards.indices { eventShards[index].history = history }
         }
     }
-    /// Where each shard's file ended when it was restored, in the order of `shards`.
+    /// The last entry in each shard's file when it was restored, in the order of `shards`.
     private var restoredIndexes: [LogIndex]
     var system = SystemShard()
     /// By `ShardID.rawValue`.
@@ -37,8 +37,9 @@ package struct Inventory: Sendable {
     private var entry: OpenEntry?
     /// The last entry that has ended.
     private var lastIndex = LogIndex.zero
-    /// A feature level that the cluster must have reached, judging by the restored rows. It is
-    /// needed because earlier versions didn't store the level.
+    /// A feature level that the cluster must have reached, judging by the restored rows. For
+    /// example, a waiting room implies level 6. It is needed because earlier versions didn't store
+    /// the level.
     private(set) var levelOfRows = FeatureLevel.v1
     /// Whether some orders may be *cold*: only in the files, and loaded on demand. If not, no read
     /// or command has to wait for a query.
@@ -256,12 +257,13 @@ package struct Inventory: Sendable {
         for index in eventShards.indices { eventShards[index].attachLayouts(system.venues) }
     }
 
-    /// Whether every event has its venue's layout. Files from different times may lack a venue.
+    /// Whether every event has its venue's layout. That is false while the system shard is behind
+    /// an event's shard, and hasn't replayed the venue's entry yet.
     package var knowsAllVenues: Bool {
         eventShards.indices.allSatisfy { eventShards[$0].eventsWithoutLayoutCount == 0 }
     }
 
-    // MARK: writing behind
+    // MARK: changes for the files
 
     /// The shard's applied index, and its digest there.
     package func position(of shard: ShardID) -> ShardPosition {
@@ -291,8 +293,8 @@ package struct Inventory: Sendable {
         return hash.value
     }
 
-    /// Takes the shard's row changes since the last call. Nil if there are none, unless `idle` asks
-    /// for the shard's position anyway.
+    /// Takes the shard's row changes since the last call, as a *delta* to write to its file. Nil if
+    /// there are none, unless `idle` asks for the shard's position anyway.
     package mutating func takeDelta(of shard: ShardID, idle: IdleShard) -> ShardDelta? {
         invariant(entry == nil, "INV-44: a delta inside an entry")
         guard idle == .writePosition || pendingChangeCount(of: shard) > 0 else { return nil }
@@ -302,6 +304,7 @@ package struct Inventory: Sendable {
             system.changes = RowChanges()
         } else {
             changes = eventShards[shardIndex(shard)].takeChanges()
+            // The ledger finds cold orders by time, so the file needs an index for that.
             changes.coldOrders.needsTimeIndex =
                 !eventShards[shardIndex(shard)].coldOrders.events.isEmpty
                 && appliedLevel.keepsLedger

@@ -5,8 +5,9 @@ import Primitives
 //
 //     try visitor.added(1, "language", &language, since: .v11)
 //
-// A record in which the field is nil keeps its bytes, its digest and its columns. That one line
-// determines how the field is written to the log, hashed into the digest and stored in the files.
+// That one line determines how the field is written to the log, stored in the files, and hashed
+// into the *digest* by which nodes compare their states. While the field is nil, all three stay as
+// they were before it existed.
 
 /// Visits the fields that were added to a command.
 package protocol NumberedFieldVisitor {
@@ -31,9 +32,9 @@ extension NumberedFieldVisitor {
     ) throws(Failure) { try added(number, name, &value, since: level) }
 }
 
-/// The byte that precedes an added field in the log, after the command's other fields. No
-/// `CommandKind` has the highest bit set, so a tag can't be mistaken for the next command, and a
-/// version that doesn't know the tag stops.
+/// The byte that precedes an added field in the log, after the command's other fields. Each command
+/// begins with a `CommandKind`, which is below 0x80. So a tag can't be mistaken for the next
+/// command, and a version that doesn't know the field stops instead of misreading it.
 func tag(ofAddedField number: UInt8) -> UInt8 { 0x80 + number }
 
 /// Visits the fields that were added to a row. Files store them by name, so they need no number.

@@ -92,6 +92,7 @@ package enum CommandKind: UInt8, Sendable {
     case cancelSeatsFor = 67
     /// A prefix that names the API key that asked for the command that follows.
     case signed = 70
+    // The four steps of a *move*, an exchange for seats of another event (see `MoveStep`).
     case pledgeSeats = 80
     case releasePledge = 81
     case finishMove = 82

@@ -92,7 +92,7 @@ extension CommandReader {
         case .keepWebhook: .system(.keepWebhook(try read(kind)))
         case .issueKey, .issueEventKey: .system(.keys(.issue(try read(kind))))
         case .revokeKey: .system(.keys(.revoke(try read(kind))))
-        case .expireSystem: .system(.expireDue(try read(kind, isOwnKind: false)))
+        case .expireSystem: .system(.expireDue(try read(kind, mustBeSimplestKind: false)))
         case .createEvent, .createEventWithTerms, .createDescribedEvent:
             .shard(shard, .createEvent(try read(kind)))
         case .amendEvent, .amendShow, .scheduleCancellation, .describeEvent:
@@ -133,10 +133,10 @@ extension CommandReader {
             .shard(shard, .moveStep(try read(kind)))
         case .erasePersonalData: .shard(shard, .erasePersonalData(try read(kind)))
         case .observeRefund, .settleRefund: .shard(shard, .observeRefund(try read(kind)))
-        case .expireShard: .shard(shard, .expireDue(try read(kind, isOwnKind: false)))
+        case .expireShard: .shard(shard, .expireDue(try read(kind, mustBeSimplestKind: false)))
         case .expireHolds, .expireAll: .shard(shard, .expireDue(try read(kind)))
         case .archiveEvent: .shard(shard, .archiveEvent(try read(kind)))
-        case .purgeEvent: .shard(shard, .purgeEvent(try read(kind, isOwnKind: false)))
+        case .purgeEvent: .shard(shard, .purgeEvent(try read(kind, mustBeSimplestKind: false)))
         case .bySeller, .signed: invariantFailure("\(kind) only precedes a command")
         }
     }
@@ -161,16 +161,16 @@ extension CommandVisitor {
 
 extension CommandReader {
     /// Reads a record of this kind.
-    /// - Parameter isOwnKind: whether `kind` must be the record's `kindInLog`. If so, a command
-    ///   that would fit a kind with fewer fields is refused, because each command must have only
-    ///   one encoding.
+    /// - Parameter mustBeSimplestKind: whether `kind` must be the record's `kindInLog`, so that
+    ///   each command has only one encoding. It is false where one record serves several commands,
+    ///   as `RetireEvent` does for archiving and purging, and for a kind that is no longer written.
     mutating func read<Record: CommandRecord>(
-        _ kind: CommandKind, isOwnKind: Bool = true
+        _ kind: CommandKind, mustBeSimplestKind: Bool = true
     ) throws(Failure) -> Record {
         var record = Record.blank
         try record.visitFields(of: kind, &self)
         try record.visitAddedFields(&self)
-        try require(!isOwnKind || record.kindInLog == kind)
+        try require(!mustBeSimplestKind || record.kindInLog == kind)
         return record
     }
 }

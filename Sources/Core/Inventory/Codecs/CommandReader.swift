@@ -14,7 +14,9 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
     private var kind = CommandKind.expireSystem
     private var group = GroupID.first
     private var shard = ShardID.system
-    /// Whether the current command has had an id. A command without one must name the first group.
+    /// Whether the current command has had an id. Ids are stored without their group, and take it
+    /// from the command's first bytes. `CommandWriter` gives a command without ids the first group,
+    /// so any other is invalid.
     private var hasID = false
 
     /// Reads the batch's first byte, and throws unless it is `version`.
@@ -44,7 +46,7 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
 
     package mutating func command() throws(CommandCodecError) -> Command {
         try begin()
-        if kind != .signed { return try unsignedCommand() }
+        if kind != .signed { return try unattributedCommand() }
         // `signed` is only a prefix with the API key that asked. The command that follows names its
         // shard again.
         let prefixShard = shard
@@ -52,14 +54,15 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
         try require(group == .first)
         try text("", &owner)
         try begin()
-        guard kind != .signed, case .shard(prefixShard, let command) = try unsignedCommand() else {
+        guard kind != .signed, case .shard(prefixShard, let command) = try unattributedCommand()
+        else {
             throw .invalidValue(kind: CommandKind.signed.rawValue)
         }
         return .attributed(by: owner, prefixShard, command)
     }
 
     /// The rest of a command whose kind has been read.
-    private mutating func unsignedCommand() throws(CommandCodecError) -> Command {
+    private mutating func unattributedCommand() throws(CommandCodecError) -> Command {
         if kind != .bySeller {
             let command = try command(kind, of: shard)
             try require(hasID || group == .first)
@@ -200,7 +203,8 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
         }
     }
 
-    /// A seat takes at least a byte, so no more space is reserved than the bytes can fill.
+    /// Reads the length of a list of seats. Each seat takes at least a byte, so a longer list than
+    /// the remaining bytes is refused before any memory is reserved for it.
     private mutating func seatCount() throws(CommandCodecError) -> Int {
         let count = Int(try varint32())
         guard count <= input.remaining else {

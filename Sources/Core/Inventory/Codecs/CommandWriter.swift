@@ -6,8 +6,9 @@ package import Primitives
 // list of fields for them. From another target, they are several times slower.
 
 /// Writes commands in the log's format: kind, group and shard (u8 each), then the fields of that
-/// kind. Ids are written without their group and shard. A command without ids has the first group.
-/// Numbers of 32 bits, lengths and seats are varints. Larger numbers have a fixed width.
+/// kind. All ids of a command have the same group and shard, so these aren't repeated. A command
+/// without ids has the first group. Numbers of 32 bits, lengths and seats are varints. Larger
+/// numbers have a fixed width.
 struct CommandWriter: CommandVisitor {
     typealias Failure = Never
 
@@ -47,9 +48,10 @@ struct CommandWriter: CommandVisitor {
     }
 
     mutating func id<Kind>(_: StaticString, _ value: inout ResourceID<Kind>) {
+        // A venue is in the system shard, but commands of any shard may name it.
         let isOfShard = value.shard == shard || Kind.self == VenueKind.self
         invariant(
-            value.group == group ?? value.group && isOfShard,
+            value.group == (group ?? value.group) && isOfShard,
             "INV-46: an id of shard \(value.shard) in a command of shard \(shard)")
         // The command's first id decides its group, so correct the byte that `begin` wrote.
         if group == nil, value.group != .first {
@@ -79,7 +81,7 @@ struct CommandWriter: CommandVisitor {
     }
 
     mutating func optional<Value: FieldValue>(_ name: StaticString, _ value: inout Value?) {
-        // Optional numbers are stored plus one, and 0 stands for nil.
+        // An optional `UInt32` is stored plus one, and 0 stands for nil.
         if let number = value as? UInt32 { return output.varint(UInt64(number) + 1) }
         output.u8(value == nil ? 0 : 1)
         value?.visit(name, &self)
@@ -99,10 +101,12 @@ struct CommandWriter: CommandVisitor {
 struct CommandMeasure: CommandVisitor {
     typealias Failure = Never
 
-    /// At least as many bytes as `CommandWriter` writes.
+    /// At least as many bytes as `CommandWriter` writes. A length or a seat is a varint of up to 5
+    /// bytes.
     private(set) var bytesMax = 0
     private(set) var level = FeatureLevel.v1
-    /// The highest level of a field that is set, among those that are `ignoredWithWarning`.
+    /// The highest level of a field that is set, among those that an older cluster drops with a
+    /// warning instead of refusing the request (`FieldFallback.ignoredWithWarning`).
     private(set) var levelOfLenientFields = FeatureLevel.v1
 
     mutating func begin(_ kind: CommandKind, of _: ShardID) {
@@ -190,7 +194,7 @@ extension Command {
         return measure.level
     }
 
-    /// At least the command's size in the log.
+    /// An upper bound of the command's size in the log.
     package var encodedBytesMax: Int { measure.bytesMax }
 
     var measure: CommandMeasure {

@@ -43,6 +43,7 @@ extension CommandRecord {
 extension FeatureLevel {
     /// Whether the command has a field that is `ignoredWithWarning` at this level.
     package func ignoresField(of command: ShardCommand) -> Bool {
+        // The shard doesn't matter for measuring, so any will do.
         self < .current && self < Command.shard(.system, command).measure.levelOfLenientFields
     }
 }

@@ -25,7 +25,8 @@ package protocol FieldVisitor {
         _ name: StaticString, _ value: inout Case) throws(Failure)
     mutating func optional<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value?) throws(Failure)
-    /// A field that the log has only if it is set, after a byte with its tag.
+    /// An optional field that takes no space in the log while it is nil. If it is set, a byte with
+    /// its tag precedes it.
     mutating func numbered<Value: FieldValue>(
         _ tag: UInt8, _ name: StaticString, _ value: inout Value?) throws(Failure)
     /// An optional field that was added to a released record. It is hashed only if it is set, so
@@ -66,7 +67,8 @@ extension FieldVisitor {
         value = HoldDetails(user: fields.user, key: fields.key, seats: fields.seats)
     }
 
-    /// Visits an optional property that this kind of command always has, without a flag for nil.
+    /// Visits an optional property that is never nil in this kind of command, so the log needs no
+    /// flag for nil.
     package mutating func present<Value: FieldValue>(
         _ name: StaticString, _ value: inout Value?
     ) throws(Failure) {

@@ -1,7 +1,8 @@
 package import Primitives
 
 /// Writes a record's fields as a JSON object, as files store them. A value of several fields is an
-/// object of its own, and a nil field has no member.
+/// object of its own, and a nil field has no member. For example:
+/// `{"ends_at":1795342530000,"holder":{"name":"Ann"}}`.
 ///
 /// It is in this module so that Swift can specialise it for each record.
 package struct FieldsJSON: AddedFieldVisitor, FieldVisitor {
@@ -15,8 +16,9 @@ package struct FieldsJSON: AddedFieldVisitor, FieldVisitor {
     private enum Progress {
         /// No field is written yet. `name` is the value's own name, and nil for a whole row.
         case empty(name: StaticString?)
-        /// The only field so far has the value's own name. It is written bare, beginning at
-        /// `start`, and is wrapped in an object if a second field follows.
+        /// The value is a plain one so far, such as a number, which passes itself to the visitor
+        /// under its own name. It is written bare, beginning at `start`, and is wrapped in an
+        /// object if a second field follows.
         case alone(name: StaticString, start: Int)
         case object
     }

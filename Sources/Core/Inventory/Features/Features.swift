@@ -46,8 +46,8 @@ package struct FeatureCommandTraits {
     /// The command is needed when a sale is busiest, so it is accepted however many others wait.
     package var isUrgent = false
     /// The user who sends the command, if it is one that whole crowds send, such as joining a
-    /// waiting room. Such commands have a lower priority than holds and purchases, and need free
-    /// space.
+    /// waiting room. Such commands have a lower priority than holds and purchases, and are refused
+    /// early when disk or memory runs low.
     package var user: String?
 }
 
@@ -166,6 +166,7 @@ struct ShardFeatures: Sendable {
     var eventLogs = EventLogs()
     var doors = Doors()
     var resending = Resending()
+    /// Makes Swift pass this large struct by address instead of copying it.
     private let inPlace = InPlace()
 
     var changeCount: Int {

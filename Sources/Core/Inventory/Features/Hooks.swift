@@ -4,7 +4,8 @@ import Primitives
 // features are the optional parts, such as waiting rooms, wishes and the door. Each hook has a line
 // for every feature concerned. Only this file sees both sides, and a test keeps it so.
 //
-// Don't reorder a hook's lines, because released entries must replay as they first ran.
+// Don't reorder a hook's lines, because old log entries must give the same state when a node
+// replays them.
 //
 // A sale pays nothing for features that it doesn't use. So the hooks of a hold and a purchase are
 // inlined, and begin with a cheap check. Some are `mutating` only because Swift would otherwise
@@ -55,25 +56,27 @@ extension EventShard {
         }
     }
 
-    /// A command that names its key is about to be applied.
+    /// A command that names its API key is about to be applied. Returns the facts that the event's
+    /// audit log needs and that the command will overwrite.
     mutating func prepareAttributed(_ command: ShardCommand) -> EventLogs.Intent {
         features.eventLogs.intent(of: command, self)
     }
 
-    /// A command that names its key has been applied, and has changed something.
+    /// A command that names its API key has changed something, so the event's audit log records it.
     mutating func finishAttributed(
         _ command: ShardCommand, _ intent: EventLogs.Intent, _ outcome: Outcome, at now: WallTime
     ) {
         with(\.eventLogs) { $0.record(command, intent, outcome, at: now, &$1) }
     }
 
-    /// The entry's last command has been applied, and the clock is at its stamp.
+    /// The log entry's last command has been applied. Seats that it has freed are now offered to
+    /// wishes.
     @inline(__always) mutating func finishEntry() {
         if !features.wishes.dirtyLists.isEmpty { with(\.wishes) { $0.finishSearches(&$1) } }
     }
 
-    /// When a feature next has work that time brings, such as a draw. The leader then proposes an
-    /// expiry step, which calls `doWorkDue`.
+    /// When a feature next has timed work, such as a draw. The leader then proposes an expiry step,
+    /// which calls `doWorkDue`.
     mutating func nextWorkDue() -> WallTime? {
         [features.wishes.nextWork(self), features.allotments.nextRelease(self)?.at]
             .compactMap(\.self).min()
@@ -103,7 +106,7 @@ extension EventShard {
         row.record = SaleRecord(ofNew: row.content, at: now, level)
     }
 
-    /// The organizer is about to change the event.
+    /// The organizer is about to change the event. Features first catch up under the old settings.
     mutating func prepareChange(ofEvent index: EventIndex, at now: WallTime) {
         with(\.waitingRooms) { $0.advanceTurnClock(ofEvent: index, at: now, $1) }
         prepareBlocking(ofEvent: index, at: now)
@@ -255,7 +258,8 @@ extension EventShard {
     }
 
     /// A hold is about to take its seats.
-    /// - Returns: a record for the hold's row, which says why the hold was admitted.
+    /// - Returns: why the hold could take its seats, for the sale's certificates. The hold's row
+    ///   has no field for that, so it is packed as an `AmendmentRecord` (see `HoldNotes.swift`).
     @inline(__always)
     mutating func prepareHold(
         _ command: HoldSeats, _ plan: HoldPlan, isRequested: Bool, at now: WallTime
@@ -273,7 +277,8 @@ extension EventShard {
             of: hold, adding: seats, having: count, isBySeller: isBySeller, self)?.featureRecord
     }
 
-    /// The latest time at which the hold may expire once seats are added. Nil for no such limit.
+    /// The latest time at which the hold may expire once seats are added. Only a hold that was
+    /// offered to a wish has such a limit.
     func end(ofGrowing hold: HoldRow, at now: WallTime) -> WallTime? {
         features.wishes.end(ofGrowing: hold, at: now, self)
     }
@@ -305,7 +310,8 @@ extension EventShard {
         orders[index].row.origin.certified.append(seats)
     }
 
-    /// The order belongs to another user than its buyer. Also called when the order is loaded.
+    /// The order was handed over, so it belongs to a user other than its buyer. Also called when
+    /// the order is loaded.
     mutating func didHandOver(of order: OrderRow) {
         with(\.waitingRooms) { $0.recordHandover(of: order, $1) }
     }

@@ -13,33 +13,36 @@ package struct ResendTickets: Hashable, Sendable {
     /// because tickets only go to their own order's address.
     var address: UInt64
     /// The hash of the address's normalized form (`EmailAddress.key`), if that differs.
-    fileprivate var key: UInt64?
+    fileprivate var normalizedAddress: UInt64?
     package init(event: EventID, email: String) {
         self.event = event
         address = Self.hash(of: email)
         let folded = EmailAddress.key(of: email)
-        let key = folded.hasSameUTF8(as: email) ? address : Self.hash(of: folded)
-        self.key = key == address ? nil : key
+        let foldedHash = folded.hasSameUTF8(as: email) ? address : Self.hash(of: folded)
+        normalizedAddress = foldedHash == address ? nil : foldedHash
     }
 
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
-        try visitor.added(1, "address_key", &key, since: .v11, before: .omitted)
+        try visitor.added(1, "address_key", &normalizedAddress, since: .v11, before: .omitted)
     }
 
     /// The hash by which addresses are compared.
     fileprivate func addressHash(at level: FeatureLevel) -> UInt64 {
-        // Below feature level 11, `readable(at:)` drops the `key`, so the address as typed is used.
-        readable(at: level).key ?? address
+        // Below feature level 11, `readable(at:)` drops `normalizedAddress`, so the address as
+        // typed is used.
+        readable(at: level).normalizedAddress ?? address
     }
 
-    /// The least time between two requests for one address that have an effect.
+    /// After an address has got its tickets, further requests do nothing for this long.
     static let interval = Milliseconds.seconds(600)
-    /// The most orders for one request, newest first. A box office may use its own address for all.
+    /// One request sends at most this many orders, the newest ones. The limit is needed because a
+    /// box office may give its own address for all its sales.
     static let ordersMax = 20
 
-    /// Only ASCII is folded, because Unicode's tables differ between versions.
+    /// Ignores the case of ASCII letters only, because nodes may have different versions of
+    /// Unicode's tables.
     private static func hash(of email: String) -> UInt64 {
         let capitals = UInt8(ascii: "A")...UInt8(ascii: "Z")
         var hash = StableHash(seed: 75)
@@ -71,7 +74,8 @@ protocol ResendingKernel: FeedKernel {
 }
 
 extension Resending {
-    /// Every request goes through the log, so that its duration doesn't reveal who has bought.
+    /// Performs the command even if no order matches. An early answer would be faster than a log
+    /// entry, and so reveal who has bought nothing.
     func decideResending(_ command: ResendTickets, _ kernel: some ResendingKernel) -> Decision<
         EventIndex
     > {
@@ -115,10 +119,10 @@ extension Resending {
                     tag: UInt32(truncatingIfNeeded: hash),
                     order: UInt32(truncatingIfNeeded: index.position)))
         }
-        // Both hashes are added, because the entry's feature level decides which one is searched
-        // for.
+        // Both hashes are added, because the cluster's feature level decides which one
+        // `addressHash` searches for.
         add(request.address)
-        if let key = request.key { add(key) }
+        if let normalizedAddress = request.normalizedAddress { add(normalizedAddress) }
     }
 
     /// Indexes the order's new address, and lets it ask for the tickets without waiting for
@@ -138,7 +142,7 @@ extension Resending {
         }
     }
 
-    /// The request that names the order's address.
+    /// A command with the order's own address. It is made only to get that address's hashes.
     private func request(forOrder index: OrderIndex, _ kernel: some ResendingKernel)
         -> ResendTickets?
     {

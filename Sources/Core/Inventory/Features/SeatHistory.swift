@@ -107,7 +107,7 @@ extension KernelView {
         return stays.sorted { $0[0].at ?? .zero < $1[0].at ?? .zero }.flatMap(\.self)
     }
 
-    /// When the seat was exchanged, by the number of the order that gave it back.
+    /// For each order that gave the seat back in an exchange, when it did so.
     private func exchanges(of seat: SeatIndex, ofEvent index: EventIndex) -> [OrderIndex: WallTime]
     {
         var exchanges: [OrderIndex: WallTime] = [:]
@@ -128,8 +128,9 @@ extension KernelView {
 }
 
 extension OrderRecord {
-    /// Doesn't count seats that were exchanged. An event may have a hundred thousand orders, so
-    /// this copies nothing.
+    /// Whether the order has the seat, or has cancelled it. An exchanged seat is in neither list.
+    /// This is a quick test that copies no row, because an event may have a hundred thousand
+    /// orders.
     fileprivate func hasHad(_ seat: SeatIndex) -> Bool {
         row.seats.contains(seat) || row.cancelledSeats.contains(seat)
     }
@@ -146,33 +147,34 @@ extension OrderRow {
             return []
         }
         var moments: [SeatHistoryView.Moment] = []
-        var owner = user
+        var currentHolder = user
         func record(_ change: SeatHistoryView.Change, _ time: WallTime?) {
             moments.append(
-                SeatHistoryView.Moment(at: time, change: change, hold: hold, user: owner, order: id)
+                SeatHistoryView.Moment(
+                    at: time, change: change, hold: hold, user: currentHolder, order: id)
             )
         }
         /// Records a handover, unless `next` already has the order. The time is nil if an earlier
         /// version didn't store it.
         func pass(to next: String, at time: WallTime? = nil) {
-            guard owner != next else { return }
-            owner = next
+            guard currentHolder != next else { return }
+            currentHolder = next
             record(.transferred, time)
         }
         record(.booked, confirmedAt)
         let past = terms?.history ?? []
-        for (offset, moment) in past.enumerated() {
-            if let exchangedAt, moment.at > exchangedAt { break }
-            switch moment.change {
+        for (offset, entry) in past.enumerated() {
+            if let exchangedAt, entry.at > exchangedAt { break }
+            switch entry.change {
             case .seatsCancelled(let seats) where seats.contains(seat):
-                record(.cancelled, moment.at)
+                record(.cancelled, entry.at)
                 return moments
             case .seatsCancelled: break
             case .handedOver(let former):
                 // The entry names only the former holder. The new one is named by the next
                 // handover, or else is today's `holder`.
                 pass(to: former)
-                pass(to: past[(offset + 1)...].nextHolder ?? holder, at: moment.at)
+                pass(to: past[(offset + 1)...].nextHolder ?? holder, at: entry.at)
             }
         }
         if let exchangedAt {
@@ -191,8 +193,8 @@ extension OrderRow {
 extension ArraySlice<OrderHistoryEntry> {
     /// The user who held the order until the next handover.
     fileprivate var nextHolder: String? {
-        lazy.compactMap { moment in
-            if case .handedOver(let holder) = moment.change { holder } else { nil }
+        lazy.compactMap { entry in
+            if case .handedOver(let holder) = entry.change { holder } else { nil }
         }.first
     }
 }

@@ -7,8 +7,8 @@ package struct Shop: Hashable, Sendable {
     package var organization: String
     package var name, contact, termsURL, privacyURL, priceNote, logoURL, color: String?
     package var requiresEmail = false
-    /// For mail to holders who have no language of their own. In a command, nil keeps the language
-    /// because an older program doesn't know it, and an empty text removes it.
+    /// The language of mail to ticket holders who have none of their own. In a command, an empty
+    /// text removes it. Nil keeps it, because commands from older versions lack this field.
     package var language: String?
 
     package init(of organization: String?) { self.organization = organization ?? "" }
@@ -16,7 +16,7 @@ package struct Shop: Hashable, Sendable {
     /// A hash of all fields. It differs if any byte does.
     package var digest: UInt64 { fieldsDigest &+ addedFieldsHash }
 
-    /// One list serves the command and the row.
+    /// Lists the fields that were added after the first release, for both the command and the row.
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
@@ -26,7 +26,8 @@ package struct Shop: Hashable, Sendable {
 
 /// The shops of all organizations.
 struct Shops: Sendable {
-    /// By their organization's bytes, because names that look the same may differ.
+    /// By the UTF-8 bytes of their organization, because Swift's `==` treats some different names
+    /// as equal.
     private var rows: [[UInt8]: Shop] = [:]
     /// The sum of the rows' digests.
     private(set) var digest: UInt64 = 0
@@ -48,7 +49,8 @@ struct Shops: Sendable {
     /// The command's answer if it changes nothing.
     func dryRun(_ shop: Shop) -> Outcome? {
         guard let former = self[shop.organization] else {
-            // An organization needs an API key, so shops share the limit for keys.
+            // Each organization has at least one API key, so the limit for keys is enough for shops
+            // too.
             return rows.count < Keyring.countMax ? nil : .refused(.feature(.tooManyShops))
         }
         return former.digest == shop.digest ? .feature(.shop(shop)) : nil

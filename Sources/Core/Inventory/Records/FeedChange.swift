@@ -36,21 +36,25 @@ package struct FeedChange: Sendable {
     /// The refund that the change is about, as it is now.
     package var refund: RefundView?
     package var payment: PaymentID?
+    /// The person whom the refund is due to.
     package var creditor: Creditor?
     /// The API key that has sold a confirmed order. If a restore loses the order, the repair sells
     /// it again in that key's name.
     package var seller: String?
-    /// The order whose seats the refund is for, if that isn't the order that was paid.
+    /// The order whose seats the refund is for, if that isn't the order that was paid. They differ
+    /// after an exchange, which moves seats to a new order and leaves the money with the old
+    /// payment.
     package var refundedOrder: OrderID? { creditor?.order == order?.id ? nil : creditor?.order }
     /// The order that has replaced seats, if that is the change.
     package var movedTo: OrderID?
-    /// Whether the order has lost seats without an exchange, or has another address.
+    /// Whether the tickets must be sent again, because the order has lost seats without an
+    /// exchange, or has another email address.
     package var changesTickets = false
-    /// Set if the change has moved the show.
+    /// Set if the change has moved the event to another time.
     package var formerStart: WallTime?
-    /// Whether the show has another end.
+    /// Whether the event has another end.
     package var changesEnd = false
-    /// Whether the show's venue has another name, time zone or address.
+    /// Whether the event's venue has another name, time zone or address.
     package var changesVenue = false
     /// The seats that were blocked or put back on sale.
     package var seats: [SeatIndex] = []

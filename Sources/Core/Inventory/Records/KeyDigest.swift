@@ -38,10 +38,10 @@ enum KeyDigest {
             for seat in amendment.addSeats { writer.u32(seat.rawValue) }
         }
         if !amendment.fares.isEmpty { writer.u64(amendment.fares.fieldsDigest) }
-        // Annotations count only if neither the seats nor the time change. Older members ignore
-        // annotations beside such changes, and a retry may arrive after an upgrade. Only 16 bits of
-        // them are hashed, because this digest outlives an erasure, and must not confirm a guessed
-        // name.
+        // Annotations, such as the holder's name, count only if neither the seats nor the time
+        // change. Older versions ignore them beside such changes, and a retry that arrives after an
+        // upgrade must get the same hash. Only 16 bits of them are used, because this hash stays
+        // after personal data is erased, and must not confirm a guessed name.
         let isAnnotation =
             amendment.extendSeconds == nil && amendment.releaseSeats.isEmpty
             && amendment.addSeats.isEmpty

@@ -34,13 +34,14 @@ package enum Replay: Sendable {
 /// Why the rules refuse a command. Each case is one `code` of the HTTP contract.
 package enum Refusal: Error, Hashable, Sendable {
     case notFound(Missing)
-    /// The event is past. Its orders can only be read and cancelled.
+    /// The event is archived. Its orders can only be read and cancelled.
     case eventArchived
     /// Every seat that is not available, in the request's order. The event's layout has the seats'
     /// names.
     case seatsUnavailable([SeatConflict], in: Layout)
-    /// A seller's late payment doesn't get its seats, although they may be free. Either the buyer
-    /// would have more than the event allows, or the same report was refused before.
+    /// A seller has reported a payment after its hold ended, and doesn't get the seats again,
+    /// although they may be free. Either the buyer would have more than the event allows, or the
+    /// same report was refused before.
     case seatsRefused(isOverLimit: Bool)
     case idempotencyKeyReused
     case idempotencyInProgress
@@ -53,9 +54,9 @@ package enum Refusal: Error, Hashable, Sendable {
     case saleClosed(EventStatus)
     case limitExceeded(Limit)
     case ttlOutOfRange(HoldTTL)
-    /// The payment with this key was declined. The hold may still exist.
+    /// The payment with this idempotency key was declined. The hold may still exist.
     case paymentDeclined(PaymentDetails)
-    /// A part is missing, or the bytes don't match the announced hash.
+    /// A part of a venue's upload is missing, or the bytes don't match the announced hash.
     case layoutIncomplete
     /// The seat is not in the event's layout, or not one of the hold's.
     case unknownSeat(SeatIndex)
@@ -105,7 +106,7 @@ package enum Missing: UInt8, Sendable {
     /// The event has no waiting room.
     case queue
     case ticket
-    /// There is no draw, or an earlier version has promised one that doesn't depend on a list.
+    /// The waiting room has no draw with a public list of entries.
     case draw
 }
 
@@ -114,7 +115,7 @@ package enum Limit: Hashable, Sendable {
     case seatsPerUser(max: UInt32)
     /// A hold can be extended only once.
     case extensions
-    /// The amendments with a key that one hold remembers.
+    /// The changes with an idempotency key that one hold remembers.
     case amendments
     /// A hold must have 1…`max` different seats.
     case seatsPerHold(max: UInt32)

@@ -15,10 +15,10 @@ package enum PaymentKind: ResourceKind { package static var prefix: StaticString
 package enum RefundKind: ResourceKind { package static var prefix: StaticString { "ref_" } }
 package enum TicketKind: ResourceKind { package static var prefix: StaticString { "que_" } }
 
-/// An id that also says which group and shard has its row. These come before the id's own 128 bits.
-/// A hold's bits are random, because anyone who knows the id may act on the hold. The bits of
-/// venues and events are derived from their creator and idempotency key, so that a retry finds
-/// them.
+/// An id that also says which group and shard has its row. In its text, these come before the id's
+/// own 128 bits. A hold's bits are random, because anyone who knows the id may act on the hold. The
+/// bits of venues and events are derived from their creator and idempotency key, so that a retry
+/// finds them.
 package struct ResourceID<Kind: ResourceKind>: Hashable, Sendable {
     // The 128 bits are stored in halves, because Swift 6.3 misaligns a `UInt128` in an enum's
     // payload (see `SocketAddress`). They come first, so that millions of ids need no padding.
@@ -137,6 +137,7 @@ private struct IDParts {
     }
 
     func writeID(after prefix: StaticString, to text: UnsafeMutableBufferPointer<UInt8>) {
+        // 20 bits for four digits: 8 of the group, 8 of the shard, and the id's 4 highest.
         let high = UInt128(group.rawValue) << 12 | UInt128(shard.rawValue) << 4 | (bits >> 124)
         let highStart = prefix.utf8CodeUnitCount
         let lowStart = highStart + Self.highDigits
@@ -202,8 +203,9 @@ extension ResourceID where Kind == PaymentKind {
     /// payment's.
     package var refund: RefundID { RefundID(beside: self, bits: bits) }
 
-    /// The id for a partial refund for these seats. If a cluster is restored from a backup, it asks
-    /// the provider for the same refund again, not for another one.
+    /// The id for a partial refund for these seats. It is derived and not random, so that a cluster
+    /// that was restored from a backup asks the provider for the same refund again, and not for a
+    /// second one.
     /// - Parameter terms: anything else that distinguishes this refund from others.
     package func refund(of seats: [SeatIndex], _ terms: String = "") -> RefundID {
         let text = seats.sorted().reduce(self.text) { "\($0),\($1.rawValue)" } + terms

@@ -51,7 +51,8 @@ package struct HoldView: Sendable {
 package struct EventView: Sendable {
     package var content: EventContent
     package var revision: Revision
-    /// The history in which the event has this revision.
+    /// Changes when the cluster is restored from a backup, after which the same revision can mean
+    /// other seats.
     package var history = HistoryID.none
     /// How many refunds a cancelled event owes, and how many were made.
     package var refunds: RefundCounts
@@ -95,7 +96,8 @@ package struct PaymentView: Hashable, Sendable {
     package var status: PaymentStatus
     package var amount: Int64
     package var createdAt: WallTime
-    /// Whether the money was refunded because it did not pay for the order.
+    /// Whether the money was refunded because the order couldn't use it, for example because the
+    /// order was already paid.
     package var isSurplus: Bool
     /// How a seller was paid, in the seller's words.
     package var method: String
@@ -194,7 +196,7 @@ package struct OrderPosition: Hashable, Comparable, Sendable {
     }
 }
 
-/// A payment with what its driver needs to call the provider.
+/// A payment with everything that the leader needs to call the provider.
 package struct PaymentDetails: Hashable, Sendable {
     package var id: PaymentID
     package var order: OrderID
@@ -209,8 +211,8 @@ package struct PaymentDetails: Hashable, Sendable {
     package var createdAt: WallTime
     package var deadlineRule: DeadlineRule
     package var cause: DeclineCause
-    /// The purpose of the payment. Nil and empty only if the payment doesn't come from an
-    /// inventory.
+    /// The event that the payment is for, which the provider shows. Nil and empty only if the
+    /// payment doesn't come from an inventory.
     package var event: EventID?
     package var eventName: String
     /// The order's `reference` and its holder's email. Both can change while the payment is open.
@@ -295,9 +297,10 @@ package struct SeatMapView: Sendable {
     /// otherwise.
     package var versions: [UInt32] = []
     package var features = SeatMapFeatures()
-    /// The key of the allotment that the reader may see. Nil for the public seat map.
+    /// The name and code of the allotment whose seats the reader may hold. Nil for the public seat
+    /// map.
     package var allotment: AllotmentKey?
-    /// The number of that allotment, and of each seat's.
+    /// That allotment's number, and for each seat the number of its allotment, or 0.
     var number: UInt8 = 0
     var allotmentNumbers: [UInt8] = []
     package init(event: EventView, asOf: WallTime, states: [SeatState]) {

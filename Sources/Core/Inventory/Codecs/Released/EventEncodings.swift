@@ -7,7 +7,8 @@
 import Primitives
 
 extension ExpireDue: CommandRecord {
-    /// The kind in an event shard.
+    /// The kind in an event shard. In the system shard, `Command.visit` uses `expireSystem`
+    /// instead.
     package var kindInLog: CommandKind { feedSeconds == nil ? .expireHolds : .expireAll }
     package static var blank: Self { ExpireDue(limit: 0) }
     package mutating func visitFields<Visitor: FieldVisitor>(
@@ -15,8 +16,8 @@ extension ExpireDue: CommandRecord {
     ) throws(Visitor.Failure) {
         try visitor.field("limit", &limit)
         if kind == .expireSystem { return }
-        // This old kind has no replay window, so the step forgets no ended holds. The next step
-        // will.
+        // The replay window says how long ended holds are remembered. This old kind lacks it, so
+        // the step forgets none of them, and leaves that to a later step.
         if kind == .expireShard {
             replayWindowSeconds = .max
             return
@@ -107,7 +108,7 @@ extension AmendEvent: CommandRecord {
 }
 
 extension RetireEvent: CommandRecord {
-    /// Or `purgeEvent`, which has the same fields.
+    /// A purge has the same fields, and `Command.visit` writes it as `purgeEvent` instead.
     package var kindInLog: CommandKind { .archiveEvent }
     package static var blank: Self { RetireEvent(event: .blank, ageMinSeconds: 0, limit: 0) }
     package mutating func visitFields<Visitor: FieldVisitor>(

@@ -3,8 +3,9 @@
 // `subjectNumber`, `amount` and `refunded`.
 //
 // For example, an `orderChanged` row with `subjectNumber` 12 says that the seats were exchanged for
-// those of order 12. With 2^48, they went to another event in the order's first move. With 2^49,
-// there was no exchange, but the tickets must be sent again.
+// those of order 12. With 2^48 + n, they were exchanged for seats of another event, which the
+// order's `moves[n]` describes. With 2^49, there was no exchange, but the tickets must be sent
+// again.
 
 import Primitives
 
@@ -36,10 +37,10 @@ enum ExchangeMark {
     }
 }
 
-/// The `amount` of a change of an event. It says what has changed besides the start.
+/// The `amount` of an `eventChanged` row. It says what has changed besides the event's start.
 enum EventMark: Int64 {
     case endChanged = 1
-    /// Never stored. See `VenueAmendment`.
+    /// Never stored. Such rows are derived from a `VenueAmendment` when the feed is read.
     case venueChanged = 2
 }
 
@@ -47,6 +48,6 @@ extension FeedRow {
     var eventMark: EventMark? { kind == .eventChanged ? EventMark(rawValue: amount) : nil }
     var exchange: ExchangeMark? { ExchangeMark(subject: subjectNumber) }
     var changesTickets: Bool { subjectNumber == ExchangeMark.ticketsChanged }
-    /// The show's former start, if this change has moved it to another time.
+    /// The event's former start, if this change has moved it. It is stored in `refunded`.
     var formerStart: WallTime? { kind == .eventChanged && refunded != 0 ? WallTime(refunded) : nil }
 }

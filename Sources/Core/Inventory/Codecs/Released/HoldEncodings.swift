@@ -13,7 +13,8 @@ extension HoldSeats: CommandRecord {
             return .createHoldWithDetails
         }
         if let options { return options.kindInLog }
-        return ticketBits != nil ? .admittedHold : amounts == nil ? .hold : .pricedHold
+        if ticketBits != nil { return .admittedHold }
+        return amounts == nil ? .hold : .pricedHold
     }
     package static var blank: Self {
         HoldSeats(event: .blank, hold: .blank, HoldDetails(), ttlSeconds: nil)
@@ -84,7 +85,8 @@ extension HoldOptions {
     }
 }
 
-// The encoding in the log, after the fields that every hold has.
+// The optional fields, which follow those that every hold has. When reading, each local variable
+// begins with a blank value, and the visitor replaces it.
 extension HoldSeats {
     mutating func visitAmounts<Visitor: FieldVisitor>(
         _ visitor: inout Visitor
@@ -150,7 +152,8 @@ extension HoldSeats {
         }
         try visitor.require(options.exchange != nil || !changesHands)
         options.exchange?.changesHands = changesHands
-        // A hold with only annotations uses the same kind, but must be read with `options == nil`.
+        // A hold with annotations but without options is written as `createHoldWithDetails` too.
+        // Reading it must give the same value again, so its `options` stay nil.
         let isOnlyAnnotated =
             parts.isDisjoint(with: [.pick, .allotment, .exchange]) && options.move == nil
             && options.fares.isEmpty && options.exchangedTypes.isEmpty && isAnnotated

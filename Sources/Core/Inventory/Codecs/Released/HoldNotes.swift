@@ -1,9 +1,10 @@
 // Extra facts about a hold that are stored in its list of amendments.
 //
-// A hold's row can't gain fields. But it has a list of `AmendmentRecord`s, each with the hash of an
-// idempotency key and the hash of a request. No real key hashes to 0…3, so a record with such a
-// `keyHash` carries an extra fact in its `bodyHash`. For example, `keyHash` 1 with `bodyHash` 2
-// says that the hold was created with two seats and has grown since.
+// A hold's row can't gain fields, because millions of them are packed in memory. But it has a list
+// of `AmendmentRecord`s, each with the hash of an idempotency key and the hash of a request. No
+// real key hashes to 0…3, so a record with such a `keyHash` carries an extra fact in its
+// `bodyHash`. For example, `keyHash` 1 with `bodyHash` 2 says that the hold was created with two
+// seats and has grown since.
 
 package import Primitives
 
@@ -16,7 +17,8 @@ extension AmendmentRecord {
         case firstSeatCount = 1
         /// The digest of the user whose seats the hold will replace.
         case formerHolder = 2
-        /// Why the hold could take its seats: a packed `AdmissionBasis`.
+        /// Why the hold could take its seats, such as a turn in the waiting room: a packed
+        /// `AdmissionBasis`.
         case admissionBasis = 3
     }
 
@@ -41,7 +43,8 @@ extension HoldRow {
         amendments.first { $0.keyHash == UInt128(kind.rawValue) }?.bodyHash
     }
 
-    /// The seats that the hold was created with. Retries are compared with them.
+    /// The seats that the hold was created with. A repeated request for the hold must name the same
+    /// ones.
     package var firstSeats: [SeatIndex] {
         extra(.firstSeatCount).map { Array(requestedSeats.prefix(Int($0))) } ?? requestedSeats
     }

@@ -69,7 +69,8 @@ extension MoveStep: CommandRecord {
         of kind: CommandKind, _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
         try visitor.field("order_id", &order)
-        // The new hold is in another event, so its id is written with its own group and shard.
+        // The log writes an ordinary id without its group and shard, which are the command's. The
+        // new hold is in another event, so `RemoteID` writes them too.
         var remote = RemoteID(hold)
         try visitor.field("new_hold_id", &remote)
         hold = remote.id
@@ -128,6 +129,7 @@ extension CorrectionRecord: FieldValue {
         key = KeyDigest.of(.correction, command.key, "\(command.kindInLog.rawValue)")
         switch command.action {
         case .reissue(let reissue):
+            // Only the presence of annotations counts, not their content.
             body = KeyDigest.of(.holder, reissue.user ?? "") &+ (reissue.annotations == nil ? 0 : 1)
         case .refund(let amount): body = UInt128(truncatingIfNeeded: amount)
         }

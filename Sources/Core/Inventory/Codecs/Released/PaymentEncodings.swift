@@ -49,7 +49,9 @@ extension TrackPayment: CommandRecord {
 
 extension ObservePayment: CommandRecord {
     package var kindInLog: CommandKind {
-        isPledged ? .bookPledged : cause == .declined ? .observePayment : .declinePayment
+        if isPledged { return .bookPledged }
+        // `.declined` is the default cause, which every payment has unless a reason is known.
+        return cause == .declined ? .observePayment : .declinePayment
     }
     package static var blank: Self {
         ObservePayment(

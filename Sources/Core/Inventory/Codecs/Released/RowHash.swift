@@ -5,10 +5,11 @@ import Primitives
 /// A shard's digest is the wrapping sum of one hash for each row: events, seats that ever changed,
 /// live holds, their own prices, orders, payments, refunds, the feed, waiting rooms, retired
 /// numbers, venues and members. A change subtracts the old row's hash and adds the new row's. So it
-/// doesn't matter in which order rows are stored, or whether they are in memory. Rows that the
-/// digest leaves out have hashes too, for `FileChecksum`.
+/// doesn't matter in which order rows are stored, or whether they are in memory. The digest leaves
+/// out some rows, such as ended holds. They have hashes too, for `FileChecksum`.
 ///
-/// These hashes are released. A field that was added later is hashed only if it is set.
+/// Released files store these sums, so no hash may change. For that reason, a field that was added
+/// later is hashed only if it is set.
 enum RowHash {
     /// Begins a row's hash. `table` is a number that no other kind of row uses.
     static func start(_ table: UInt64, _ number: UInt64) -> StableHash {
@@ -25,8 +26,8 @@ enum RowHash {
         return hash.value
     }
 
-    /// The organizer's changes to the event, except for those to its content. Zero if there are
-    /// none.
+    /// The event's status, listing, end of sale and former prices. Zero for an event that was never
+    /// changed.
     static func terms(_ row: EventRow) -> UInt64 {
         guard let terms = row.terms else { return 0 }
         var hash = start(21, UInt64(row.number))
@@ -82,12 +83,12 @@ enum RowHash {
         return hash.value
     }
 
-    /// The hash that marks a forgotten event. Zero for any other event.
+    /// The hash that marks a purged event that the feed still mentions. Zero for any other event.
     static func forgetting(_ row: EventRow) -> UInt64 {
         row.isForgotten ? start(58, UInt64(row.number)).value : 0
     }
 
-    /// Zero until something is purged.
+    /// The highest numbers of deleted rows. Zero until something is deleted.
     static func retired(_ numbers: RetiredNumbers) -> UInt64 {
         guard numbers != RetiredNumbers() else { return 0 }
         var hash = start(15, UInt64(numbers.event))

@@ -1,7 +1,8 @@
 import Primitives
 
 /// Decides who may hold an allotment's seats, and from when. An allotment is a set of seats that is
-/// kept for buyers who name it, and who know its code if it has one.
+/// kept for buyers who name it, and who know its code if it has one. The kernel knows only its
+/// number, and calls it a *pool*.
 extension Allotments {
     /// From when these seats may be held. Nil if the event's own opening time applies. Throws if
     /// the allotment has closed.
@@ -15,6 +16,7 @@ extension Allotments {
         let row = self[index].rows[AllotmentIndex(number: number)]
         if let closesAt = row.closesAt, closesAt <= now { throw .optionRefused(.allotmentClosed) }
         if areAllAllotted(seats, allotment: number, ofEvent: index, kernel) { return row.opensAt }
+        // A planted bug, which only the simulator can switch on.
         if Mutant.allotmentOpenedEarly.isPlanted { return nil }
         // Some of the seats are public. If at least one is the allotment's, both must have opened.
         guard kernel.level.appliesHoursBySeat, let opensAt = row.opensAt,
@@ -26,7 +28,7 @@ extension Allotments {
     }
 
     /// Whether all the seats belong to the allotment. Ignores seats that the event doesn't have,
-    /// because they are refused anyway.
+    /// because the kernel refuses those as unknown anyway.
     private func areAllAllotted(
         _ seats: [SeatIndex], allotment number: UInt8, ofEvent index: EventIndex,
         _ kernel: some AllotmentKernel
@@ -55,7 +57,7 @@ extension Allotments {
 }
 
 extension EventAllotments {
-    /// The allotment that the key names. Throws if there is none, or if the key's code is wrong.
+    /// The allotment that the buyer has named. Throws if there is none, or if their code is wrong.
     func row(for key: AllotmentKey, _ level: FeatureLevel) throws(Refusal) -> AllotmentRow {
         guard let row = rows.first(where: { $0.name.hasSameUTF8(as: key.name) }) else {
             throw .optionRefused(.unknownAllotment)
@@ -90,8 +92,9 @@ protocol PresaleView: KernelView {
 }
 
 extension PresaleView {
-    /// Whether a hold may have these seats without a turn in the waiting room. That is so if it
-    /// gives back at least as many seats in an exchange, or if the seats belong to a presale.
+    /// Whether a hold may have these seats without a *turn*, which buyers get by queueing in the
+    /// event's waiting room. That is so for a presale, and for an exchange that gives back at least
+    /// as many seats as it takes.
     /// - Parameters:
     ///   - allotment: the number of the allotment that the hold names, or 0 for none.
     ///   - count: how many seats the hold will have.
@@ -104,7 +107,8 @@ extension PresaleView {
         return allotment > 0 && isPresale(seats, of: allotment, ofEvent: index)
     }
 
-    /// The same for seats of an existing hold.
+    /// The same for seats of an existing hold. Only a hold with `holdTerms` can name an allotment
+    /// or be an exchange.
     func needNoTurn(
         _ seats: [SeatIndex], toHold number: UInt64, having count: Int, ofEvent index: EventIndex
     ) -> Bool {
@@ -114,7 +118,8 @@ extension PresaleView {
             exchanged: countReturned(terms.exchangedSeats, terms.moveSource), ofEvent: index)
     }
 
-    /// How many seats an exchange gives back, in this event or in another one.
+    /// How many seats an exchange gives back: `exchanged` in this event, and those of `move` in
+    /// another one. Older feature levels don't count the latter.
     func countReturned(_ exchanged: [SeatIndex], _ move: MoveSource?) -> Int {
         exchanged.count + (level.promisesMovedSeats ? move?.seats.count ?? 0 : 0)
     }

@@ -4,8 +4,8 @@ import Primitives
 /// An allotment is a set of seats that is kept for some buyers, for example for a presale.
 ///
 /// For example, a presale of 100 seats closes with 30 free and 2 held. The leader's next expiry
-/// steps unblock the 30. If the hold expires later, its seats return to the allotment, and the next
-/// step unblocks them too.
+/// steps (`ExpireDue`, the command that does timed work) unblock the 30. If the hold expires later,
+/// its seats return to the allotment, and the next step unblocks them too.
 extension Allotments {
     /// Adds the event to `eventsToRelease`, or removes it. Called when the event's allotments are
     /// loaded, changed or forgotten.
@@ -17,8 +17,9 @@ extension Allotments {
         }
     }
 
-    /// The allotment with free seats that closes first. Paused sales are skipped, because the
-    /// organizer may yet extend the presale, or may be repeating the sales that a restore has lost.
+    /// The first allotment to close, among those whose free seats then go on general sale. Paused
+    /// sales are skipped, because the organizer may yet extend the presale, or may be selling seats
+    /// again whose orders were lost when a backup was restored.
     func nextRelease(_ kernel: some AllotmentKernel) -> (
         at: WallTime, allotment: UInt8, event: EventIndex
     )? {

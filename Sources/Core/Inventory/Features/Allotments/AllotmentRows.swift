@@ -1,4 +1,5 @@
-// The stored form of allotments, and its hashes for the shard's digest.
+// The stored form of allotments. Each row has a hash, and nodes compare their states by the sum of
+// all such hashes, the shard's *digest*.
 
 package import Primitives
 

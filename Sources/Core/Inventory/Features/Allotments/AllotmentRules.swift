@@ -28,7 +28,7 @@ extension Allotments {
             return .refuse(.optionRefused(.allotmentWithoutTime))
         }
         // Compares hashes, because Swift's `==` treats two codes that look the same as equal, even
-        // if their bytes differ.
+        // if their bytes differ. Older feature levels used `==`.
         let isSame =
             kernel.level.storesLookalikes
             ? former.map(RowHash.allotment) == RowHash.allotment(row) : row == former
@@ -40,6 +40,8 @@ extension Allotments {
         _ row: AllotmentRow, at now: WallTime, _ kernel: inout some AllotmentKernel
     ) -> Outcome {
         let index = EventIndex(number: row.eventNumber)
+        // This change may put seats on general sale at once. If a lottery among buyers' wishes is
+        // due, `prepareBlocking` first records the seats that it gives out.
         if row.afterClosing != nil { kernel.prepareBlocking(ofEvent: index, at: now) }
         put(row)
         return .allotment(view(of: row, ofEvent: index, kernel))
@@ -82,7 +84,8 @@ extension Allotments {
         return rows.endIndex.number
     }
 
-    /// Creates the allotment that the command names, unless it exists.
+    /// Creates the allotment that the command names, unless it exists. `number` comes from
+    /// `allotment(named:ofEvent:)`. Allotments count from 1, so a number above their count is new.
     mutating func makeAllotment(_ number: UInt8, for command: SetBlocked, ofEvent index: EventIndex)
     {
         guard let name = command.allotment, number > self[index].rows.count else {
@@ -107,8 +110,8 @@ extension Allotments {
         self[index].hash &+= change
     }
 
-    /// Called when the event is archived. The shard's file deletes the allotments together with the
-    /// seats.
+    /// Called when the event is archived. No change is recorded, because the shard's file deletes
+    /// an archived event's allotments by itself (`AllotmentTables.archive`).
     mutating func forgetAllotments(ofEvent index: EventIndex) {
         digestChange &-= self[index].hash
         self[index] = EventAllotments()

@@ -56,9 +56,11 @@ extension Inventory {
             ? try allotments.row(
                 withCode: key.code, at: eventShards[shardNumber].clock, pools, appliedLevel)
             : try allotments.row(for: key, appliedLevel)
+        // With these two fields, `SeatMapView.seenStates` shows the allotment's seats as available.
         map.number = row.number
         map.allotmentNumbers = pools.numbers
-        // All spellings of the code share one cached map.
+        // Seat maps are cached by this name and code. Use the stored code and not the typed one, so
+        // that all its spellings share one cached map.
         map.allotment = AllotmentKey(name: row.name, code: row.code)
         return map
     }

@@ -22,6 +22,8 @@ struct Allotments: Feature {
 
 /// What allotments need from the kernel.
 protocol AllotmentKernel: KernelView {
+    /// Call this before free seats are blocked or unblocked, so that a lottery that is due can
+    /// record the seats on sale first.
     mutating func prepareBlocking(ofEvent index: EventIndex, at now: WallTime)
     mutating func move(_ seat: SeatIndex, ofEvent index: EventIndex, toPool pool: UInt8)
 }
@@ -60,8 +62,9 @@ package struct SetAllotment: Hashable, Sendable {
         self.name = name
     }
 
-    /// Drops a removal of `afterClosing` while some members can't read that field. No allotment can
-    /// have the field yet, but a client that sends back a whole allotment asks for its removal.
+    /// Drops a removal of `afterClosing` during an upgrade, while some nodes can't read that field.
+    /// The removal changes nothing then, because no allotment can have the field yet. A client asks
+    /// for it anyway if it sends back a whole allotment, and would otherwise be refused.
     package func withoutNoOpRemoval(at level: FeatureLevel) -> SetAllotment {
         var change = self
         change.omit(\.afterClosing, if: nil, at: level)

@@ -18,16 +18,17 @@ extension AllotmentRow {
 }
 
 extension String {
-    /// Longer texts aren't normalized. No spelling of the longest code is this long, but a query
-    /// could have thousands of bytes.
+    /// Longer texts aren't normalized, which limits the work for a request. Real codes are far
+    /// shorter.
     private static let typedCodeBytesMax = 512
 
     /// The code without case, character widths, spaces and hyphens, and with its accents
     /// decomposed. Nil if only the same bytes match it.
     ///
-    /// Nodes may have different versions of the standard library, and so of Unicode. Unicode's
-    /// stability policies fix the decomposition and the case pairs of existing characters, so only
-    /// characters that every Swift 6 knows are folded.
+    /// All nodes must get the same result, but they may have different versions of Unicode's
+    /// tables. Unicode never changes the decomposition and the case pairs of existing characters.
+    /// So the result is nil if the text has a character newer than Unicode 14, which every Swift 6
+    /// knows.
     fileprivate var normalizedCode: [Unicode.Scalar]? {
         guard utf8.count <= Self.typedCodeBytesMax,
             // A character's `age` is the Unicode version that introduced it.
@@ -37,8 +38,8 @@ extension String {
         var letters: [Unicode.Scalar] = []
         for scalar in String(UnicodeScalarView(kept)).decomposed.unicodeScalars {
             for letter in scalar.properties.lowercaseMapping.unicodeScalars {
-                // Lowercasing the capitals of these letters gives other letters: SS, Σ, and Turkish
-                // I and İ.
+                // These letters don't survive a change of case. For example, `ß` becomes `SS` and
+                // then `ss`. U+0307 is the dot that remains of a Turkish `İ`.
                 switch letter {
                 case "ß": letters += ["s", "s"]
                 case "ς": letters.append("σ")

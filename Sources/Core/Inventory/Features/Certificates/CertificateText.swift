@@ -1,5 +1,6 @@
 // Writes a certificate: the public text that says how a finished sale went. It has a head with the
-// counts of seats, and then a line for each order that had been booked when it was issued.
+// counts of seats, and then a line for each order that had been booked when the certificate was
+// issued.
 //
 // For example, `<order> <buyer> 2 0 4 turn 57 60` is an order of 2 seats, none of them received
 // from another buyer, under a limit of 4. Its buyer had number 57 in the waiting room, and held the
@@ -32,18 +33,20 @@ extension Certificates {
         _ id: CertificateID, of event: EventID, from first: Int, _ kernel: some CertificateKernel
     ) -> CertificatePage? {
         guard let index = kernel.eventIndex(event), let record = kernel.events[index].row.record,
-            let number = record.certificates.firstIndex(where: { $0.id == id })
+            let position = record.certificates.firstIndex(where: { $0.id == id })
         else { return nil }
-        let certificate = record.certificates[number]
+        let certificate = record.certificates[position]
         let count = min(Int(certificate.orderCount), kernel.events[index].orders.count)
         let end = min(count, first + CertificatePage.ordersMax)
         let limits = record.limits.prefix(Int(certificate.limitCount))
         var text = first == 0 ? certificate.head(of: kernel.events[index].row) : ""
         for offset in min(first, end)..<end {
             let order = kernel.orders[kernel.events[index].orders[offset]].row
-            // The order's first change after this certificate has saved the seats that it had then.
-            // Without such a change, the order still has those seats.
-            let savedAtIssue = order.origin.certified.first { $0.certificateCount > number }
+            // A certificate must not change when an order does. So an order that changes saves its
+            // former seat count, with the number of certificates that existed (`CertifiedSeats`).
+            // The first entry made after this certificate has the count to show. Without one, the
+            // order is unchanged.
+            let savedAtIssue = order.origin.certified.first { $0.certificateCount > position }
             guard let seats = savedAtIssue.map(\.seats) ?? order.soldSeats else { continue }
             text += certificate.line(of: order, seats: seats, limit: limits.highest(for: order))
         }
@@ -58,8 +61,8 @@ extension ArraySlice<LimitPeriod> {
     func highest(for order: OrderRow) -> UInt32 {
         // A reissued order stores the limit under which its seats were first bought.
         if let limit = order.origin.limit { return limit }
-        // The period in which the hold was created.
-        // `lastHold` is the number of the last hold before a period began.
+        // Find the period in which the hold was created. Holds are numbered in order of creation,
+        // and `lastHold` is the last one before a period began.
         let first = lastIndex { $0.lastHold < order.holdNumber } ?? startIndex
         return self[first...].reduce(0) { highest, period in
             period.since <= order.confirmedAt ?? .zero
@@ -102,8 +105,8 @@ extension Certificate {
     }
 
     fileprivate func line(of order: OrderRow, seats: UInt32, limit: UInt32) -> String {
-        // User ids can be guessed, so their hash needs a key. Cutting the hash short also prevents
-        // length extension.
+        // The pseudonym is a hash of the secret and the user's id. Without the secret, anybody
+        // could confirm a guessed id. Only 64 bits are shown, which also prevents length extension.
         var message = ByteWriter(capacity: 64)
         message.u128(secret)
         let buyer = UInt64(SHA256.first128(message.bytes + order.user.utf8) >> 64)

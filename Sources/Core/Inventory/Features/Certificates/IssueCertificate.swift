@@ -6,10 +6,11 @@
 
 import Primitives
 
-/// Fixes the present state of a finished sale, and makes it readable under a new id.
+/// Freezes the present state of a finished sale, and makes it readable under a new id.
 package struct IssueCertificate: Hashable, Sendable {
     package var event: EventID
-    /// The id and the secret are drawn at random by the node that received the request.
+    /// The id and the secret are drawn at random by the node that received the request. Buyers'
+    /// pseudonyms in the certificate are derived from the secret.
     package var certificate: CertificateID
     package var secret: UInt128
     package init(event: EventID, bits: UInt128, secret: UInt128) {
@@ -43,18 +44,22 @@ extension Certificates {
             return .refuse(.notFound(.event))
         }
         let row = kernel.events[index].row
-        // Only events that an earlier version created, or that are being purged, have no record.
+        // The `record` has the facts that were collected during the sale. Only events that an
+        // earlier version created, or that are being purged, have none.
         guard let record = row.record else { return .answer(refuse(.saleNotRecorded)) }
         guard let ending = ending(ofEvent: index, at: now, kernel) else {
             return .answer(refuse(.saleNotFinished))
         }
-        // The latest certificate is reused if nothing has changed. The money is compared too,
-        // because cancelling an order of an archived event doesn't change the event's revision.
+        // An existing certificate is returned if this command has issued it, or if nothing has
+        // changed since. The revision counts changes of seats, but an archived event has no seats.
+        // So the money is compared too, to notice a cancelled order there.
         let sold = kernel.events[index].money.sold
-        let same = record.certificates.last {
+        let existing = record.certificates.last {
             $0.id == command.certificate || $0.revision == row.revision && $0.sold == sold
         }
-        if let same { return .answer(.feature(.certificate(same.id, same.at, .replayed))) }
+        if let existing {
+            return .answer(.feature(.certificate(existing.id, existing.at, .replayed)))
+        }
         guard record.certificates.count < IssueCertificate.countMax else {
             return .answer(refuse(.tooMany))
         }

@@ -53,20 +53,21 @@ struct LimitPeriod: Hashable, Sendable {
 /// Why a hold was allowed to take its seats: the buyer's turn in the waiting room, or an exemption
 /// from waiting. An ordinary hold at an event without a waiting room has none.
 struct AdmissionBasis: Hashable, Sendable {
-    /// Holds store the position of a case, so new cases go at the end. Certificates show the raw
-    /// value in their column `way`.
+    /// New cases go at the end, because a hold's row stores a case by its position in this list.
+    /// Certificates show the raw value in their column `way`.
     enum Kind: String, CaseIterable, Sendable, FieldValue {
         case turn, seller, presale, exchange, wish
         static var blank: Kind { .turn }
     }
 
     var kind = Kind.turn
-    /// For a turn: the buyer's number, and the highest number that had been admitted.
+    /// For a turn: the buyer's number in the waiting room, and the highest number that had been
+    /// admitted when they took the seats.
     var number: UInt32 = 0
     var serving: UInt32 = 0
 }
 
-/// An order's part of the record. It is empty for most orders of events without a waiting room.
+/// An order's part of the facts. It is empty for most orders of events without a waiting room.
 struct OrderOrigin: Hashable, Sendable {
     /// Copied from the hold, because archiving removes holds.
     var admissionBasis: AdmissionBasis?
@@ -90,7 +91,8 @@ struct OrderOrigin: Hashable, Sendable {
     }
 }
 
-/// The state in which certificates show an order that has changed since they were issued.
+/// How many seats an order had before a change. Certificates from before the change go on showing
+/// that number.
 struct CertifiedSeats: Hashable, Sendable {
     /// How many certificates the event had at the time of the change.
     var certificateCount: UInt32 = 0
@@ -121,9 +123,10 @@ struct Certificate: Hashable, Sendable {
     /// event needs no new certificate.
     var revision = Revision.zero
     var sold: Int64 = 0
-    /// Replaces `sold` when an archived event's order loses seats. Cancelling a free order there
-    /// changes neither the revision nor the money. No event has sold a negative sum, so with this
-    /// value the next request issues a new certificate.
+    /// A value of `sold` that never matches the event's, because no sum is negative, so the next
+    /// request issues a new certificate. It is set when an order of an archived event loses seats.
+    /// That doesn't change the revision, and if the order was free, it doesn't change the money
+    /// either.
     static let soldOnceOutdated: Int64 = -1
     var ending = Ending.ended
     /// Seats that were held, and could still be paid for.

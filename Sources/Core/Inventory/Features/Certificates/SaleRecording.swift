@@ -10,8 +10,8 @@
 import Primitives
 
 /// Keeps a record of each sale, and issues certificates from it. Recording never changes what a
-/// command decides. The record has no table of its own, because released files have it in the rows
-/// of events and orders.
+/// command decides. This type has no state, because the record is stored in the rows of events and
+/// orders.
 enum Certificates {}
 
 /// What certificates need from the kernel and from other features.
@@ -27,7 +27,7 @@ protocol CertificateKernel: PresaleView {
 }
 
 extension SaleRecord {
-    /// Nil below the level at which all members keep records.
+    /// Nil during an upgrade, while some nodes are too old to keep a record.
     init?(ofNew event: CreateEvent, at now: WallTime, _ level: FeatureLevel) {
         guard level.hasCertificates else { return nil }
         limits = [LimitPeriod(since: now, seatsMax: event.maxSeatsPerUser ?? .max)]
@@ -48,8 +48,9 @@ extension Certificates {
 
     // MARK: seats and limits
 
-    /// Called before a hold takes its seats. The first hold marks the opening, because the log has
-    /// no entry at `on_sale_at`, and because organizers block seats after they create an event.
+    /// Counts the event's seats just before the first hold of the public sale. That is the closest
+    /// moment to `on_sale_at` at which a rule runs, because the log has no entry for that time. The
+    /// event's creation would be too early, because organizers block seats afterwards.
     @inline(__always) static func recordOpening(
         ofEvent index: EventIndex, at now: WallTime, _ kernel: inout some CertificateKernel
     ) {
@@ -90,8 +91,10 @@ extension Certificates {
         guard var limits = kernel.events[index].row.record?.limits, let last = limits.last,
             last.seatsMax != seatsMax
         else { return }
-        let certified = kernel.events[index].row.record?.certificates.last?.limitCount ?? 0
-        let isLastPeriodCertified = kernel.level.sealsCertificates && certified == limits.count
+        let certifiedPeriodCount =
+            kernel.events[index].row.record?.certificates.last?.limitCount ?? 0
+        let isLastPeriodCertified =
+            kernel.level.sealsCertificates && certifiedPeriodCount == limits.count
         // If the list is full, the last period gets the higher of the two limits instead. But a
         // period that a certificate already shows must not change.
         if limits.count < LimitPeriod.countMax || isLastPeriodCertified {
@@ -133,7 +136,8 @@ extension Certificates {
     }
 
     /// A hold's basis after these seats are added. It stays the same unless the new seats need a
-    /// turn. A hold that has skipped the waiting room with a seller's help always keeps `.seller`.
+    /// turn in the waiting room. A hold that has skipped the waiting room with a seller's help
+    /// always keeps `.seller`. `count` is the number of seats that the hold will have.
     static func admissionBasis(
         of hold: HoldRow, adding seats: [SeatIndex], having count: Int, isBySeller: Bool,
         _ kernel: some CertificateKernel
@@ -171,8 +175,9 @@ extension Certificates {
         }
     }
 
-    /// Copies the facts of the `former` order to the order that reissues its seats, so that a
-    /// reissue can't hide how they were bought. A turn is copied only if the buyer is the same.
+    /// Copies the facts of the `former` order to its *reissue*, a new order for the same seats with
+    /// new ticket codes. Otherwise a reissue would hide how the seats were bought. A turn is copied
+    /// only if the buyer is the same.
     static func recordReissue(
         _ index: OrderIndex, of former: OrderIndex, _ kernel: inout some CertificateKernel
     ) {
@@ -189,8 +194,9 @@ extension Certificates {
 
     /// How many of the hold's seats replace seats that another buyer has handed over.
     ///
-    /// Seats count towards their buyer's limit even after a handover. So they don't count for the
-    /// new holder, and neither do the seats that the holder gets in exchange for them.
+    /// For example, the limit is 4 seats per user. Bob buys 4, and Ann hands him 2 more, which
+    /// still count towards her limit. If Bob exchanges those 2, he has orders for 6 seats. The
+    /// certificate shows 2 of them as received, so that he doesn't seem to have exceeded the limit.
     private static func receivedSeats(of hold: HoldRow, _ kernel: some CertificateKernel) -> UInt32
     {
         guard let former = kernel.formerOrder(ofHold: hold.number),
@@ -214,8 +220,9 @@ extension Certificates {
     ) -> CertifiedSeats? {
         let event = kernel.orders[index].row.eventIndex
         let count = UInt32(kernel.events[event].row.record?.certificates.count ?? 0)
-        // Mark the latest certificate as outdated, so that the next request issues a new one. An
-        // archived event needs this, because its revision no longer changes with its orders.
+        // Mark the latest certificate as outdated, so that the next request issues a new one. A
+        // live event doesn't need this, because `decideCertificate` sees its new revision. An
+        // archived event's revision no longer changes with its orders.
         if count > 0, kernel.level.outdatesCertificates, kernel.events[event].isArchived,
             !kernel.events[event].row.isForgotten
         {

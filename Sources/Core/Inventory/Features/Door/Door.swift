@@ -32,7 +32,8 @@ package struct CheckIn: Hashable, Sendable {
     var isExitWithoutEntry: Bool { scanID == "" }
 }
 
-/// The check-ins of one seat. If the seat is sold again, only `voids` outlast the former ticket.
+/// The check-ins of one seat. If the seat is sold again, the new ticket starts without check-ins,
+/// and only the `voids` stay.
 package struct CheckInRow: Hashable, Sendable {
     /// The most check-ins, and the most voids, that a seat keeps.
     static let checkInsMax = 8
@@ -41,7 +42,8 @@ package struct CheckInRow: Hashable, Sendable {
     package var seat: SeatIndex
     /// Zero if the row has only `voids`.
     package var orderNumber: UInt64
-    /// The latest ones, in the order in which the cluster learned of them. At most one is inside.
+    /// The ticket's latest check-ins, in the sequence in which they were reported. At most one of
+    /// their guests is inside.
     package var checkIns: [CheckIn] = []
     /// The latest guests whom a scanner without a network let in with a ticket that is cancelled.
     package var voids: [CheckIn] = []
@@ -56,7 +58,7 @@ package struct CheckInRow: Hashable, Sendable {
 
     package var inside: CheckIn? { checkIns.first(where: \.isInside) }
 
-    /// The latest time that the ticket let somebody in, even if they have left.
+    /// The latest check-in that let somebody in, even if they have left.
     var lastVisit: CheckIn? { checkIns.last { !$0.isExitWithoutEntry } }
 
     /// The duplicates, and before each one the check-in that it clashed with.
@@ -69,8 +71,9 @@ package struct CheckInRow: Hashable, Sendable {
         checkIns[index...].prefix(2).contains(where: \.isDuplicate)
     }
 
-    /// Adds a check-in. If the row is full, it drops the oldest one whose guest isn't inside, and
-    /// spares conflicts if it can.
+    /// Adds a check-in. If the row is full, it drops the oldest one whose guest isn't inside. The
+    /// staff need to see conflicts, so a check-in without one is dropped first, unless it is the
+    /// newest.
     mutating func append(_ checkIn: CheckIn, _ level: FeatureLevel) {
         if checkIns.count == Self.checkInsMax {
             let ended = checkIns.indices.filter { !checkIns[$0].isInside }
@@ -86,7 +89,8 @@ package struct CheckInRow: Hashable, Sendable {
         voids.append(CheckIn(at: checkIn.at, gate: checkIn.gate, scanID: checkIn.scanID))
     }
 
-    /// The row for the seat's next ticket. It keeps the voids, and the duplicates become voids.
+    /// The row for the seat's next ticket. It keeps the voids. The duplicates become voids too,
+    /// because their ticket is no longer valid.
     func passed(toOrder number: UInt64, _ level: FeatureLevel) -> CheckInRow {
         var row = CheckInRow(eventNumber: eventNumber, seat: seat, orderNumber: number)
         row.voids = voids
@@ -151,7 +155,7 @@ extension [CheckInRow] {
     }
 }
 
-/// One event's check-ins. An event has no door until its first guest is admitted.
+/// One event's check-ins. An event has no `Door` until its first check-in.
 struct Door: Sendable {
     typealias Conflict = (at: WallTime, seat: SeatIndex)
 
@@ -159,9 +163,9 @@ struct Door: Sendable {
     /// because a dictionary would stall the node each time that it grows.
     private var rowPositions: [UInt32]
     private var rows = ChunkedArray<CheckInIndex, CheckInRow>()
-    /// For each seat, the slot of the hold whose guest is inside, or -1. If another hold claims the
-    /// seat now, the ticket was cancelled since. So guests can be counted without reading their
-    /// orders.
+    /// For each seat, the slot of the hold that bought the ticket of the guest who is inside, or
+    /// -1. A booked seat names its hold too. If the two differ, the guest's ticket was cancelled
+    /// since. So `Doors.attendance` can count guests without reading their orders.
     private(set) var holdsInside: [Int32]
     /// The same for guests who have gone out.
     private(set) var holdsCheckedOut: [Int32]

@@ -31,7 +31,7 @@ package struct Scan: Hashable, Sendable {
     package var gate: String?
     /// Chosen by the scanner, so that it can repeat its request.
     package var id: String?
-    /// Set if the scanner has already admitted the guest by itself.
+    /// Set if the scanner was offline, and has already admitted the guest by itself.
     package var admittedAt: WallTime?
 
     package init(code: String, gate: String? = nil, id: String? = nil, at time: WallTime? = nil) {
@@ -62,7 +62,7 @@ package struct AdmitGuests: Hashable, Sendable {
 
     package var event: EventID
     package var scans: [Scan]
-    /// Whether the request had a list of scans, even of one.
+    /// Whether the request had a list of scans, even a list of one. The answer is then a list too.
     package var isBatch: Bool
 
     package init(event: EventID, scans: [Scan], isBatch: Bool = false) {

@@ -11,9 +11,9 @@ package struct Attendance: Sendable {
     package var layout: Layout
     /// In the layout's order.
     package var sections: [Counts]
-    /// The tickets that were most recently admitted twice.
+    /// The latest seats whose ticket an offline scanner accepted while it was already in use.
     package var duplicates: [CheckInRow]
-    /// The seats whose cancelled tickets were most recently admitted.
+    /// The latest seats whose ticket an offline scanner accepted although it was cancelled.
     package var voids: [CheckInRow]
 
     package init(
@@ -84,9 +84,9 @@ extension Doors {
                 let seat = SeatIndex(UInt32(number))
                 guard event.state(of: seat) == .booked else { continue }
                 counts.tickets += 1
-                // The door stores, for each seat, the hold whose guest is inside or has left. A
-                // guest counts only if that hold is still the seat's `claim`. Otherwise their
-                // ticket was cancelled, and the seat was sold again.
+                // `claim` is the hold that has booked the seat. The door stores the hold whose
+                // guest is inside or has left. If the two differ, that guest's ticket was cancelled
+                // and the seat was sold again, so the guest doesn't count.
                 guard !holdsInside.isEmpty, let claim = event.claim(of: seat) else { continue }
                 if claim.position == Int(holdsInside[number]) { counts.admitted += 1 }
                 if claim.position == Int(holdsCheckedOut[number]) { counts.checkedOut += 1 }
@@ -129,6 +129,7 @@ extension Doors {
         var ticket = TicketPage.Ticket(
             seat: seat, code: TicketCode(order: id, number: number, seat: seat))
         ticket.type = kernel.ticketType(of: seat, inOrder: order)
+        // The seat's check-ins may belong to an earlier order, whose ticket was cancelled.
         if let row = byEvent[kernel.orders[order].row.eventNumber]?[seat], row.orderNumber == number
         {
             (ticket.inside, ticket.lastVisit) = (row.inside, row.lastVisit)

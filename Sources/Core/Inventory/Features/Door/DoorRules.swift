@@ -5,16 +5,20 @@ import Primitives
 /// For example, gate A admits a ticket at 19:00, so gate B refuses it at 19:05. If gate B was
 /// offline and let its guest in anyway, its late report is stored as a duplicate, which the staff
 /// can look up.
+///
+/// A seat's `CheckInRow` lists its ticket's check-ins. It can also have an *exit without an entry*:
+/// a guest was scanned on the way out before an offline scanner reported their entry.
 extension Doors {
     /// The answer to a code, and the seat's new row if the code changes it.
     private typealias ScanResult = (verdict: ScanVerdict, changedRow: CheckInRow?)
 
     /// An exit within this time after another one is ignored, because a scanner or a proxy may
-    /// repeat a request. If the repetition counted as the end of an unreported visit, it would hide
-    /// a second use of the ticket.
+    /// repeat a request. Otherwise the repetition would be stored as an exit without an entry. A
+    /// second guest whose entry is reported late would then seem to have left, and not be marked as
+    /// a duplicate.
     private static var repeatedExitSpan: Milliseconds { .seconds(60) }
-    /// The most exits without an entry that a seat keeps, so that they can't push out its real
-    /// visits.
+    /// The most exits without an entry that a seat keeps. A seat keeps only its latest check-ins,
+    /// and these exits must not push out the real ones.
     private static var exitsWithoutEntryMax: Int { 3 }
 
     /// The command's answer if it changes nothing.
@@ -90,7 +94,8 @@ extension Doors {
         guard let code = TicketCode(text), code.seat.rawValue < kernel.events[index].row.seatCount,
             let order = kernel.order(with: code, ofEvent: index)
         else { return .unknown }
-        // A cancelled event's orders are cancelled step by step, but none of them admits.
+        // Cancelling an event's orders takes many log entries, so some may still be confirmed.
+        // Their tickets are refused too.
         guard !kernel.events[index].isCancelled,
             kernel.order(booking: code.seat, ofEvent: index) == order
         else { return .cancelled(code.seat) }
@@ -121,29 +126,31 @@ extension Doors {
             row.appendVoid(CheckIn(at: time, gate: scan.gate, scanID: scan.id))
             return (verdict, row)
         case .valid(let row):
-            return decideValidScan(scan, row, isReport: command.isBatch, at: now, kernel)
+            return decideValidScan(scan, row, isBatch: command.isBatch, at: now, kernel)
         }
     }
 
     /// Decides a scan of a valid ticket.
     ///
-    /// Scanners' clocks aren't trusted, so the log's order decides who is inside. The one exception
-    /// is a late report that supplies the missing entry of an earlier exit.
-    /// - Parameter isReport: whether the scan came in a batch, which a scanner may send again.
+    /// Scanners' clocks aren't trusted, so the scan that reaches the cluster first counts as
+    /// inside. The one exception is a late report that supplies the missing entry of an earlier
+    /// exit.
+    /// - Parameter isBatch: whether the scan came in a batch, which a scanner may send again.
     private func decideValidScan(
-        _ scan: Scan, _ row: CheckInRow, isReport: Bool, at now: WallTime,
+        _ scan: Scan, _ row: CheckInRow, isBatch: Bool, at now: WallTime,
         _ kernel: some DoorKernel
     ) -> ScanResult {
-        let known = row.checkIns.first { $0.isFrom(scan) }
-        // A scan that is sent again gets its first answer. But a single scan without an id could be
-        // another guest, even with the same time and gate, so it never counts as repeated.
-        let repeated = isReport || scan.id != nil ? known : nil
+        let stored = row.checkIns.first { $0.isFrom(scan) }
+        // `stored` is the check-in of a scan that looks like this one. A scan that is sent again
+        // gets its first answer. But a single scan without an id could be another guest, even with
+        // the same time and gate, so it never counts as repeated.
+        let repeated = isBatch || scan.id != nil ? stored : nil
         if let repeated, !repeated.isDuplicate { return (admitted(repeated, row, kernel), nil) }
         var checkIn = CheckIn(at: scan.admittedAt ?? now, gate: scan.gate, scanID: scan.id)
         var changed = row
         // The guest's exit may have been recorded before an offline scanner reported their entry.
         // Then the two become one finished visit.
-        if known == nil, let time = scan.admittedAt,
+        if stored == nil, let time = scan.admittedAt,
             let exit = row.checkIns.firstIndex(where: { $0.isExitWithoutEntry && time <= $0.at })
         {
             checkIn.leftAt = row.checkIns[exit].leftAt
@@ -164,7 +171,7 @@ extension Doors {
         // that admitted the other guest learns of it.
         checkIn.isDuplicate = true
         changed.append(checkIn, kernel.level)
-        let isNewDuplicate = scan.admittedAt != nil && known == nil
+        let isNewDuplicate = scan.admittedAt != nil && stored == nil
         return (.alreadyAdmitted(seat: seat, other), isNewDuplicate ? changed : nil)
     }
 
@@ -207,6 +214,7 @@ extension Doors {
         }
     }
 
+    /// The order's seats whose tickets have let somebody in, even if they have left since.
     func admittedSeats(ofOrder index: OrderIndex, _ kernel: some DoorKernel) -> [SeatIndex] {
         kernel.orders[index].row.seats.filter { seat in
             let row = byEvent[kernel.orders[index].row.eventNumber]?[seat]
@@ -214,8 +222,9 @@ extension Doors {
         }
     }
 
-    /// The seat's name, or an empty text if the layout is missing while a node replays its log.
-    /// That is harmless, because the name is used only in answers.
+    /// The seat's name. It is empty if a restarting node replays this entry before it has the
+    /// venue's layout. That is harmless, because the name is used only in answers, and nobody waits
+    /// for those.
     private func name(of seat: SeatIndex, ofEvent index: EventIndex, _ kernel: some DoorKernel)
         -> String
     {

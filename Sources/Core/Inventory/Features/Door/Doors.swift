@@ -17,12 +17,12 @@ protocol DoorKernel: KernelView {
 
 extension Doors {
     /// Stores a seat's check-ins.
-    /// - Returns: the amount to add to the shard's digest.
+    /// - Returns: the amount to add to the shard's digest, which is a sum of row hashes.
     @discardableResult
     mutating func put(_ row: CheckInRow, _ kernel: some DoorKernel) -> UInt64 {
         let seatCount = Int(kernel.events[row.eventIndex].row.seatCount)
-        // A row without check-ins has only admissions with cancelled tickets, and may have no
-        // order.
+        // A row without `checkIns` has only `voids`, the guests who got in with a cancelled ticket.
+        // Such a row may have no order.
         let slot = row.checkIns.isEmpty ? nil : kernel.holdSlot(ofOrder: row.orderIndex)
         return byEvent[row.eventNumber, default: Door(seatCount: seatCount)].put(row, ofHold: slot)
     }

@@ -15,7 +15,8 @@ extension Inventory {
         }
     }
 
-    /// The event that a code was made for, among the live events of this event's organization.
+    /// The event that a ticket code was made for. Only the unarchived events of the organization
+    /// that owns event `id` are searched.
     package func event(ofCode text: String, near id: EventID) -> EventView? {
         guard let code = TicketCode(text), let owner = owner(of: id) else { return nil }
         // Names are compared as bytes, because Swift's `==` treats some different names as equal.
@@ -41,15 +42,16 @@ extension Doors {
     ) -> TicketPage {
         var page = TicketPage(layout: layout, tickets: [], next: nil)
         let all = kernel.events[index].isCancelled ? [] : kernel.events[index].orders
-        // The pass matches orders with the search, and limits the work for one page (`effortLeft`).
-        var pass = search.pass(overEvent: index, in: kernel)
+        // `matcher` compares each order with the search. Its `effortLeft` limits the work for one
+        // page.
+        var matcher = search.pass(overEvent: index, in: kernel)
         for offset in all.indices.dropFirst(skipped) {
-            guard page.tickets.count < Self.foundTicketsMax, pass.effortLeft > 0 else {
+            guard page.tickets.count < Self.foundTicketsMax, matcher.effortLeft > 0 else {
                 page.next = offset
                 break
             }
             let order = all[offset]
-            guard pass.findsGuest(ofOrder: order, in: kernel) else { continue }
+            guard matcher.findsGuest(ofOrder: order, in: kernel) else { continue }
             let row = kernel.orders[order].row
             for seat in row.seats where kernel.order(booking: seat, ofEvent: index) == order {
                 var ticket = listedTicket(for: seat, inOrder: order, kernel)

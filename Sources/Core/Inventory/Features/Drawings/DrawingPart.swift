@@ -13,7 +13,7 @@ package struct DrawingPart: Hashable, Sendable {
     package var count: UInt32
     package var bytes: [UInt8]
     /// The hash of the drawing that the organizer has seen, or `noDrawing`. Nil replaces any
-    /// drawing. Rows don't have it.
+    /// drawing. Only the command has this field, and the stored row doesn't.
     package var replaces: UInt128?
 
     package static let noDrawing: UInt128 = 0

@@ -58,8 +58,9 @@ struct Drawings: Sendable {
     /// - Parameter rows: each drawing's parts, in their order.
     init(_ rows: [DrawingPart]) throws(InventoryRestoreError) {
         for row in rows {
-            // This pass loads the complete drawings. An incomplete one may be anywhere among the
-            // rows, so it is loaded afterwards.
+            // This loop loads the complete drawings, and uses `incomplete` to assemble each one.
+            // The one drawing that really lacks its last parts may be anywhere among the rows, so
+            // it is loaded afterwards.
             if row.number == 0 { incomplete = Drawing(venue: row.venue, hash: row.hash) }
             guard incomplete?.isContinued(by: row) == true else {
                 throw .inconsistent("the drawing of \(row.venue.text) lacks a part")

@@ -61,13 +61,16 @@ extension Refusal {
 struct DrawnEvent {
     /// Whether it is time for the lobby to close.
     let hasOpened: Bool
-    /// A paused sale goes on waiting for the beacon's value. Otherwise a cluster that was restored
-    /// from a backup would draw without it, and get other winners than the original.
+    /// While the sale is paused, the wait for the beacon's value doesn't time out. A cluster that
+    /// was restored from a backup is paused, and may have lost the value. If it drew without it, it
+    /// would get other winners than the original cluster.
     let isPaused: Bool
-    /// The time from which the lobby counts as closed. After an outage, this is long before the log
-    /// entry that closes it, and may be before a value that the beacon has published meanwhile.
+    /// The time from which the lobby counts as closed. If the cluster was down from 09:59 to 10:05,
+    /// this is still 10:00. So it stays before the beacon's value, which may have been published
+    /// meanwhile.
     var closingTime: WallTime
-    /// When the entry that closed the lobby was applied, if that was long after `closingTime`.
+    /// When the lobby was actually closed, if that was long after `closingTime`: 10:05 in that
+    /// example.
     let closedLateAt: WallTime?
 
     init(_ event: EventState, at now: WallTime, _ level: FeatureLevel) {
@@ -76,10 +79,9 @@ struct DrawnEvent {
         // A paused event without an opening time is a draft, whose lobby stays open.
         hasOpened = event.hasOpened(at: now) && !(level.fixesDraws && isPaused && opensAt == nil)
         // The lobby closes when the sale opens. If the organizer has moved the opening into the
-        // past, it closes at the time of that change (`openedEarlyAt`). Older feature levels always
-        // used `now`.
-        closingTime =
-            level.fixesDraws ? min(now, max(opensAt ?? now, event.row.openedEarlyAt ?? .zero)) : now
+        // past, it closes at the time of that change (`openedEarlyAt`).
+        let dueAt = max(opensAt ?? now, event.row.openedEarlyAt ?? .zero)
+        closingTime = level.fixesDraws ? min(now, dueAt) : now
         closedLateAt = event.row.closedLateAt
     }
 }
@@ -178,7 +180,7 @@ package struct DrawView: Hashable, Sendable {
     package var commitment: Digest256
     /// Nil until the draw has taken place.
     package var secret: Digest256?
-    /// Whether the draw depends on the list of its entries.
+    /// False for a draw that an earlier version began, which depends only on the secret.
     package var isOfEntries = true
     /// Nil if the draw uses no public value.
     package var beacon: DrawBeacon?

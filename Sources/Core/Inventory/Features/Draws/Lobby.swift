@@ -18,7 +18,7 @@ struct Lobby: Sendable {
         count += 1
     }
 
-    /// Adds a line that has only the entry.
+    /// Adds an entry whose line is only this hash.
     mutating func append(_ entry: Digest256) {
         // 64 hexadecimal digits and a newline.
         withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 65) { line in

@@ -23,7 +23,8 @@ package enum LoggedAction: String, CaseIterable, Sendable {
     /// Money was given back without cancelling a seat.
     case orderRefunded = "order.refunded"
     case refundPaidOut = "refund.paid_out"
-    /// A key has reported the end of a payment that another key began.
+    /// A seller has reported how a payment ended: one that another API key began, or one of a
+    /// pay-later order.
     case paymentSucceeded = "payment.succeeded"
     case paymentFailed = "payment.failed"
 }
@@ -34,8 +35,8 @@ package struct EventLogRow: Hashable, Sendable {
     /// Counts from 1 within the event.
     package var number: UInt64 = 0
     package var at: WallTime
-    /// The API key that asked for the action, as `Owner` writes it. Nil if a buyer asked, or if the
-    /// action was scheduled.
+    /// The name and organization of the API key that asked for the action (see `Owner`). Nil if a
+    /// buyer asked, or if the action was scheduled.
     package var owner: String?
     package var action: LoggedAction
     /// For a change of the event: the command in the Raft log's encoding, which never changes.
@@ -56,7 +57,7 @@ package struct EventLogRow: Hashable, Sendable {
 
     /// Nil for a change of an order.
     package var decodedCommand: Command? {
-        // The reader expects a batch, which begins with a version byte.
+        // `CommandReader` expects a version byte before the command, so one is made up.
         var reader = try? CommandReader(batch: [0] + command, version: 0, bytesMax: command.count)
         return try? reader?.command()
     }
@@ -148,7 +149,9 @@ extension Inventory {
         guard let event = event(id), let (shardNumber, index) = locate(id) else { return nil }
         let all = eventShards[shardNumber].features.eventLogs[index]
         let first = all.first?.number ?? 1
-        let rest = all.dropFirst(Int(clamping: number < first ? 0 : number - first + 1))
+        // Entries are numbered without gaps, but the oldest may have been deleted.
+        let skippedCount = number < first ? 0 : number - first + 1
+        let rest = all.dropFirst(Int(clamping: skippedCount))
         var bytesLeft = Self.logPageBytesMax
         let rows = rest.prefix(limit).prefix { row in
             defer { bytesLeft -= row.bytes }

@@ -10,7 +10,8 @@ struct EventLogs: Feature {
 
     subscript(index: EventIndex) -> ArraySlice<EventLogRow> { byEvent[index.number]?.rows ?? [] }
 
-    /// The commands that created and changed the event, as far as its log has them.
+    /// The commands that created and changed the event, with their times, as far as its log has
+    /// them.
     func changes(ofEvent index: EventIndex) -> [(ShardCommand, WallTime)] {
         self[index].filter { $0.action == .eventCreated || $0.action == .eventChanged }.compactMap {
             if case .shard(_, let command)? = $0.decodedCommand { (command, $0.at) } else { nil }
@@ -39,6 +40,7 @@ extension EventLogs {
     /// Gives the row its number and appends it. If the log is full, the oldest rows are dropped.
     mutating func log(_ row: EventLogRow) {
         var row = row
+        // Take the log out of the dictionary, so that appending doesn't copy its rows.
         var log = byEvent.removeValue(forKey: row.eventNumber) ?? EventLog()
         row.number = (log.rows.last?.number ?? 0) + 1
         digestChange &-= log.hash

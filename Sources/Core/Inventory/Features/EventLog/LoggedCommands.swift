@@ -1,7 +1,8 @@
 // Decides which commands go into an event's log, the audit trail that says who changed what.
 //
 // An *attributed* command names the API key that asked for it. If such a command changes something,
-// `record` adds a row to the log. Changes of the event are also reported in the feed.
+// `record` adds a row to the log. Changes of the event are also reported in the *feed*, the list of
+// changes that a shop's own systems read.
 
 import Primitives
 
@@ -75,7 +76,7 @@ extension EventLogs {
         case .amendEvent(let change): log(.eventChanged, command, of: change.event, at: now, kernel)
         case .setBlocked(let block): logBlocking(block, at: now, &kernel)
         case .feature(.allotments(var change)):
-            // The log keeps only whether there is a code.
+            // The log must not reveal the access code, so an empty text replaces it.
             change.code = change.code.map { $0.map { _ in "" } }
             log(.allotmentChanged, .setAllotment(change), of: change.event, at: now, kernel)
             reportToFeed(
@@ -94,11 +95,12 @@ extension EventLogs {
             log(.orderHandedOver, of: change.order, subject: change.user, at: now, kernel)
         case .giveOrder(let change): log(.orderAnnotated, of: change.order, at: now, kernel)
         case .correctOrder(let correction):
-            // A reissue is logged with its exchange.
+            // The other kind of correction is a reissue, which `logExchange` records.
             guard case .refund(let amount) = correction.action else { return }
             log(.orderRefunded, of: correction.order, subject: "\(amount)", at: now, kernel)
         case .settlePayment(let report):
-            // A refused report gets here too, because the payment remembers it. It isn't logged.
+            // A refused report gets here too, because storing it in the payment's `refusedReports`
+            // is a change. It isn't logged.
             if case .refused = outcome { return }
             logSettlement(report, at: now, kernel)
         case .moveStep(let step):
@@ -114,7 +116,8 @@ extension EventLogs {
                 at: now,
                 kernel)
         case .hold(let hold):
-            // A refused hold can get here too, if it has ended other holds that had expired.
+            // A refused hold can get here too, because it may have changed something by ending
+            // other holds whose time was up. `.first` means that the hold is new.
             guard case .hold(_, .first) = outcome, let exchange = hold.options?.exchange else {
                 return
             }
@@ -138,8 +141,9 @@ extension EventLogs {
         let isFromItsSeller =
             kernel.payments[index].row.seller?.hasSameUTF8(as: kernel.requestingKey ?? "") == true
         let isPayLater = kernel.payments[index].row.reservedUntil != nil
-        // Skips a report from the key that began the payment, because a shop's checkouts fail
-        // by the thousand. Reports about pay-later orders are always logged.
+        // Skip a report from the API key that began the payment, because an online shop's thousands
+        // of abandoned checkouts would flood the log. Reports about pay-later orders are always
+        // logged.
         guard !isFromItsSeller || isPayLater else { return }
         log(
             report.isPaid ? .paymentSucceeded : .paymentFailed,
@@ -164,8 +168,8 @@ extension EventLogs {
         _ kernel: some EventLogKernel
     ) {
         let event = kernel.orders[former].row.eventNumber
-        // If the event has no log, the exchange began before the cluster kept logs, so it is
-        // skipped.
+        // `requestingKey` is nil if a provider's report finishes the exchange. If the event also
+        // has no log, the exchange began before the cluster kept logs, so it is skipped.
         guard kernel.requestingKey != nil || byEvent[event] != nil else { return }
         var row = EventLogRow(
             eventNumber: event, at: now,

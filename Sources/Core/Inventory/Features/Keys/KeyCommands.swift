@@ -6,9 +6,9 @@ package enum KeyKind: ResourceKind { package static var prefix: StaticString { "
 package typealias KeyID = ResourceID<KeyKind>
 
 extension ResourceID where Kind == KeyKind {
-    /// The id is half of the key's digest, so a request's key is found without a second table. The
-    /// key has 256 random bits, so the id doesn't help to guess it. The command that issues a key
-    /// has no group, so only the API shows the id with one.
+    /// The id is the first half of the key's SHA-256, so hashing a request's key gives its id. The
+    /// key has 256 random bits, so the id doesn't help to guess it. The stored id always names the
+    /// first group of clusters. The API puts in the real group when it shows the id.
     package init(digest: Digest256) { self.init(group: .first, shard: .system, bits: digest.high) }
 }
 
@@ -34,9 +34,9 @@ package struct IssueKey: Hashable, Sendable {
     package var role: String
     package var organization: String?
     package var expiresAt: WallTime?
-    /// The name of the key that asked for this key.
+    /// The name of the API key with which this one was requested.
     package var issuer: String
-    /// The only event that the key may name. Nil for all.
+    /// The only event that the key gives access to. Nil for all.
     package var event: EventID?
 
     package init(

@@ -105,6 +105,7 @@ package struct Keyring: Sendable {
         case .issue(let key):
             let row = KeyRow(content: key, createdAt: now)
             insert(row)
+            // The file deletes revoked keys last, so an unwritten revocation would delete this row.
             changes.revoked.removeAll { $0 == key.id }
             changes.rows.append(row)
             return .feature(.key(row))
@@ -119,7 +120,7 @@ package struct Keyring: Sendable {
 }
 
 extension IssueKey {
-    /// No call can issue a key with this role.
+    /// The API can't issue a key with this role. Only `beginRepair` does.
     fileprivate static let repairRole = "repair"
 
     package var isForRepair: Bool { role == Self.repairRole }

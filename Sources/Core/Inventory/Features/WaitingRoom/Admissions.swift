@@ -4,8 +4,8 @@ import Primitives
 /// consecutive numbers whose turns end together, such as numbers 51 to 100 until 10:12.
 ///
 /// People are admitted in the order of their numbers, and a group never ends before an earlier one.
-/// So a shorter session length affects only people who are admitted later. A single admission ends
-/// early when its buyer completes an order.
+/// That keeps the rows sorted by their end too, even if the organizer shortens the turns. One
+/// buyer's turn ends early when they complete an order.
 struct Admissions: Sendable {
     /// Sorted by number, without gaps.
     private(set) var rows: [AdmissionRow] = []
@@ -17,12 +17,13 @@ struct Admissions: Sendable {
         activeCount += row.activeCount
     }
 
-    /// When an admission that begins now will end. That is never before the previous group's end.
+    /// When a turn of `seconds` that begins now will end. That is never before the previous group's
+    /// end.
     func end(ofSession seconds: UInt32, from now: WallTime) -> WallTime {
         max(now + .seconds(Int64(seconds)), rows.last?.until ?? .zero)
     }
 
-    /// How many people may buy at `now`. Less than `activeCount` if some admissions have expired.
+    /// How many people may buy at `now`. Less than `activeCount` if some turns have expired.
     func activeCount(at now: WallTime) -> Int {
         lapsedRows(at: now).reduce(activeCount) { $0 - $1.activeCount }
     }
@@ -33,7 +34,7 @@ struct Admissions: Sendable {
 
     func hasLapsed(at now: WallTime) -> Bool { rows.first.map { $0.until <= now } ?? false }
 
-    /// When the number's admission ends. Nil if it was never admitted or its admission is over.
+    /// When the number's turn ends. Nil if it was never admitted or its turn is over.
     func until(_ number: UInt32, at now: WallTime) -> WallTime? {
         // `ordered` lists the numbers whose buyers already have their order.
         guard let index = index(of: number), rows[index].until > now,
@@ -47,8 +48,8 @@ struct Admissions: Sendable {
         return index < rows.count && rows[index].first <= number ? index : nil
     }
 
-    /// Ends the admission of a buyer who has their order.
-    /// - Returns: the changed row, or nil if there was no admission to end.
+    /// Ends the turn of a buyer who has their order.
+    /// - Returns: the changed row, or nil if there was no turn to end.
     mutating func end(_ number: UInt32) -> AdmissionRow? {
         guard let index = index(of: number) else { return nil }
         let slot = rows[index].ordered.partitionIndex { $0 >= number }
@@ -59,7 +60,7 @@ struct Admissions: Sendable {
         return rows[index]
     }
 
-    /// Removes and returns the admissions that have expired.
+    /// Removes and returns the groups whose turns have expired.
     mutating func removeLapsed(at now: WallTime) -> [AdmissionRow] {
         let lapsed = Array(lapsedRows(at: now))
         rows.removeFirst(lapsed.count)

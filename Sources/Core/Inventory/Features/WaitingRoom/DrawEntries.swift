@@ -8,7 +8,7 @@ package struct DrawEntries: Sendable {
     package var event: EventID
     /// In order of arrival. The public list shows only each ticket's `publicHash`.
     package var tickets: [TicketID]
-    /// The place where the next page begins. Nil at the end of the list.
+    /// The position in order of arrival at which the next page begins. Nil at the end of the list.
     package var next: UInt32?
     package init(event: EventID, tickets: [TicketID], next: UInt32?) {
         self.event = event
@@ -61,6 +61,7 @@ extension Inventory {
         guard let queue = queue(of: id), queue.draw?.isOfEntries == true else {
             return .notFound(.draw)
         }
+        // The only reason left is that people can still join, because the sale hasn't opened.
         return .notOnSale(opensAt: event.onSaleAt ?? .zero)
     }
 }

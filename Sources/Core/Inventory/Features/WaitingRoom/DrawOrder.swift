@@ -3,11 +3,12 @@ import Primitives
 /// The random order of the people who joined a waiting room before the sale. Only draws that an
 /// earlier version began use it. Newer draws use `Lobby`.
 ///
-/// Each place in the room has a *code*: the HMAC-SHA256 of its ticket's text, with the draw's
-/// secret as the key. Places are ranked by ascending code, but nothing is sorted. A place is added
-/// to a bucket when it is taken, and its rank is the number of places in earlier buckets plus those
-/// before it in its own bucket. So a draw of a million places takes no time when the sale begins,
-/// and computing a rank takes a few microseconds.
+/// Everybody who joins gets a *place*, which counts arrivals from 0. Each place has a *code*: the
+/// HMAC-SHA256 of its ticket's text, with the draw's secret as the key. Places are ranked by
+/// ascending code, but nothing is sorted. A place is added to a bucket by its code's first bits
+/// when somebody joins, and its rank is the number of places in earlier buckets plus those before
+/// it in its own bucket. So a draw of a million places takes no time when the sale begins, and
+/// computing a rank takes a few microseconds.
 struct DrawOrder: Sendable {
     /// A code's first bits select its bucket. With a million places, each bucket has about 61.
     private static let bucketBits: UInt32 = 14
@@ -32,6 +33,7 @@ struct DrawOrder: Sendable {
 
     /// Adds the next place.
     mutating func append(_ ticketBits: UInt128) {
+        // `high` has the code's first 128 bits, of which 32 are kept.
         let code = UInt32(truncatingIfNeeded: code(of: ticketBits).high >> 96)
         let bucket = Self.bucket(code)
         let place = UInt32(codes.count)
@@ -65,6 +67,7 @@ struct DrawOrder: Sendable {
             if otherCode < code {
                 rank += 1
             } else if otherCode == code, other != place {
+                // The first 32 bits are equal, so compare the whole codes.
                 let (first, second) = (
                     self.code(of: ticketAt(other)), self.code(of: ticketAt(place))
                 )

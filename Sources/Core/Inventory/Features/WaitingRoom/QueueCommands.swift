@@ -32,9 +32,9 @@ package struct SetQueue: Hashable, Sendable {
     package var secret: Digest256
     /// The public random value that the draw depends on. It must be named before anybody joins.
     package var beacon: DrawBeacon?
-    /// The beacon's value, which can be set once the lobby is closed.
+    /// The beacon's value, which can be set once the sale has opened and nobody can enter the draw.
     package var beaconValue: Digest256?
-    /// Whether a user whose turn ended without an order may take a new place.
+    /// Whether a user whose admission ended without an order may take a new place.
     package var allowsRejoin: Bool?
     package init(
         event: EventID, state: QueueState?, ratePerSecond: UInt32? = nil, activeMax: UInt32? = nil,
@@ -61,7 +61,8 @@ extension SetQueue {
     package static let sessionLengths: ClosedRange<UInt32> = 1...7_200
 }
 
-/// Gives a user a place in an event's waiting room, unless they have one that still counts.
+/// Gives a user a place in an event's waiting room, unless they already have one. A user whose
+/// admission ended without an order may get a new place, if the room `allowsRejoin`.
 package struct JoinQueue: Hashable, Sendable {
     package var event: EventID
     package var user: String
@@ -75,9 +76,9 @@ package struct JoinQueue: Hashable, Sendable {
     }
 }
 
-/// Ends expired admissions and admits the next people. The number of people is decided from the
-/// stamp when the command is applied. So it is harmless if two leaders propose the command, or one
-/// proposes it late.
+/// Ends expired admissions and admits the next people. How many is decided only when the command is
+/// applied, from the rate and the log entry's time. So it is harmless if two leaders propose the
+/// command, or one proposes it late.
 package struct AdmitNext: Hashable, Sendable {
     package var event: EventID
     /// The most people to admit: the leader's estimate of how many the cluster can serve.

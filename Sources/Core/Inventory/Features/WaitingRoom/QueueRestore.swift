@@ -4,8 +4,9 @@
 import Primitives
 
 extension WaitingRooms {
-    /// Restores waiting rooms from their rows. Places and admissions must have no gaps, because a
-    /// place's state is derived from its number.
+    /// Restores waiting rooms from their rows. Each buyer has a *place*, and a *number* by which
+    /// they are admitted. Whether a buyer still waits isn't stored, but follows from that number,
+    /// so places and admissions must have no gaps.
     mutating func loadQueues(_ image: QueueImage, _ kernel: inout some WaitingRoomKernel)
         throws(InventoryRestoreError)
     {
@@ -48,8 +49,8 @@ extension WaitingRooms {
                 rooms[queue].admissions.rows.last.map({ $0.last == row.serving })
                     ?? true
             else { throw .inconsistent("the waiting room of event \(row.eventNumber)") }
-            // Derive what isn't stored: the draw's order, and who has lost a second place by
-            // buying.
+            // Derive what isn't stored: the draw's order, and the users who joined again but then
+            // paid for a hold from their earlier turn, which costs them the new place.
             rooms[queue].settleLobby()
             loadForfeits(queue, kernel)
         }

@@ -17,13 +17,15 @@ package struct QueueRow: Hashable, Sendable {
     package var lobbyCount: UInt32
     /// When the draw took place. From then on, its secret may be published.
     package var drawnAt: WallTime?
-    /// Everybody up to this number has been admitted.
+    /// Everybody up to this number has been admitted. A buyer's *number* is their rank in the order
+    /// of admission, from 1.
     package var serving: UInt32
     /// The balance of the token bucket that limits the rate of admissions, as of `creditAt`. It
     /// counts thousandths of an admission.
     package var credit: UInt32
     package var creditAt: WallTime
-    /// Nil if the room has only been used below feature level 9.
+    /// The clock that ends turns, and the draw's details. Nil if the room has only been used below
+    /// feature level 9.
     package var terms: QueueTerms?
     /// Nil in a room from an earlier version, which gives each user one turn.
     package var allowsRejoin: Bool?
@@ -61,9 +63,9 @@ package struct QueuePlaceRow: Hashable, Sendable {
     package var eventNumber: UInt32
     /// The position in order of arrival, from 0.
     package var place: UInt32
-    /// The ticket's own bits. The last 32 are the place.
+    /// The 128 bits of the `TicketID` that proves the place. The last 32 are the place itself.
     package var ticketBits: UInt128
-    /// `QueuePlaceRow.digest(ofUser:)`.
+    /// A hash of the user's id, from `digest(ofUser:)`.
     package var user: UInt128
     package init(eventNumber: UInt32, place: UInt32, ticketBits: UInt128, user: UInt128) {
         self.eventNumber = eventNumber
@@ -72,7 +74,7 @@ package struct QueuePlaceRow: Hashable, Sendable {
         self.user = user
     }
 
-    /// The digest that is stored instead of the user's name, which may be eight times as long.
+    /// The hash that is stored instead of the user's id, which may be eight times as long.
     package static func digest(ofUser user: String) -> UInt128 { KeyDigest.of(.queueUser, user) }
 }
 
@@ -82,9 +84,10 @@ package struct AdmissionRow: Hashable, Sendable {
     /// The lowest and the highest of their numbers.
     package var first: UInt32
     package var last: UInt32
-    /// A time on the room's `TurnClock`, if the room has one.
+    /// When their turns end. If the room has a `TurnClock`, which stops while the sale is paused,
+    /// this is a time on that clock.
     package var until: WallTime
-    /// The numbers of the people who have their order, ascending.
+    /// The numbers of those who have completed a purchase, which ends their turn. Ascending.
     package var ordered: [UInt32]
     package init(
         eventNumber: UInt32, first: UInt32, last: UInt32, until: WallTime, ordered: [UInt32]

@@ -6,7 +6,8 @@ import Primitives
 ///
 /// People who join before the sale opens are in the *lobby*. If the room has a *draw*, it gives
 /// them their numbers at the opening, and may first wait for a *beacon*, a public random value. An
-/// admitted buyer has a *turn*, which ends by the `TurnClock`.
+/// admitted buyer has a *turn*, which ends by the `TurnClock`. That clock stops while the sale is
+/// closed. The rate is a token bucket, whose balance is the room's `credit`.
 ///
 /// For example, a room admits 50 people a second and at most 1,000 at a time. If 995 are admitted
 /// and 200 ms have passed since the rate was used up, the rate allows 10 more, but only 5 get in.
@@ -91,8 +92,8 @@ extension WaitingRooms {
             digestChange &+= rooms[queue].digest
         }
         var row = plan.row
-        if let turns = currentTurnClock(ofEvent: index, queue, at: now, kernel) {
-            row.terms = QueueTerms(turnClock: turns, draw: row.terms?.draw)
+        if let turnClock = currentTurnClock(ofEvent: index, queue, at: now, kernel) {
+            row.terms = QueueTerms(turnClock: turnClock, draw: row.terms?.draw)
         }
         changeQueue(queue) { $0.set(row, &$1) }
         // If the command has brought the value that the draw was waiting for, draw at once.
@@ -109,9 +110,9 @@ extension WaitingRooms {
         ofEvent index: EventIndex, at now: WallTime, _ kernel: some WaitingRoomKernel
     ) {
         guard let queue = position(ofEvent: index),
-            let turns = currentTurnClock(ofEvent: index, queue, at: now, kernel)
+            let turnClock = currentTurnClock(ofEvent: index, queue, at: now, kernel)
         else { return }
-        changeQueue(queue) { $0.setTurnClock(turns, &$1) }
+        changeQueue(queue) { $0.setTurnClock(turnClock, &$1) }
     }
 
     // MARK: joining
@@ -196,8 +197,9 @@ extension WaitingRooms {
         let room = rooms[queue].row
         let credit = room.credit(at: now)
         let event = DrawnEvent(kernel.events[index], at: now, kernel.level)
-        // A draw publishes its secret, which then can't be used again. So an empty lobby stays
-        // open, in case the sale is still postponed.
+        // A draw publishes its secret, which then can't be used again. So an empty lobby isn't
+        // drawn, in case the organizer postpones the sale and people join after all. Older feature
+        // levels drew it.
         let mayClose = !kernel.level.fixesDraws || rooms[queue].joinedCount > 0
         var plan = AdmissionPlan(
             queue: queue,
@@ -206,7 +208,8 @@ extension WaitingRooms {
             credit: credit)
         let turnTime = plan.turnClock?.time ?? now
         let hasTurnClock = plan.turnClock != nil
-        // Without a turn clock, people are admitted even while the sale is paused or over.
+        // Below feature level 9, there is no turn clock, and people are admitted even while the
+        // sale is paused or over.
         let isSelling =
             hasTurnClock ? SaleHours(kernel.events[index].row).areOpen(at: now) : event.hasOpened
         let areNumbersKnown = rooms[queue].isDrawn || plan.lobbyStep == .draw
@@ -238,7 +241,7 @@ extension WaitingRooms {
         let turnTime = plan.turnClock?.time ?? now
         if let step = plan.lobbyStep { take(step, inLobby: plan.queue, at: now, &kernel) }
         changeQueue(plan.queue) { room, changes in
-            if let turns = plan.turnClock { room.setTurnClock(turns, &changes) }
+            if let turnClock = plan.turnClock { room.setTurnClock(turnClock, &changes) }
             room.endLapsed(at: turnTime, &changes)
             guard plan.count > 0 else { return }
             room.admit(plan.count, credit: plan.credit, at: now, turnTime: turnTime, &changes)
@@ -265,8 +268,8 @@ extension WaitingRooms {
         changeQueue(queue) { $0.endAdmission(ofUser: user, &$1) }
     }
 
-    /// Called when the event is archived. The shard's file deletes the waiting room together with
-    /// the seats.
+    /// Called when the event is archived. No change is recorded, because the shard's file deletes
+    /// an archived event's waiting room by itself (`QueueTables.archive`).
     mutating func forgetQueue(ofEvent index: EventIndex) {
         buyersWhoHandedOver[index] = nil
         guard let queue = position(ofEvent: index) else { return }
@@ -299,10 +302,12 @@ extension QueueRow {
     /// How many admissions the rate allows at `now`, in thousandths. At most one second's worth
     /// builds up, for example while there is no leader.
     fileprivate func credit(at now: WallTime) -> UInt32 {
-        // `creditAt` is in the future after a restore has set the log's clock back.
+        // `creditAt` is in the future after a restore has set the log's clock back, so the
+        // difference is taken without its sign.
         let elapsed = min((now - creditAt).rawValue.magnitude, 1_000)
-        return UInt32(
-            min(UInt64(credit) + elapsed * UInt64(ratePerSecond), UInt64(ratePerSecond) * 1_000))
+        // Milliseconds times admissions per second gives thousandths of an admission.
+        let earned = elapsed * UInt64(ratePerSecond)
+        return UInt32(min(UInt64(credit) + earned, UInt64(ratePerSecond) * 1_000))
     }
 }
 

@@ -26,8 +26,8 @@ package struct QueueView: Hashable, Sendable {
     package var remaining: Int
     package var draw: DrawView?
     package var allowsRejoin = false
-    /// Cheapest first. Empty in tickets and seat maps, because the next hold would have to copy a
-    /// list that a view still shares.
+    /// How many seats are left at each price, cheapest first. Empty in tickets and seat maps, which
+    /// are read very often. While a view shares the event's array, the next hold has to copy it.
     package var prices: [PriceCount] = []
     package init(
         event: EventID, state: QueueState, isSoldOut: Bool, serving: UInt32, joined: Int,
@@ -164,11 +164,12 @@ extension WaitingRooms {
 
 extension QueueView {
     /// The estimated wait in seconds. The lower bound assumes admission at the full rate. The upper
-    /// bound assumes that everybody who is admitted uses their whole session.
+    /// bound assumes that everybody who is admitted uses their whole turn.
     fileprivate func wait(behind ahead: UInt32, untilSale: Int64?) -> ClosedRange<Int64>? {
         guard state == .open, !isSoldOut, let untilSale else { return nil }
         let fastest = Int64(ahead) / Int64(ratePerSecond)
-        // The rounds of sessions that must end before this user can be admitted.
+        // The rounds of turns that must end before this user can be admitted. With 100 people at a
+        // time, 100 active and 250 ahead, that is 3.
         let rounds = activeMax == 0 ? 0 : (Int64(active) + Int64(ahead)) / Int64(activeMax)
         let slowest = rounds * Int64(sessionSeconds)
         return untilSale + fastest...untilSale + max(fastest, slowest)
@@ -233,7 +234,7 @@ extension Inventory {
 extension QueueRow {
     /// The most people that one `AdmitNext` may admit, if the cluster can serve `percent` of the
     /// rate. The leader proposes four steps a second, so this is a quarter of that share, rounded
-    /// up.
+    /// up. For example, 60 % of 50 people a second allows 8 in a step.
     fileprivate func limit(ofStep percent: UInt32) -> UInt32 {
         percent >= 100 ? .max : (ratePerSecond * percent + 399) / 400
     }

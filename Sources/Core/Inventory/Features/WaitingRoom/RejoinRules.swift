@@ -3,7 +3,8 @@ import Primitives
 /// Lets a user take a new place in a waiting room if their turn ended without an order. The room
 /// forgets who has ordered once their turn is over, so these rules search the orders themselves.
 extension WaitingRooms {
-    /// The most orders of one user that are searched. A user with more is not let in again.
+    /// The most orders of one user that are searched. A user with more counts as a buyer, and can't
+    /// join again.
     private static let ordersSearchedMax = 500
 
     /// Whether the user may take a new place.
@@ -25,14 +26,17 @@ extension WaitingRooms {
     private func hasBought(
         _ user: String, atEvent index: EventIndex, _ kernel: some WaitingRoomKernel
     ) -> Bool {
-        let key = KeyHash.of(.user, user)
-        // An order that was handed over is listed under its new holder, so its buyer is kept apart.
-        if buyersWhoHandedOver[index]?.contains(key) == true { return true }
+        let userHash = KeyHash.of(.user, user)
+        // `ordersByUser` lists an order that was handed over under its new holder. So
+        // `recordHandover` keeps the buyers of such orders in a set of their own.
+        if buyersWhoHandedOver[index]?.contains(userHash) == true { return true }
         guard let first = kernel.events[index].orders.first else { return false }
-        let all = kernel.ordersByUser[key]
-        // Skip the user's orders that are older than the event's first order.
+        let all = kernel.ordersByUser[userHash]
+        // `all` has the user's orders for all events of the shard, oldest first. Skip those that
+        // are older than this event's first order.
         var candidates = all[all.partitionIndex { $0 >= first }...]
-        // Orders of archived events may not be in memory, so they must not count.
+        // Orders of archived events are in memory only on some nodes. They must not count, because
+        // all nodes must decide alike.
         if kernel.level.allowsColdOrders {
             let live = candidates.lazy.filter { !kernel.isArchived(order: $0) }
             candidates = ArraySlice(live.prefix(Self.ordersSearchedMax + 1))
@@ -54,7 +58,8 @@ extension WaitingRooms {
         }
     }
 
-    /// Finds, at startup, the users who have lost their second place by completing an order.
+    /// Finds, at startup, the users who joined again and then paid for a hold from their earlier
+    /// turn. They have lost their new place, but no row says so.
     mutating func loadForfeits(_ queue: QueueIndex, _ kernel: some WaitingRoomKernel) {
         guard rooms[queue].hasRejoins else { return }
         for orderIndex in kernel.events[rooms[queue].eventIndex].orders {

@@ -10,8 +10,8 @@ package import Primitives
 package struct QueueTerms: Hashable, Sendable {
     /// The clock that ends turns. The times in admissions refer to this clock.
     package var turnClock: TurnClock
-    /// Nil if there is no draw, or if an earlier version promised a draw that depends only on its
-    /// secret.
+    /// The lottery among the people who join before the sale. Nil if there is none, or if an
+    /// earlier version began it. Such a draw depends only on the room's secret.
     package var draw: EntryDraw?
     package init(turnClock: TurnClock, draw: EntryDraw? = nil) {
         self.turnClock = turnClock
@@ -45,8 +45,8 @@ extension QueueTerms: FieldValue {
 
 extension TurnClock {
     /// The most that the clock advances beyond its stored reading. While turns run, the leader
-    /// stores a new reading every `advanceInterval`. So the clock stops soon when there is no
-    /// leader, and doesn't jump after a restore.
+    /// stores a new reading every `advanceInterval`. So an outage, in which nobody can buy, costs a
+    /// turn at most ten seconds. The same holds for the time between a backup and its restore.
     private static let runMax = Milliseconds.seconds(10)
     static let advanceInterval = Milliseconds.seconds(5)
 
@@ -82,6 +82,7 @@ struct SaleHours: Sendable {
 
     /// How long the sale was open between `start` and `end`.
     func span(from start: WallTime, to end: WallTime) -> Milliseconds {
+        // A planted bug, which only the simulator can switch on.
         if Mutant.turnsRunWhilePaused.isPlanted { return end - start }
         let first = max(start, opensAt ?? start)
         let last = min(end, closesAt ?? end)

@@ -3,6 +3,10 @@ import Primitives
 /// Checks that a buyer who takes seats has a *turn*: they were admitted from the event's waiting
 /// room, and their time isn't up. Turns end by the `TurnClock`, which stops while the sale is
 /// closed. Sellers, presales and most exchanges need no turn.
+///
+/// A buyer has a *place* in the room, a *ticket* that proves it, and a *number* by which they are
+/// admitted. `serving` is the highest admitted number. `Mutant` lines are planted bugs, which only
+/// the simulator can switch on.
 extension WaitingRooms {
     // MARK: the clock
 
@@ -22,11 +26,11 @@ extension WaitingRooms {
         ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime,
         _ kernel: some WaitingRoomKernel
     ) -> TurnClock? {
-        guard let turns = rooms[queue].row.terms?.turnClock else {
+        guard let turnClock = rooms[queue].row.terms?.turnClock else {
             return kernel.level.hasTurnClock ? TurnClock(time: now, at: now) : nil
         }
         return TurnClock(
-            time: turns.time(at: now, turnHours(ofEvent: index, queue, kernel)), at: now)
+            time: turnClock.time(at: now, turnHours(ofEvent: index, queue, kernel)), at: now)
     }
 
     /// The time to compare with the ends of turns: the turn clock's reading, or `now` without one.
@@ -38,14 +42,15 @@ extension WaitingRooms {
             ?? now
     }
 
-    /// Whether turns are running and their clock would soon stop.
+    /// Whether turns are running and the leader must store a new reading of their clock. The clock
+    /// runs only a few seconds beyond its last stored reading (`TurnClock.runMax`).
     func needsAdvancing(
         ofEvent index: EventIndex, _ queue: QueueIndex, at now: WallTime,
         _ kernel: some WaitingRoomKernel
     ) -> Bool {
         guard rooms[queue].admissions.activeCount > 0 else { return false }
-        let turns = rooms[queue].row.terms?.turnClock
-        return turns?.needsAdvancing(at: now, turnHours(ofEvent: index, queue, kernel)) ?? true
+        let turnClock = rooms[queue].row.terms?.turnClock
+        return turnClock?.needsAdvancing(at: now, turnHours(ofEvent: index, queue, kernel)) ?? true
     }
 
     /// The wall time for a turn that ends at `end` on the turn clock, assuming that the sale
@@ -105,9 +110,8 @@ extension WaitingRooms {
     /// already knows the hold's id.
     /// - Parameters:
     ///   - all: the seats that the hold would have afterwards.
-    ///   - isBySeller: sellers are refused only if the user has had a turn, because the hold may
-    ///     have been made during that turn. Otherwise the hold was made without a turn, which
-    ///     sellers may do.
+    ///   - isBySeller: a seller may add seats to a hold that was made without a turn. If the user
+    ///     has had a turn, the hold may come from it, so the seller is checked like the user.
     func checkTurn(
         toAdd seats: [SeatIndex], to hold: HoldRow, having all: [SeatIndex], isBySeller: Bool,
         at now: WallTime, _ kernel: some WaitingRoomKernel
@@ -137,8 +141,8 @@ extension WaitingRooms {
         return (number ?? 0, rooms[queue].row.serving)
     }
 
-    /// Whether admitted buyers may still get the seats that are held now, and this user has had no
-    /// turn.
+    /// Whether other buyers come before this user for seats that may become free. That is so if
+    /// some seats are held, some buyers have their turn, and this user waits or hasn't joined.
     func areBuyersAhead(
         of user: String, atEvent index: EventIndex, at now: WallTime,
         _ kernel: some WaitingRoomKernel

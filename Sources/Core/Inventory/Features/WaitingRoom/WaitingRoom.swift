@@ -6,8 +6,9 @@ import Primitives
 /// People are admitted by *number*, which is normally the place plus one. If the room has a draw,
 /// the people who joined before the sale (the *lobby*) get their numbers in random order.
 ///
-/// A place takes 32 bytes, plus 10 to 12.5 bytes in the table that finds it by its user. Its state
-/// is not stored, because it follows from its number.
+/// A place takes 32 bytes, plus 10 to 12.5 bytes in the table that finds it by its user. Whether
+/// its buyer still waits is not stored, because it follows from comparing their number with
+/// `row.serving`, the highest admitted number.
 struct WaitingRoom: Sendable {
     /// The most places in one room. That many take about 250 MB.
     static let placesMax = 4_000_000
@@ -17,7 +18,8 @@ struct WaitingRoom: Sendable {
     private struct Place: Sendable {
         var ticketHigh: UInt64
         var ticketMiddle: UInt32
-        /// Whether the user had an earlier place.
+        /// Whether the user had an earlier place, and joined again after their turn ended without
+        /// an order.
         var isRejoined: Bool
         var userHigh: UInt64
         var userLow: UInt64
@@ -36,12 +38,14 @@ struct WaitingRoom: Sendable {
     /// Finds each user's latest place.
     private var byUser = IDTable<QueuePlaceIndex>()
     private(set) var hasRejoins = false
-    /// The numbers of rejoined places whose users have got an order since. Derived from the orders.
+    /// The numbers that get no turn: see `forfeitRejoinedPlace`. They aren't stored, but derived
+    /// from the orders at startup.
     private var forfeited: Set<UInt32> = []
-    /// How the first `lobbyCount` places are ordered.
+    /// How the first `lobbyCount` places are shuffled.
     private enum Draw: Sendable {
-        /// Ordered by the secret alone, as an earlier version promised.
+        /// Shuffled by the secret alone. Only draws that an earlier version began are of this kind.
         case ofTickets(DrawOrder)
+        /// Shuffled by the secret and the list of everybody in the lobby.
         case ofEntries(Lobby)
     }
     /// Nil without a draw.
@@ -67,7 +71,7 @@ struct WaitingRoom: Sendable {
     /// Whether people who join now are placed behind everybody in the lobby.
     private var isLobbyClosed: Bool { isDrawn || isDrawPending }
 
-    /// Whether the lobby is closed and the draw is waiting for its public value.
+    /// Whether the lobby is closed and the draw is waiting for its beacon, a public random value.
     var isDrawPending: Bool { !isDrawn && row.terms?.draw?.closedAt != nil }
 
     /// The SHA-256 of the draw's list of entries, once the list is complete.
@@ -192,6 +196,7 @@ struct WaitingRoom: Sendable {
     /// Gives a user the next place. The place is in the lobby unless the lobby is closed.
     mutating func join(_ user: UInt128, ticketBits: UInt128, _ changes: inout QueueChanges) {
         let place = UInt32(places.count)
+        // The place replaces the last 32 of the ticket's random bits.
         append(
             QueuePlaceRow(
                 eventNumber: row.eventNumber, place: place,
@@ -268,8 +273,8 @@ struct WaitingRoom: Sendable {
     }
 
     /// Called when the user has completed an order. If they have rejoined and then paid for a hold
-    /// from their earlier turn, they lose the new place. Rejoined places are never in the draw, so
-    /// the number is the place plus one.
+    /// from their earlier turn, they lose the new place. A user can rejoin only after a turn, when
+    /// the draw is over. So the new number is the place plus one.
     mutating func forfeitRejoinedPlace(ofUser user: UInt128) {
         guard hasRejoins, let place = place(ofUser: user), isRejoined(place) else { return }
         forfeited.insert(place + 1)

@@ -29,7 +29,7 @@ package enum WaitingRoomCommand: Hashable, Sendable {
 
 package enum WaitingRoomOutcome: Sendable {
     case queue(QueueView)
-    /// The user's new or existing place.
+    /// The ticket for the user's new or existing place in the room.
     case ticket(TicketView, Replay)
 }
 

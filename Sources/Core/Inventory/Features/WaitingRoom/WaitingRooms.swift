@@ -7,8 +7,9 @@ struct WaitingRooms: Feature {
     var rooms = ArrayTable<QueueIndex, WaitingRoom>()
     /// Each event's position in `rooms`. The table ends with the last event that has had a room.
     private var positionsByEvent = ArrayTable<EventIndex, QueueIndex?>()
-    /// By `KeyHash`, the users who have handed over an order that they bought. Also kept for events
-    /// without a room, because they may get one.
+    /// By `KeyHash`, the users who have handed over an order that they bought. `hasBought` needs
+    /// them, because such an order is listed only under its new holder. They are also kept for
+    /// events without a room, which may get one.
     var buyersWhoHandedOver: [EventIndex: Set<UInt128>] = [:]
     var changes = QueueChanges()
     var digestChange: UInt64 = 0
@@ -52,8 +53,8 @@ struct WaitingRooms: Feature {
 /// What waiting rooms need from the kernel and from other features.
 protocol WaitingRoomKernel: DrawKernel, PresaleView {
     var ordersByUser: NumbersByUser<OrderIndex> { get }
-    /// Whether the public must still wait after the opening time, because a ballot of wishes comes
-    /// first.
+    /// Whether the public must still wait after the opening time, because the seats are first
+    /// offered to buyers who made a wish for them before the sale.
     func isSaleDelayed(atEvent index: EventIndex) -> Bool
     /// Begins to count the event's free seats at each price, which a waiting room shows.
     mutating func keepStock(ofEvent index: EventIndex)

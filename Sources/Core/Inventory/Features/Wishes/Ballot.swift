@@ -23,7 +23,8 @@ package struct Ballot: Sendable {
         (row.seatCount, row.content.prices) = (UInt32(layout.seatCount), record.prices)
         row.content.ticketTypes = [TicketType(id: "", name: "", prices: record.typePrices)]
         hall = EventState(row: row, layout: layout)
-        // Take every seat whose bit in the `free` bitmap isn't set.
+        // Take every seat whose bit in the `free` bitmap isn't set. Seat 0 is the first byte's
+        // highest bit.
         for seat in 0..<layout.seatCount
         where seat / 8 >= record.free.count || record.free[seat / 8] & 0x80 >> (seat % 8) == 0 {
             take(SeatIndex(UInt32(seat)))
@@ -44,9 +45,10 @@ package struct Ballot: Sendable {
 }
 
 extension WishLists {
-    /// Closes the lobby and draws, if it is time. The hall is recorded with the lobby, so that both
-    /// are fixed before the order can be known.
-    /// - Parameter wasOff: whether the public could take seats until now.
+    /// Closes the lobby and draws, if it is time. The hall is recorded when the lobby closes, so
+    /// that nobody can change the seats once the ranks are known.
+    /// - Parameter wasOff: whether the wishes were switched off until now. The public could then
+    ///   take seats, so the lobby counts as closing now and not at the sale's opening.
     mutating func advanceLot(
         _ list: WishListIndex, at now: WallTime, wasOff: Bool = false,
         _ kernel: inout some WishKernel
@@ -93,13 +95,14 @@ extension WishLists {
         var matcher = WishMatcher(sections: [], kernel.level)
         var (rank, isInterrupted) = (Int(lot.decidedCount), false)
         while rank < lot.entries, !budget.isSpent {
+            // `line` is sorted by rank, and `wishes` by *place*, the order of arrival.
             let place = WishIndex(packed: lists[list].line[rank].place)
             let pick = lists[list].wishes[place].pick
             budget.pay(.rank)
             if let seats = matcher.choose(for: pick, in: &ballot.hall, &budget) {
-                // The ballot ends early if the organizer has blocked these seats since the hall was
-                // recorded. Before `fixesDraws`, a changed price ended it too. Type 0 is the
-                // default ticket type.
+                // The ballot ends early if these seats are no longer free in the real event, for
+                // example because the organizer has blocked them. Below feature level 10, a changed
+                // price ended it too. Type 0 is the default ticket type.
                 isInterrupted = seats.contains { seat in
                     kernel.events[index].state(of: seat) != .available
                         || !kernel.level.fixesDraws
@@ -162,7 +165,8 @@ extension WishLists {
 }
 
 extension WishList {
-    /// Ends the ballot. The wishes that are left become a waiting list, in the order of the lot.
+    /// Ends the ballot. The wishes that are left keep their ranks as a waiting list. A search
+    /// through them begins, because seats may have become free during the ballot.
     mutating func endBallot(at now: WallTime, _ changes: inout WishRows) {
         guard row.isBallotPending else { return }
         ballot = nil
@@ -202,6 +206,7 @@ extension WishRow {
     /// - Parameter seats: nil for a wish that was no longer waiting when the ballot reached it.
     package static func resultLine(place: UInt32, _ seats: [SeatIndex]?) -> String {
         let numbers = seats?.map { "\($0.rawValue)" }.joined(separator: ",")
+        // For example, `7 12,13` won two seats, `7 -` won none, and `7 absent` no longer waited.
         return "\(place) \(numbers == "" ? "-" : numbers ?? "absent")"
     }
 

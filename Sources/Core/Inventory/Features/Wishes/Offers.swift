@@ -5,11 +5,13 @@ import Primitives
 /// *lot* has drawn the ranks, the first pass is the ballot in `Ballot.swift`.
 ///
 /// Free seats go to the first wish that they fit, in the log entry that has freed them. If that
-/// entry's `WishBudget` isn't enough, the leader's expiry steps continue the search, and the public
-/// can't take seats in between.
+/// entry's `WishBudget` isn't enough, the leader continues the search in later entries
+/// (`advanceWishes`), and the public can't take seats in between.
 ///
 /// For example, a cancellation frees 2 seats, and the line has wishes for 4, 2 and 2 seats. The
 /// second wish gets the offer. If that hold expires, the third wish gets the seats.
+///
+/// `Mutant` and `plant` lines are planted bugs, which only the simulator can switch on.
 extension WishLists {
     // MARK: what the kernel calls
 
@@ -48,8 +50,9 @@ extension WishLists {
                 list.update(&changes) { $0.search = nil }
             }
         }
-        // The end of the sale and the limit per user both decide which wishes the ballot skips. Its
-        // public record has neither, so it couldn't be checked if it continued.
+        // The ballot skips a wish if the sale has ended, or if its user has reached the limit of
+        // seats. The ballot's public record has neither fact, so nobody could check a ballot in
+        // which they changed. It has begun once its seats are recorded in `hall`.
         if lists[list].hall != nil,
             haveEnded
                 || before.content.maxSeatsPerUser
@@ -68,7 +71,8 @@ extension WishLists {
         if Mutant.wishesOvertaken.isPlanted { return nil }
         // Don't search if the buyer will be refused anyway: the list can't be served, a ballot is
         // pending, or an earlier entry's search is unfinished (`dirtyLists` has those that this
-        // entry began). A request that a dry run refuses must not change anything.
+        // entry began). The leader refuses such a request without a log entry, so it must change
+        // nothing if it does reach the log.
         guard canServe(list, at: now, kernel), !lists[list].row.isBallotPending,
             lists[list].row.search == nil || dirtyLists.contains(index)
         else { return nil }
@@ -123,7 +127,7 @@ extension WishLists {
         entryBudget = .ofEntry
     }
 
-    /// When `advanceWishes` next has something to do.
+    /// When `advanceWishes` next has something to do. A *lobby* is the wishes that wait for a draw.
     func nextWork(_ kernel: some WishKernel) -> WallTime? {
         lists.indices.compactMap { list in
             let row = lists[list].row
@@ -136,7 +140,8 @@ extension WishLists {
                 } else if !lists[list].isDrawn, isPaused,
                     row.lot?.draw.closedAt != nil || event.content.onSaleAt == nil
                 {
-                    // During a pause, a closed lobby keeps waiting, and a draft's stays open.
+                    // Nothing is drawn during a pause if the lobby is already closed, or if the
+                    // event has no opening time yet.
                     nil
                 } else if !lists[list].isDrawn {
                     // The lobby closes at the opening. Then the draw may wait for a public random
@@ -150,7 +155,8 @@ extension WishLists {
                 } else {
                     nil
                 }
-            // Readers see that wishes have ended once the log's clock has passed that time.
+            // Wishes end with the sale or the show. No row changes then, but clients see the end
+            // only once some log entry has moved the clock past `wishDeadline`.
             let hasWishesToEnd =
                 lists[list].waitingCount > 0 && event.endOfWishes(at: kernel.clock) == nil
             return [next, lists[list].nextLapse, hasWishesToEnd ? event.wishDeadline : nil]
@@ -158,7 +164,8 @@ extension WishLists {
         }.min()
     }
 
-    /// Does the next part of the work that time brings, or that is too long for one entry.
+    /// Does the next part of the timed work: expires wishes, draws, gives out ranks, and continues
+    /// ballots and searches that were too long for one entry.
     mutating func advanceWishes(
         _ budget: WishBudget, at now: WallTime, _ kernel: inout some WishKernel
     ) {
@@ -234,11 +241,13 @@ extension WishLists {
     ) {
         guard let search = lists[list].row.search, !lists[list].row.isBallotPending
         else { return }
+        // Offers that were open when a backup was restored come first.
         renewOffers(list, &budget, at: now, &kernel)
         guard lists[list].restoredOffers.isEmpty else { return }
         let (index, end) = (lists[list].eventIndex, lists[list].line.count)
         var matcher = WishMatcher(sections: search.sections, kernel.level)
-        // `waste` measures the work that led to no offer. It gets the whole budget now, and the
+        // `waste` measures the work that led to no offer. With too much of it, the search is
+        // *overdue* and no longer holds up the public. The whole budget is added now, and its
         // unspent part is subtracted after the loop.
         var (rank, waste) = (Int(search.rank), Int(search.wastedWork) + budget.units)
         while rank < end, !budget.isSpent, kernel.events[index].counts.available > 0 {
@@ -253,7 +262,6 @@ extension WishLists {
             guard let seats, admit(wish: place, list, &budget, at: now, kernel) else { continue }
             offer(seats, to: place, list, &budget, at: now, &kernel)
             waste -= WishBudget.wasteAllowedPerOffer
-            // A planted bug, which only the simulator can switch on.
             plant(.wishSkipped) { rank += 1 }
         }
         var rest = search
@@ -290,7 +298,8 @@ extension WishLists {
             } else if isWithinLimit == false {
                 .overLimit
             } else if kernel.holds.slot(ofKey: key) != nil {
-                // The user has made a hold of their own with the wish's id as its key.
+                // The offer's idempotency key is taken, because the user has made a hold of their
+                // own with it.
                 .withdrawn
             } else {
                 .waiting
@@ -302,8 +311,8 @@ extension WishLists {
     }
 
     /// Holds free seats for an admitted wish.
-    /// - Parameter former: the event when the seats were promised. A seat whose price has risen
-    ///   above the wish's limit since keeps its former price.
+    /// - Parameter former: the event as it was when a ballot recorded its seats and prices. A seat
+    ///   whose price has risen above the wish's limit since keeps its former price.
     mutating func offer(
         _ seats: [SeatIndex], to place: WishIndex, _ list: WishListIndex,
         _ budget: inout WishBudget, pricedAs former: EventContent? = nil, at now: WallTime,
@@ -324,7 +333,8 @@ extension WishLists {
             eventIndex: index,
             keyHash: KeyHash.of(.hold, eventNumber: wish.eventNumber, wish.user, command.key),
             ttl: .seconds(Int64(lists[list].row.offerSeconds)), details: command.details)
-        // Only fares that a buyer chooses can be refused.
+        // This can't throw, because only ticket types that a buyer chooses can be refused, and an
+        // offer has none.
         try? kernel.events[index].content?.addFares(of: command, to: &plan)
         // If a price has risen above the wish's limit, give the hold its own fares. Type 0 is the
         // default ticket type.
@@ -359,7 +369,8 @@ extension WishSearch {
     /// With more sections than this, the search looks at all of them.
     private static let sectionsMax = 64
 
-    /// One search that covers both. An overdue search doesn't go back, but repeats after its end.
+    /// One search that covers both. An overdue search keeps its rank, so that the wishes at the
+    /// back are reached at all, and then repeats from the front.
     fileprivate func union(_ other: WishSearch) -> WishSearch {
         let both = sections + other.sections.filter { !sections.contains($0) }
         let areAll = sections.isEmpty || other.sections.isEmpty || both.count > Self.sectionsMax

@@ -4,8 +4,9 @@ import Primitives
 /// that a waiting wish has got.
 ///
 /// A restore releases other holds, but keeps those of offers, with their seats, prices and ticket
-/// types. An offer may have been paid for or declined after the backup, so it is marked, and can't
-/// be paid for until the sale resumes.
+/// types. The buyer may have paid for or declined an offer after the backup was made. So the offer
+/// is marked, and can't be paid for until the operator has repeated the lost sales and resumed the
+/// paused sale.
 ///
 /// For example, a wish is offered A-1 at 11:00, and a backup from 12:00 is restored. The hold on
 /// A-1 stays, and the wish's `formerSeats` is A-1. The first search after the pause removes that
@@ -51,7 +52,8 @@ extension WishLists {
             changeWishes(list) { list, changes in
                 list.update(wish: place, &changes) { wish in
                     wish.formerSeats = []
-                    // An `.offered` wish without a live hold counts as over.
+                    // This ends the wish, because an `.offered` wish without a live hold counts as
+                    // over.
                     if !areFree, wish.status == .waiting { wish.status = .offered }
                 }
             }

@@ -11,7 +11,8 @@ package enum WishCommand: Hashable, Sendable {
 
     var traits: FeatureCommandTraits {
         switch self {
-        // Urgent, because a beacon's value has only a minute to arrive.
+        // Urgent, because it may bring the public random value for which a draw waits only a
+        // minute.
         case .set(let command): .init(event: command.event, name: "set_wishes", isUrgent: true)
         case .make(let command): .init(event: command.event, name: "wish", user: command.user)
         case .withdraw(let command): .init(event: command.event, name: "withdraw_wish")
@@ -45,7 +46,8 @@ package struct SetWishes: Hashable, Sendable {
     package var state: WishListState?
     package var order: WishOrder?
     package var offerSeconds: UInt32?
-    /// Drawn at random by the node that received the request, in case this command begins a lot.
+    /// Drawn at random by the node that received the request, in case this command sets the order
+    /// to `.lot`.
     package var secret: Digest256
     /// A public random value that the draw will depend on. It must be named before the first wish.
     package var beacon: DrawBeacon?
@@ -84,7 +86,8 @@ package struct MakeWish: Hashable, Sendable {
     package var randomBits: UInt128
     /// The sections as the client named them, until the leader has put their numbers into `pick`.
     package var sectionNames: [String] = []
-    /// Whether its sender may hold no more seats now. Only the leader sees this.
+    /// Whether the client has used up its quota of held seats. Only the leader sees this, because
+    /// it isn't written to the log.
     package var isBeyondQuota = false
 
     package init(
@@ -122,7 +125,7 @@ package enum WishRefusal: Hashable, Sendable {
     /// A new list needs a state.
     case noState
     case outOfRange
-    /// A lot needs a sale that is still to begin.
+    /// The order `.lot` can be chosen only before the sale opens.
     case lotTooLate
     /// Somebody has already made a wish, and was told the order.
     case orderFixed
@@ -131,7 +134,8 @@ package enum WishRefusal: Hashable, Sendable {
     case validUntilPassed
     /// The venue has no such seats.
     case neverFits
-    /// Seats that fit are on sale behind a waiting room, or may be again soon.
+    /// The wish would overtake the buyers in the event's waiting room, because seats that fit are
+    /// free or may be soon.
     case needsTurn
     /// The wish would get its offer at once, but its sender may hold no more seats.
     case beyondQuota

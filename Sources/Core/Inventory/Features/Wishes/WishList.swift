@@ -10,12 +10,14 @@ struct WishList: Sendable {
     private(set) var wishes = ChunkedArray<WishIndex, WishRow>()
     /// Each user's latest wish.
     private var byUser = IDTable<WishIndex>()
-    /// The places of the wishes that have a holder, by their user's digest.
+    /// The places of the wishes that name a ticket holder, by their user's digest. An erasure of
+    /// personal data finds them here.
     private(set) var wishesWithHolder = NumbersByUser<WishIndex>()
     private(set) var lobby = Lobby()
     /// A summary of each wish that has its rank, sorted by rank.
     private(set) var line: [WishSummary] = []
-    /// How many wishes wait in each block of the line, so a position needs no walk along it.
+    /// How many wishes wait in each block of the line, so that `waitingCount(before:)` can add up
+    /// blocks instead of wishes.
     private var waitingByBlock: [Int] = []
     private static let blockSize = 512
     private(set) var waitingCount = 0
@@ -30,7 +32,8 @@ struct WishList: Sendable {
     /// The places of the wishes whose offers were open at a restore, sorted. See
     /// `RestoredOffers.swift`.
     var restoredOffers: [WishIndex] = []
-    /// The seats that a running ballot has left. Derived from the rows when it is needed.
+    /// The seats that are left in a running *ballot*, the first round of offers after the draw.
+    /// Derived from the rows when it is needed.
     var ballot: Ballot?
     /// The sum of the hashes of all its rows.
     private(set) var digest: UInt64
@@ -60,6 +63,7 @@ struct WishList: Sendable {
     // MARK: finding
 
     func place(of id: WishID) -> WishIndex? {
+        // The last 32 bits of a wish's id are its place.
         let place = WishIndex(packed: UInt32(truncatingIfNeeded: id.bits))
         return place < wishes.endIndex && wishes[place].id == id ? place : nil
     }
@@ -152,7 +156,8 @@ struct WishList: Sendable {
         }
     }
 
-    /// Ends all waiting wishes. This changes no row, because there may be half a million.
+    /// Ends all waiting wishes. This changes no wish's row, because there may be half a million.
+    /// The caller stores the count in the event's `endedWishCount` instead.
     mutating func endAll() {
         (endedCount, waitingCount) = (wishes.count, 0)
         for rank in line.indices { line[rank].isWaiting = false }
@@ -185,7 +190,7 @@ struct WishList: Sendable {
         settleLobby()
     }
 
-    /// Brings the lobby up to date with the row.
+    /// Closes the lobby and computes its ranks, if the row says that these have happened.
     mutating func settleLobby() {
         guard let lot = row.lot else { return }
         if lobby.digest == nil, lot.draw.closedAt != nil { lobby.close() }

@@ -5,7 +5,8 @@ import Primitives
 struct WishLists: Feature {
     /// Sorted by event number.
     var lists = ArrayTable<WishListIndex, WishList>()
-    /// The indices of the events whose search has begun during the current entry.
+    /// The events in which the current log entry has begun a search for wishes that fit the free
+    /// seats. `finishSearches` runs these searches at the entry's end.
     var dirtyLists: [EventIndex] = []
     /// The budget that is left for these searches during the current entry.
     var entryBudget = WishBudget.ofEntry
@@ -34,8 +35,9 @@ struct WishLists: Feature {
     }
 }
 
-/// What wishes need from the kernel and from other features. None of these calls frees a seat,
-/// because the kernel can't notify the wishes while one of their own rules is running.
+/// What wishes need from the kernel and from other features. None of these calls may free a seat.
+/// `EventShard.with` takes the wish lists out of the shard while their rules run, so the kernel
+/// couldn't tell them about the seat.
 protocol WishKernel: DrawKernel, FeedKernel {
     func isWithinSeatLimit(
         _ seats: Int, of user: String, _ max: UInt32, eventIndex: EventIndex, at now: WallTime
@@ -45,7 +47,8 @@ protocol WishKernel: DrawKernel, FeedKernel {
     func decideRelease(of hold: HoldID, at now: WallTime) -> Decision<HoldSlot>
     func hasWaitingRoom(atEvent index: EventIndex) -> Bool
     func areBuyersAhead(of user: String, atEvent index: EventIndex, at now: WallTime) -> Bool
-    /// A search may build the event's index of free seats.
+    /// Runs `search` on the event. It is mutating because the search may build the event's index of
+    /// free seats.
     mutating func findSeats(
         ofEvent index: EventIndex, _ search: (inout EventState) -> [SeatIndex]?
     ) -> [SeatIndex]?

@@ -8,10 +8,11 @@
 
 import Primitives
 
-/// Enough of a wish to rule it out without reading its row. A search may pass 500,000 of them.
+/// Enough of a wish to rule it out without reading its whole `WishRow`. A search may pass 500,000
+/// of them.
 struct WishSummary: Sendable {
-    /// A bit for each section that the wish accepts. Sections share 63 bits, so a match may be
-    /// false.
+    /// A bit for each section that the wish accepts. Section n has bit n % 63, so a match may be
+    /// false, but a mismatch is always right.
     fileprivate let sections: UInt64
     fileprivate let priceMax: UInt32
     let place: UInt32
@@ -43,7 +44,8 @@ struct WishSummary: Sendable {
 extension SeatPick {
     /// The shortest run of ordinary seats that the pick needs. 0 if it needs accessible seats.
     fileprivate var run: Int {
-        needsAccessible ? 0 : isTogether ? min(Int(quantity), Vacancies.runMax) : 1
+        if needsAccessible { return 0 }
+        return isTogether ? min(Int(quantity), Vacancies.runMax) : 1
     }
 }
 
@@ -53,8 +55,10 @@ struct WishMatcher {
     /// The sections that a wish must accept. Empty for all.
     private let sections: [UInt32]
     private let level: FeatureLevel
+    /// Picks that didn't fit. They can't fit later in this step either.
     private var failed: Set<SeatPick> = []
-    /// The sections with free seats, as `WishSummary` has them.
+    /// The sections with free seats, as a mask like `WishSummary.sections`. Until `measure` has
+    /// run, this and `cheapest` rule out no wish.
     private var openSections = UInt64.max
     /// For each length of a run, the lowest price at which such a run is free. Index 0 is for
     /// accessible seats.
@@ -120,6 +124,7 @@ struct WishMatcher {
         let isHopeless = !pick.isTogether && event.hasTooFew(for: pick, in: rows)
         let seats = isHopeless ? nil : event.seats(for: wanted, in: rows, pool: 0, level)
         if seats == nil { failed.insert(pick) }
+        // The rest only charges the budget with an estimate of the work that the search took.
         budget.pay(.choice)
         budget.pay(.section, pick.sections.isEmpty ? layout.sections.count : pick.sections.count)
         if content.hasRowPrices { budget.pay(.seatRow, layout.rows.count) }
@@ -152,6 +157,7 @@ struct WishMatcher {
             guard longest > 0 else { continue }
             runs[section] = longest
             openSections |= WishSummary.sectionMask(of: [section])
+            // A wish that names no sections accepts this one, unless it has only standing places.
             let seated = layout.seatedSections.partitionIndex { $0 >= section }
             if layout.seatedSections.dropFirst(seated).first == Int(section) {
                 openSections |= WishSummary.anySeated
@@ -208,10 +214,11 @@ extension Layout {
 }
 
 extension [SeatIndex] {
+    /// Whether these sorted seats are side by side in one row, without an aisle between them.
     fileprivate func areNeighbours(in layout: Layout) -> Bool {
         guard let first, let last else { return true }
-        let (row, seats) = (layout.row(of: first), (Int(first.rawValue), Int(last.rawValue)))
-        return row == layout.row(of: last) && seats.1 - seats.0 == count - 1
-            && layout.aisle(inRow: row, after: seats.0, before: seats.1 + 1) > seats.1
+        let (row, low, high) = (layout.row(of: first), Int(first.rawValue), Int(last.rawValue))
+        return row == layout.row(of: last) && high - low == count - 1
+            && layout.aisle(inRow: row, after: low, before: high + 1) > high
     }
 }

@@ -55,13 +55,14 @@ package struct WishSearch: Hashable, Sendable {
     var rank: UInt32
     /// A wish can only fit if it accepts one of these sections. Empty for all sections.
     var sections: [UInt32] = []
-    /// The work that it has taken so far, less an allowance for each offer.
+    /// The work that it has taken so far in `WishBudget` units, less an allowance for each offer.
     var wastedWork: UInt32 = 0
     /// Whether it has to start over at its end, because seats came back while it was overdue.
     var repeats = false
 
-    /// Whether the search has wasted so much work that the public may buy again while it continues.
-    /// Wishes that never fit could otherwise stop the sale, and starve the wishes behind them.
+    /// The public can't buy while a search runs. After about 60 ms of wasted work, the search is
+    /// overdue, and the public may buy again. Otherwise many wishes that never fit could stop the
+    /// sale.
     var isOverdue: Bool { wastedWork > 30_000_000 }
 }
 
@@ -83,13 +84,14 @@ package struct WishRow: Hashable, Sendable {
     package var user: String
     package var pick: SeatPick
     package var validUntil: WallTime?
-    /// Whether a step has seen `validUntil` pass.
+    /// Whether `validUntil` has passed and an expiry step has dealt with that.
     package var hasLapsed = false
     package var status = Status.waiting
     /// How many offers it has had. More than one only if a restore by an earlier version has taken
     /// an offer back.
     package var offerCount: UInt32 = 0
-    /// The seats of an offer that was open at a restore, until the next search.
+    /// Marks an offer that was open when a backup was restored, with that offer's seats. See
+    /// `RestoredOffers.swift`.
     package var formerSeats: [SeatIndex] = []
     /// The seats that the ballot gave it.
     package var wonSeats: [SeatIndex] = []
@@ -101,7 +103,8 @@ package struct WishRow: Hashable, Sendable {
     /// The position in order of arrival, from 0.
     package var place: UInt32 { UInt32(truncatingIfNeeded: id.bits) }
 
-    /// The idempotency key of its latest hold.
+    /// The idempotency key of its latest offer. The hold's id is derived from it, so it needn't be
+    /// stored.
     package var holdKey: String { offerCount > 1 ? "\(id.text)-\(offerCount)" : id.text }
     package var hold: HoldID { HoldID(beside: id, bits: KeyDigest.of(.offer, holdKey)) }
 }
@@ -125,7 +128,8 @@ package struct HallRow: Hashable, Sendable {
     }
 }
 
-/// A row whose fields are hashed and stored as it lists them.
+/// The three kinds of row in this file. Each is hashed and stored from the fields that its `visit`
+/// lists. An event has one list and one hall, so their `place` is always 0.
 package protocol WishesRecord: FieldValue, ExtensibleRow, Hashable {
     var eventNumber: UInt32 { get }
     var place: UInt32 { get }

@@ -77,7 +77,8 @@ extension WishLists {
     ) -> Outcome {
         let index = EventIndex(number: row.eventNumber)
         var list = position(ofEvent: index)
-        // An empty list starts over, because its lobby may belong to a former lot.
+        // If the command has replaced the lot, the list is made anew, because its `lobby` may still
+        // be closed or drawn for the former lot. No wish is lost, because the list is empty.
         if let former = list, lists[former].wishes.count == 0,
             lists[former].row.lot?.secret != row.lot?.secret
                 || lists[former].row.lot?.draw.closedAt != row.lot?.draw.closedAt
@@ -148,7 +149,8 @@ extension WishLists {
         case .closed: throw .wishes(.closed)
         case .off: throw .wishes(.noList)
         }
-        // The sale was postponed after a draw without entries, so the organizer must renew the lot.
+        // The sale was postponed after a draw without entries. That draw has published its secret,
+        // so no wish is taken until the organizer sets up a new lot.
         if lists[list].wishes.count == 0, lists[list].row.lot?.draw.closedAt != nil,
             !kernel.events[lists[list].eventIndex].hasOpened(at: now)
         {
@@ -185,12 +187,12 @@ extension WishLists {
         for pick: SeatPick, atEvent index: EventIndex, _ kernel: inout some WishKernel
     ) -> Bool {
         guard let rows = kernel.events[index].content?.rows(for: pick) else { return false }
-        let rules = kernel.level
-        return kernel.findSeats(ofEvent: index) { $0.seats(for: pick, in: rows, pool: 0, rules) }
+        let level = kernel.level
+        return kernel.findSeats(ofEvent: index) { $0.seats(for: pick, in: rows, pool: 0, level) }
             != nil
     }
 
-    /// Whether the wish waits, or has seats.
+    /// Whether the wish waits, or its offer is still held, being paid for or booked.
     private func isAlive(
         _ wish: WishRow, in list: WishListIndex, at now: WallTime, _ kernel: some WishKernel
     ) -> Bool {
@@ -201,12 +203,14 @@ extension WishLists {
             ?? false
     }
 
-    /// The first wish after the sale's opening closes the lobby, and stands behind the lot.
+    /// Adds the wish. If it is the first one after the sale's opening, it closes the lobby, and is
+    /// served after all wishes in the lot.
     private mutating func performWish(
         _ command: MakeWish, _ list: WishListIndex, at now: WallTime,
         _ kernel: inout some WishKernel
     ) -> Outcome {
         let (index, place) = (lists[list].eventIndex, lists[list].wishes.count)
+        // The wish's place in order of arrival replaces the last 32 of its id's random bits.
         var wish = WishRow(
             eventNumber: kernel.events[index].row.number,
             id: WishID(
@@ -216,8 +220,9 @@ extension WishLists {
         wish.holder = command.holder
         advanceLot(list, at: now, &kernel)
         changeWishes(list) { $0.add(wish, &$1) }
-        // Only the new wish can fit, and it is last in the line. If ranks are still to be given
-        // out, the whole line is searched.
+        // The older wishes have already been tried against the free seats, so only the new one is
+        // searched, which is last in the line. If a draw's ranks are still to be given out, the
+        // whole line is searched.
         beginSearch(list, WishSearch(rank: lists[list].isLinedUp ? UInt32(place) : 0))
         searchNow(list, at: now, &kernel)
         return .wishes(

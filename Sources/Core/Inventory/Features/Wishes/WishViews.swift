@@ -50,7 +50,8 @@ package struct WishView: Sendable {
     package var user: String
     package var pick: SeatPick
     package var validUntil: WallTime?
-    /// Its rank in the line, from 1.
+    /// Its rank in the line, from 1. Unlike the `position` in its state, this also counts the
+    /// wishes ahead that no longer wait.
     package var number: Int?
     package var state: State
     package var holder: TicketHolder?
@@ -127,8 +128,9 @@ extension WishLists {
         return hold.status(at: now).isLive ? .offered(offer) : .over(.offerEnded)
     }
 
-    /// Tells the feed's readers about an offer. Its row has the wish's place as its `amount`, and
-    /// the offer's end as `refunded`.
+    /// Adds an offer to the feed, the list of changes that a shop's systems read. A `FeedRow` has
+    /// only two fields for numbers, so `amount` gets the wish's place in order of arrival, and
+    /// `refunded` gets the offer's end.
     mutating func reportOffer(
         ofEvent index: EventIndex, toWish place: WishIndex, seats: [SeatIndex], until end: WallTime,
         at now: WallTime, _ kernel: inout some WishKernel
@@ -202,7 +204,8 @@ extension Inventory {
         return (found, rest.dropFirst(wishesPerPageMax).first)
     }
 
-    /// Over all events: the wishes that wait, and the lots that wait for their public value.
+    /// Over all events: the wishes that wait, and the lots that wait for the public random value on
+    /// which their draw depends.
     package var wishCounts: (waiting: Int, pendingDraws: Int) {
         eventShards.indices.reduce(into: (0, 0)) { counts, shard in
             for list in eventShards[shard].features.wishes.lists.indices {

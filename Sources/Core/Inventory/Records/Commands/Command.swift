@@ -5,7 +5,8 @@ package import Primitives
 package enum Command: Hashable, Sendable {
     case system(SystemCommand)
     case shard(ShardID, ShardCommand)
-    /// A shard's command together with the API key that asked for it, as `Owner` writes it.
+    /// A shard's command together with the name and organization of the API key that asked for it
+    /// (see `Owner`).
     indirect case attributed(by: String, ShardID, ShardCommand)
 }
 
@@ -65,7 +66,8 @@ package struct ExpireDue: Hashable, Sendable {
     /// How long an event shard remembers ended holds. This is the leader's setting, so that all
     /// nodes forget the same holds.
     package var replayWindowSeconds: UInt32
-    /// How long the feed keeps changes. Nil if some members don't support the feed.
+    /// How long changes stay in the feed that a shop's systems read. Nil if some members don't
+    /// support the feed.
     package var feedSeconds: UInt32?
     package static let replayWindowSecondsDefault: UInt32 = 3_600
     package init(

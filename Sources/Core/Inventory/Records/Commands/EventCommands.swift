@@ -2,7 +2,7 @@ package import Primitives
 
 // Commands that create an event, and take its seats off sale.
 
-/// The TTL bounds of an event's holds.
+/// How long an event's holds may last, and how long they last by default.
 package struct HoldTTL: Hashable, Sendable {
     package var minSeconds: UInt32
     package var defaultSeconds: UInt32
@@ -27,8 +27,8 @@ extension HoldTTL: FieldValue {
 
 /// The price of a seat in a section or row, in minor units.
 package struct SectionPrice: Hashable, Sendable {
-    /// A section's id, or `*` for every section without a price of its own. A row's price takes
-    /// precedence over both. Its id is the common beginning of its seats' names, such as `S-A`.
+    /// A section's id, a row's id, or `*` for every section without a price of its own. A row's id
+    /// is the common beginning of its seats' names, such as `S-A`, and its price takes precedence.
     package var section: String
     package var amount: Int64
     /// The highest price of a seat. It prevents overflow of a hold's amount.
@@ -66,7 +66,7 @@ package struct CreateEvent: Hashable, Sendable {
     package var prices: [SectionPrice]
     package var ttl: HoldTTL
     package var maxSeatsPerUser: UInt32?
-    /// Until then the show counts as running.
+    /// Until then the event counts as running.
     package var endsAt: WallTime?
     package var ticketTypes: [TicketType] = []
     /// The ids of the ticket types that only sellers may choose. Nil if there are none.

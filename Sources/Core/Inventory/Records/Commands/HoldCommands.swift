@@ -7,15 +7,16 @@ package struct HoldSeats: Hashable, Sendable {
     package var event: EventID
     /// Drawn at random by the node that received the request. Its shard is the event's.
     package var hold: HoldID
-    /// The user, the key and the seats.
+    /// The user, the idempotency key and the seats.
     var details: HoldDetails
-    /// As sent. If nil, the event's default applies.
+    /// How long the hold should last. If nil, the event's default applies.
     package var ttlSeconds: UInt32?
     /// The price of each seat in minor units, if set by a seller. If nil, the event's prices apply.
     package var amounts: [Int64]?
-    /// The ticket's own bits, if the event has a waiting room.
+    /// If the event has a waiting room, the 128 bits of the `TicketID` that proves the buyer's
+    /// turn.
     package var ticketBits: UInt128?
-    /// Whether a seller makes the request. Sellers don't have to wait in line.
+    /// Whether a seller makes the request. Sellers skip the waiting room.
     package var isBySeller = false
     /// Rare requests, such as an exchange or letting the cluster choose the seats.
     @Rare package var options: HoldOptions?
@@ -77,7 +78,7 @@ package struct AmendHold: Hashable, Sendable {
     /// The ticket types and prices chosen for single seats, sorted by seat.
     package var fares: [FareChoice] = []
     package var annotations: Annotations?
-    /// Whether a seller makes the request. Sellers don't have to wait in line.
+    /// Whether a seller makes the request. Sellers skip the waiting room.
     package var isBySeller = false
     package init(
         hold: HoldID, extendSeconds: UInt32?, releaseSeats: [SeatIndex],

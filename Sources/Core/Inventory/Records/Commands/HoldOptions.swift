@@ -33,7 +33,8 @@ package struct HoldOptions: Hashable, Sendable {
     package var move: MoveSource?
     /// Sorted by seat.
     package var fares: [FareChoice] = []
-    /// The annotations of the order that `move` names. The request's own replace them.
+    /// The reference, metadata and holder of the order that `move` names. The new hold gets them,
+    /// unless the request has its own.
     package var inherited: Annotations?
     /// The ticket type of each seat that is given back. Empty if none of them has one.
     package var exchangedTypes: [String] = []
@@ -47,7 +48,7 @@ package struct HoldOptions: Hashable, Sendable {
 
     /// A hash of the options, by which a retry is recognised. A non-cryptographic hash is enough,
     /// because only the buyer could profit from a collision. Annotations and a seller's prices are
-    /// left out and compared separately. Nil if nothing else is set.
+    /// left out and compared separately. Nil if the options have only those.
     var digest: UInt128? {
         let hasTypes = fares.contains { $0.type != nil }
         if pick == nil, allotment == nil, exchange == nil, move == nil, !hasTypes { return nil }
@@ -104,7 +105,7 @@ package enum HoldOptionError: Hashable, Sendable {
     case exchangeReserved
     /// The order to exchange was paid in another currency.
     case otherCurrency
-    /// A hold of another event that is being paid for will replace the seats.
+    /// The seats are already being exchanged for a hold of another event, whose payment is open.
     case seatsPledged
     /// The order doesn't have these seats.
     case seatsNotInOrder

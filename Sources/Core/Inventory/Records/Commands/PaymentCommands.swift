@@ -14,20 +14,23 @@ package struct BeginPayment: Hashable, Sendable {
     package var key: String
     package var token: String
     package var provider: String
-    /// Drawn by the node that received the request. Used if this command starts a payment.
+    /// The id for the payment if this command starts one, drawn by the node that received the
+    /// request.
     package var payment: PaymentID
-    /// Used if this is the hold's first payment. Later payments keep the hold's one order.
+    /// The id for the order, if this is the hold's first payment. Later payments keep the hold's
+    /// one order.
     package var order: OrderID
     /// The time from the payment's start until `deadlineRule` applies.
     package var deadline: Milliseconds
     package var deadlineRule: DeadlineRule
-    /// True for a pay-later order, which ends with its show at the latest. Otherwise nil, never
-    /// false.
+    /// True for a pay-later order, whose seats are kept until a seller is paid, or at most until
+    /// the event's end. Otherwise nil and never false, so that the log omits the field.
     package var isPayLater: Bool?
     /// The price that the buyer was shown. If the hold has another one, no payment starts.
     package var expectedAmount: Int64?
     @Rare package var annotations: Annotations?
-    /// See `Command.inheriting`.
+    /// If the hold exchanges seats of another event, the old order's annotations. No rule can see
+    /// that order, so the leader adds them (`Command.inheriting`).
     @Rare package var inherited: Annotations?
     package init(
         hold: HoldID, key: String, token: String, provider: String, payment: PaymentID,
@@ -53,8 +56,8 @@ package struct BeginPayment: Hashable, Sendable {
     }
 }
 
-/// Facts about an open payment that must survive its leader: the provider's id for it, and whether
-/// its buyer has to act.
+/// Facts about an open payment that the next leader needs if this one fails: the provider's id for
+/// it, and whether its buyer has to act.
 package struct TrackPayment: Hashable, Sendable {
     package var payment: PaymentID
     package var reference: String
@@ -83,14 +86,16 @@ package struct ObservePayment: Hashable, Sendable {
     package var currency: String
     /// The provider's own id for the payment.
     package var reference: String
-    /// Used if this report makes a refund due.
+    /// The id for a refund that this report may make due, for example if the money arrives after
+    /// the seats are gone.
     package var refund: RefundID
     /// Why the payment was declined. Leaders leave it out while some members can't read it.
     package var cause: DeclineCause
     /// Set if the hold exchanges seats of another event, and those seats are locked (*pledged*) for
     /// this payment.
     package var isPledged = false
-    /// See `Command.inheriting`.
+    /// If the hold exchanges seats of another event, the old order's annotations. No rule can see
+    /// that order, so the leader adds them (`Command.inheriting`).
     @Rare package var inherited: Annotations?
     package init(
         payment: PaymentID, status: Status, amount: Int64, currency: String, reference: String,
@@ -115,7 +120,8 @@ package struct ObservePayment: Hashable, Sendable {
 /// Ends a confirmed order in one step: its seats become free, and its money is due back.
 package struct CancelOrder: Hashable, Sendable {
     package var order: OrderID
-    /// Used if the cancellation makes a refund due.
+    /// The id for the refund that the cancellation may make due. From feature level 9 on, the id is
+    /// derived from what is refunded instead.
     package var refund: RefundID
     /// How much is refunded, in minor units. Nil for the seats' full price.
     package var amount: Int64?
@@ -131,7 +137,8 @@ package struct CancelOrder: Hashable, Sendable {
 package struct CancelSeats: Hashable, Sendable {
     package var order: OrderID
     package var seats: [SeatIndex]
-    /// Used if the cancellation makes a refund due.
+    /// The id for the refund that the cancellation may make due. From feature level 9 on, the id is
+    /// derived from what is refunded instead.
     package var refund: RefundID
     /// How much is refunded, in minor units. Nil for the seats' full price.
     package var amount: Int64?

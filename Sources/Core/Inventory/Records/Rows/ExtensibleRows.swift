@@ -11,7 +11,8 @@ package protocol ExtensibleRow: Sendable {
     var rowKey: RowKey { get }
     mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
         _ visitor: inout Visitor) throws(Visitor.Failure)
-    /// A requirement only so that other modules call a specialised version.
+    /// This is a protocol requirement only for speed: other modules then call a version that was
+    /// compiled for the row's type.
     func writeAddedFields(to json: inout FieldsJSON)
 }
 
@@ -129,7 +130,8 @@ extension RowChanges {
         try visitor.visit(features.shops)
     }
 
-    /// The highest level of an added field that is set, or else the first level.
+    /// The highest feature level among the added fields that are set in these rows. `.v1` if none
+    /// is set.
     package var levelOfAddedFields: FeatureLevel {
         var search = LevelSearch()
         search.visit(events)

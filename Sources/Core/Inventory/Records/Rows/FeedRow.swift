@@ -50,8 +50,8 @@ package enum FeedKind: UInt8, CaseIterable, Sendable {
     package var isOfEvent: Bool { subject == .event }
 }
 
-/// A change of an order, its money or an event, for readers of the feed. It includes the parts of
-/// the order that may change again.
+/// A change of an order, its money or an event, for readers of the feed. It has a copy of the
+/// order's status, seats and amounts at that time, because these may change again.
 package struct FeedRow: Hashable, Sendable {
     /// The entry that made the change, and the change's position among the shard's changes in that
     /// entry.
@@ -65,11 +65,11 @@ package struct FeedRow: Hashable, Sendable {
     package var subjectNumber: UInt64
     package var status: OrderStatus
     package var seats: [SeatIndex]
-    /// The order's amount. For a change of an event, it is reused for the number of the allotment
-    /// concerned or an `EventMark`, or is 0.
+    /// The order's amount. A change of an event reuses the field: for the number of the allotment
+    /// concerned, for an `EventMark`, or for the position of a wish that has got an offer.
     package var amount: Int64
-    /// The amount refunded, or due back, for cancelled seats. For a show that has moved, its former
-    /// start.
+    /// The amount refunded, or due back, for cancelled seats. A change of an event reuses the
+    /// field: for the event's former start, or for the end of an offer.
     package var refunded: Int64
     package init(
         index: LogIndex, step: UInt32, at: WallTime, kind: FeedKind, orderNumber: UInt64,

@@ -21,9 +21,10 @@ package struct HoldDetails: Sendable {
     }
 
     /// The details on the heap, if they don't fit inline or the hold was amended. The other
-    /// properties are then unused. It comes first so that they need no padding.
+    /// properties are then unused. It comes first, so that the smaller properties need no padding.
     private var boxed: Boxed?
-    /// The seats' numbers in the requested order, then the user's and the key's bytes.
+    /// The seats' numbers in the requested order, 4 bytes each, then the user's and the key's
+    /// bytes.
     private var inlineStorage = InlineArray<21, UInt32>(repeating: 0)
     private var seatCount: UInt8 = 0
     private var userCount: UInt8 = 0

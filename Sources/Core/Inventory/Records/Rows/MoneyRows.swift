@@ -78,7 +78,8 @@ package enum RefundStatus: UInt8, Sendable {
 package enum DeadlineRule: UInt8, Sendable {
     /// The provider is asked to cancel the payment, and its answer decides.
     case cancel = 0
-    /// The same, but the deadline was already moved once, for a buyer who has to act.
+    /// The same, but the deadline was already moved once, for a buyer who has to take a step at the
+    /// provider.
     case cancelOnceMoved = 1
     /// The payment ends and its seats become free, because the seller should have had the money by
     /// then.
@@ -198,16 +199,17 @@ package struct PaymentRow: Hashable, Sendable {
     package var cause = DeclineCause.declined
     /// In the order in which the provider first reported them.
     package var disputes: [Dispute] = []
-    /// The key that began the payment, as `Owner` writes it. Nil for a buyer's key.
+    /// The API key of the seller who began the payment (see `Owner`). Nil if a buyer did.
     package var seller: String?
-    /// The payment's rows in the ledger. Nil as long as they can be derived from its other fields
-    /// and its refunds.
+    /// The payment's rows in the ledger, the list of all money that has moved. Nil as long as they
+    /// can be derived from its other fields and its refunds.
     package var storedMovements: [Movement]?
     /// The `Movement.entry` of the ledger row for the money that the payment took.
     package var paidEntry: Int64 = 0
     /// Set for a pay-later order: its deadline, unless the show ends before.
     package var reservedUntil: WallTime?
-    /// The seller's reports whose money they were told to return, oldest first.
+    /// A seller's reports that they have the money, which were refused, so that they must return
+    /// it. They are kept so that a repeated report gets the same answer. Oldest first.
     package var refusedReports: [RefusedReport] = []
     package init(
         number: UInt64, id: PaymentID, orderNumber: UInt64, key: String, token: String,
@@ -234,8 +236,8 @@ package struct PaymentRow: Hashable, Sendable {
     /// The `provider` of payments that sellers collect themselves. There is no provider to ask
     /// about them.
     package static let external = "external"
-    /// The `provider` in commits at a cluster whose shop takes all money itself. Such a payment
-    /// never brings any money.
+    /// The `provider` of a buyer's purchase at a cluster that has no payment provider. Such a
+    /// payment never brings any money.
     package static let own = "own"
 
     var isDisputed: Bool { disputes.contains { $0.status == .open } }
@@ -283,8 +285,9 @@ package struct RefundRow: Hashable, Sendable {
     package var beneficiary: UInt64?
     /// How a person has paid it out, in their words.
     package var payoutMethod: String?
-    /// The part of `amount` that is owed again through later refunds. A lost dispute had settled
-    /// it, because the bank returned the money, but the shop then won the dispute after all.
+    /// The part of `amount` that is owed again through later refunds. For example, a refund of 45
+    /// EUR counts as paid when a dispute is lost, because the bank has returned the money. If the
+    /// shop then wins after all, a new refund of 45 EUR *renews* this one.
     package var renewed: Int64 = 0
     /// Set in such a later refund: the number of the refund that it renews.
     package var original: UInt64?

@@ -84,7 +84,7 @@ package struct RowTables: Sendable {
         retired = image.retired
     }
 
-    /// Seats whose state before a change was not what the tables had.
+    /// Seats whose state before a change was not what the table had.
     package var disagreements: [SeatChange] { seats.disagreements }
 
     /// Applies the row changes in one step.
@@ -145,7 +145,8 @@ package struct RowTables: Sendable {
         formerHistories += changes.formerHistories
     }
 
-    /// The rows that startup reads: all except those of cold orders, which are loaded on demand.
+    /// The rows that startup reads: all except those of *cold* orders, which belong to archived
+    /// events and are loaded on demand.
     package func imageAtStart() -> ShardImage {
         var image = image()
         coldOrders.leaveOut(of: &image)

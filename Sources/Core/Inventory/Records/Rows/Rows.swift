@@ -63,14 +63,16 @@ package struct EventRow: Hashable, Sendable {
     package var archivedAt: WallTime?
     /// Nil for an event that was never changed.
     package var terms: EventTerms?
-    /// Whether only the feed still mentions the event. Another event may have its id.
+    /// Whether the event was purged, and this row stays only because the feed of changes still
+    /// mentions it. Another event may have its id.
     package var isForgotten: Bool
     package var scheduledCancellation: ScheduledCancellation?
-    /// Oldest first.
+    /// The ticket types before each change, whose prices still apply to older holds. Oldest first.
     var formerTypes: [FormerTypes] = []
-    /// When `onSaleAt` was last set to a time that had passed, while a lobby was open.
+    /// When `onSaleAt` was last set to a time that had passed, while people could still enter a
+    /// draw. `DrawnEvent` uses this time and the next.
     var openedEarlyAt: WallTime?
-    /// When the lobby of a draw was last closed long after the sale's opening, as after an outage.
+    /// When a draw last stopped taking entries long after the sale's opening, as after an outage.
     var closedLateAt: WallTime?
     /// How many wishes existed when the sale last began again after it had ended. Those stay ended.
     package var endedWishCount: UInt32?
@@ -115,7 +117,8 @@ extension EventRow {
     }
 }
 
-/// An amendment with an idempotency key, so that a retry is answered instead of applied again.
+/// A change of a hold, as the hashes of its idempotency key and its request, so that a retry is
+/// answered instead of applied again. `HoldNotes.swift` stores other facts in such records too.
 package struct AmendmentRecord: Hashable, Sendable {
     package var keyHash: UInt128
     package var bodyHash: UInt128
@@ -220,8 +223,8 @@ package struct HoldRow: Equatable, Sendable {
     /// be worth more.
     package var amountToPay: Int64 { max(0, amount) }
 
-    /// Whether the seats or the end differ from the first request, or the key of such a change is
-    /// remembered.
+    /// Whether the hold was extended, its seats differ from the requested ones, or it has
+    /// `amendments`.
     package var isAmended: Bool { extensions > 0 || details.isAmended }
 
     /// Lends `requestedSeats` and `seats`.
@@ -279,8 +282,8 @@ package struct RetiredNumbers: Hashable, Sendable {
 }
 
 /// Row changes of one shard, in the order in which they were applied within each table. A later row
-/// replaces an earlier one with the same key. Seats form chains of images instead. Rows are deleted
-/// after all changes were written.
+/// replaces an earlier one with the same key. Only `seats` differs: each change says what the seat
+/// was before, which the file checks. Rows are deleted after all changes were written.
 package struct RowChanges: Sendable {
     package var events: [EventRow] = []
     package var seats: [SeatChange] = []
@@ -318,7 +321,7 @@ package struct RowChanges: Sendable {
     /// Nil if they have not changed.
     package var retired: RetiredNumbers?
     package init() {}
-    /// The number of rows in all tables, which the write-behind queue counts.
+    /// The number of changed rows in all tables.
     package var count: Int {
         events.count + seats.count + holds.count + forgottenHolds.count + orders.count
             + payments.count + refunds.count + venues.count + venueParts.count + webhooks.count
@@ -335,7 +338,8 @@ package struct RowChanges: Sendable {
     }
 }
 
-/// A part of one shard's history, ready to be written to its file in one transaction.
+/// The row changes of some consecutive log entries in one shard, ready to be written to its file in
+/// one transaction.
 package struct ShardDelta: Sendable {
     package var shard: ShardID
     /// The shard has this index, clock, digest and `FileChecksum` after `changes`.

@@ -7,7 +7,7 @@ package import Primitives
 // and its seat is exchanged for one of 70 EUR in order 2, which pays the other 20 EUR. Order 2 then
 // has an `OrderCredit` of 50 EUR in order 1's payment, and order 1 has `lent` 50 EUR.
 
-/// The pool that a hold was made from, the seats that it replaces, its fares and its
+/// The allotment that a hold was made from, the seats that it replaces, its fares and its
 /// annotations. The row stays as long as the hold or its order is remembered.
 package struct HoldTermsRow: Hashable, Sendable {
     package var holdNumber: UInt64
@@ -20,7 +20,8 @@ package struct HoldTermsRow: Hashable, Sendable {
     package var moveSource: MoveSource?
     /// The ticket type of each seat that is given back. Empty if none of them has one.
     var exchangedTypes: [String] = []
-    /// For a reissue, the number of the order that was paid for.
+    /// For a *reissue*, a new order for the same seats with new ticket codes: the number of the
+    /// order that was paid for.
     var firstIssue: UInt64?
     package var isReissue: Bool { firstIssue != nil }
     package var fares: [Fare] = []
@@ -30,11 +31,12 @@ package struct HoldTermsRow: Hashable, Sendable {
     /// The digest of the annotations in the request that created the hold.
     var firstAnnotations: UInt64?
     var subjects: DataSubjects?
-    /// Tells a holder who was removed from one who was never named.
+    /// True if the holder's data was erased, as opposed to never given.
     var isHolderErased: Bool?
     /// Oldest first.
     package var formerHolders: [FormerHolder] = []
-    /// For an exchange, see `Annotations.fingerprints`.
+    /// For an exchange, short hashes of the old order's annotations (`Annotations.fingerprints`),
+    /// which show whether they have changed since.
     package var inheritedMarks: UInt64?
     package init(
         holdNumber: UInt64, pool: UInt8, exchangedOrder: UInt64, exchangedSeats: [SeatIndex]
@@ -115,16 +117,17 @@ package struct OrderTerms: Hashable, Sendable {
     package var holder: String?
     /// Oldest first.
     package var credits: [OrderCredit] = []
-    /// Refunds for this order's seats from payments of other orders, minus refunds for other
-    /// orders' seats from its own payments.
+    /// Refunds for this order's seats from other orders' payments, minus refunds for their seats
+    /// from this order's payments. If order 2 in the example above is refunded in full, it has 50
+    /// EUR here, and order 1 has -50.
     package var refundedElsewhere: Int64 = 0
-    /// Money for other orders that its own payments hold.
+    /// Money that this order's payments hold for other orders.
     package var lent: Int64 = 0
     /// Oldest first. Exchanged seats are in the terms of the holds that replaced them.
     package var history: [OrderHistoryEntry] = []
-    /// Money that its own payments hold for cancelled seats, and that isn't refunded.
+    /// Money for cancelled seats that this order's payments keep as a fee, instead of refunding it.
     package var retained: Int64 = 0
-    /// The part of each cancelled seat's price that was retained, whichever payment holds it.
+    /// The fee for each cancelled seat, whichever payment holds it.
     package var fees: [Fare] = []
     /// The payments that still hold those fees, and how much of them was refunded later.
     var keptFees: [OrderCredit] = []
