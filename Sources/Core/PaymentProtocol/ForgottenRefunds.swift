@@ -4,8 +4,9 @@ package import HTTPProtocol
 //
 // A restored cluster has forgotten the refunds that came after the backup. Ids can't identify them
 // all, because a cancellation may be repeated with another fee, in other steps, or by another
-// version of Holdfast. So a restored cluster lists the refunds that it knows about, which are
-// called *settled*. The money that any other refunds have returned counts towards its next refund.
+// version of Holdfast. So with each new refund, a restored cluster sends the *payment program*,
+// which talks to the provider for it, the refunds that it knows to be paid. These are called
+// *settled*. The money that any other refunds have returned counts towards its next refund.
 //
 // For example, a buyer has paid 90 EUR and got 40 EUR back, and the restore has lost that refund.
 // The seat is cancelled again, this time without a fee, so the node asks for a refund of 45 EUR and
@@ -42,8 +43,9 @@ package enum RefundStep: Hashable, Sendable {
 
 extension RefundTerms {
     /// Decides whether money still has to be refunded, and how much.
-    /// - Parameter found: the payment's refunds at the provider. Those that a person made there
-    ///   have an empty id. They don't count, because they may be a gift.
+    /// - Parameter found: the payment's refunds at the provider. Those that a person made on the
+    ///   provider's website have an empty id. They don't count, because they may be a gift on top
+    ///   of what is owed.
     package func step(after found: [ProviderRefund]) -> RefundStep {
         let sameID = found.filter { $0.id == id }
         // Without `settled`, the cluster was never restored, so the refund's id is enough to
@@ -53,19 +55,22 @@ extension RefundTerms {
         }
         // The refunds that Holdfast has requested, and that are paid or pending.
         let made = found.filter { !$0.id.isEmpty && $0.status != .failed }
-        // Only these settled refunds account for money that the provider has paid. The others were
-        // paid out by a person in another way.
-        let explained = settled.filter {
+        // Keep the settled refunds whose money went through the provider. The others were paid out
+        // by a person, for example in cash, so the provider's total doesn't include them.
+        let settledAtProvider = settled.filter {
             $0.wasCoveredByEarlierRefund || made.contains(where: $0.matches)
         }
         let paid = made.filter { $0.status == .succeeded }
-        // What the provider should have refunded, including this refund, minus what it has.
+        // What the provider should have refunded, including this refund, minus what it has. In the
+        // example above, that is 0 + 45 - 40 = 5 EUR.
         let missing =
-            explained.reduce(Int128(amount)) { $0 + Int128($1.amount) }
+            settledAtProvider.reduce(Int128(amount)) { $0 + Int128($1.amount) }
             - paid.reduce(Int128(0)) { $0 + Int128($1.amount) }
-        let unexplained = paid.filter { refund in !settled.contains { $0.matches(refund) } }
-        // If nothing is missing, this existing refund is reported in place of a new one.
-        let substitute = unexplained.first { $0.id == id } ?? unexplained.first ?? paid.first
+        let forgottenRefunds = paid.filter { refund in !settled.contains { $0.matches(refund) } }
+        // If nothing is missing, an existing refund is reported in place of a new one: preferably a
+        // forgotten one with the same id.
+        let substitute =
+            forgottenRefunds.first { $0.id == id } ?? forgottenRefunds.first ?? paid.first
         // If money is missing, report a pending refund, so that the node waits for it, or else this
         // refund's failure. If there is neither, make a new refund.
         let answer =
@@ -84,10 +89,11 @@ extension RefundTerms {
 /// of a payment was refunded, so the node itself asks for less. The node can't tell who made those
 /// refunds, so all of them count.
 extension RefundTerms {
-    /// A program sets this JSON field in its answer about a payment to say that it handles
+    /// A payment program sets this JSON field in its answer about a payment to say that it handles
     /// `settled` itself, so the fallback isn't needed.
     package static let supportField = "counts_settled_refunds"
-    /// The prefix of a refund's reference if forgotten refunds have covered it, in part or in full.
+    /// The node begins a refund's reference with this text if forgotten refunds have covered it, in
+    /// part or in full. The provider then has no refund that matches it.
     package static let totalReference = "earlier refund"
     /// Separates our id of a refund from the refunded total, which is appended to make a new id.
     package static let totalMark: Character = "-"

@@ -17,8 +17,9 @@ package import Primitives
 ///              "status":"open","amount":4500,"currency":"EUR"}}
 ///
 /// A refund that fails after all has `"status":"failed"`. `created` is in seconds since 1970,
-/// `amount` in minor units. Nodes ignore `type`, and read `object` and `status`. Here, unlike in
-/// answers, `refund_id` is the provider's id of the refund.
+/// `amount` in minor units. Nodes ignore `type`, and read `object` and `status`. `payment_id` and
+/// `refund_id` are the provider's ids, and `attempt_id` and `holdfast_refund_id` are ours. Note
+/// that in a `ProviderRefund`'s own JSON, `refund_id` is ours.
 package enum PaymentEvent: Hashable, Sendable {
     case payment(ProviderPayment)
     /// - Parameter of: our id of the payment.
@@ -128,8 +129,9 @@ package struct WebhookSignature: Hashable, Sendable {
 
     /// Signs a body. Sign again for each attempt to send it, because old signatures are refused.
     ///
-    /// A secret's file can be read in two ways (see `SavedSecret`). There is a code for each,
-    /// because a node may read it the other way.
+    /// A secret's file can yield more than one secret, depending on how it is read
+    /// (`SavedSecret.readings`). The header gets a code for each, because the receiving node may
+    /// use any of them.
     package init(_ body: [UInt8], secret: SavedSecret, at now: WallTime) {
         let timestamp = Array(String(now.rawValue / 1_000).utf8)[...]
         self.timestamp = timestamp

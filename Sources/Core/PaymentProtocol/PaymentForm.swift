@@ -1,7 +1,8 @@
 package import HTTPProtocol
 
 /// The answer to `GET /v1/form`: what a page needs to show the provider's own payment form. Nodes
-/// pass `members` on to buyers unchanged, and allow the form's sources in their pages' policy.
+/// pass `members` on to buyers unchanged, and allow the form's sources in their pages'
+/// `Content-Security-Policy` header.
 package struct PaymentForm: Hashable, Sendable {
     /// The form's settings, such as `provider`, `script` and `publishable_key`. They contain no
     /// secrets.

@@ -5,7 +5,7 @@ package import Primitives
 /// manual describes the calls for authors of such programs.
 ///
 /// On the wire, `attempt_id` is our id of a payment and `payment_id` is the provider's. Here, the
-/// provider's id is called a reference.
+/// provider's id is called a reference, except in `PaymentPurpose`.
 ///
 /// A purchase usually takes two steps. `create` makes a payment of, say, 4500 EUR cents under our
 /// id `pay_…`, and the answer has the reference `pi_…`. `confirm` then takes the money. If an
@@ -30,8 +30,9 @@ package enum PaymentRequest: Hashable, Sendable {
     private static let amountMax: Int64 = 100_000_000_000_000
 }
 
-/// The data from which a payment is created. Don't add anything that can change between two
-/// attempts, because every attempt has the same idempotency key.
+/// The data from which a payment is created. The node may send it several times with the same
+/// idempotency key, and providers refuse a known key with other data. So don't add anything that
+/// can change in between.
 package struct PaymentTerms: Hashable, Sendable {
     /// Our id.
     package var id: String
@@ -61,8 +62,8 @@ package struct PaymentTerms: Hashable, Sendable {
 }
 
 /// Lets a program confirm a payment in the call that creates it, which saves the node a call. It
-/// travels in headers, so the body for an idempotency key never changes, and any program can ignore
-/// it.
+/// travels in headers, because it can differ between repetitions of that call, whose body must not.
+/// A program may ignore it.
 package struct EarlyConfirmation: Hashable, Sendable {
     /// The `Idempotency-Key` that a separate confirm call would have.
     package var key: String
@@ -116,8 +117,8 @@ package struct PaymentConfirmation: Hashable, Sendable {
     package var reference: String
     /// Our id. Empty if the node doesn't say.
     package var id: String
-    /// The payment's token. Empty once the buyer has acted, because the provider then has all it
-    /// needs.
+    /// The buyer's means of payment. Empty once the buyer has taken a step at the provider, such as
+    /// a check by their bank, because the provider then has all it needs.
     package var token: String
     /// The proof that the buyer got from the provider's window.
     package var proof: PaymentProof?

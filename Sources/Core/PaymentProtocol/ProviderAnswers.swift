@@ -25,7 +25,8 @@ package struct ProviderPayment: Hashable, Sendable {
         }
     }
 
-    /// Our id, set when the payment was created. A lost payment is found by it.
+    /// Our id, set when the payment was created. If the answer to that call is lost, the node finds
+    /// the payment by this id.
     package var id: String
     /// The provider's own id.
     package var reference: String

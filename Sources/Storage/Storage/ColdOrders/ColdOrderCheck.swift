@@ -15,7 +15,9 @@ package struct ColdOrderCheck: Sendable {
 }
 
 extension ColdOrderReader {
-    /// Checks some orders and their keys, and at the end each event's list, in short transactions.
+    /// Checks the next orders, in one short transaction. Each must match its checksum, and be found
+    /// by its *keys*, such as its user and its seats. After the last order, each call checks one
+    /// event's list of orders.
     /// - Returns: false once everything is checked.
     func advance(_ check: inout ColdOrderCheck) throws(StoreError) -> Bool {
         try inTransaction { () throws(StoreError) in
@@ -48,7 +50,8 @@ extension ColdOrderReader {
         return cold.movementTimes.map { (.movements, $0.rawValue) }
     }
 
-    /// Checks that a search for each key finds the order.
+    /// Checks that a search for each key finds the order. A key's `rank` sorts the orders that
+    /// share it.
     private func checkKeys(_ keys: Keys, of cold: ColdOrder) throws(StoreError) {
         for (key, rank) in keys {
             let cursor = ColdOrderCursor(rank: rank, order: cold.order.number)
@@ -78,8 +81,8 @@ extension ColdOrderReader {
                 }
                 last = highest
             }
-            // Each event's stored count and digest must match its orders, and no orders may be
-            // left.
+            // Each event's stored count and digest must match its orders. An event that is left in
+            // `sums` afterwards has orders, but no stored totals.
             for row in try ColdOrderIndexTables.events.load(connection)
             where sums.removeValue(forKey: row.number) ?? (0, 0) != (row.orderCount, row.digest) {
                 throw connection.damaged("event \(row.number) has lost shelved orders")
@@ -91,7 +94,8 @@ extension ColdOrderReader {
         }
     }
 
-    /// Checks that each row is either listed in `present_rows` or belongs to a cold order.
+    /// Checks that each row is either listed in `present_rows`, which has the rows that startup
+    /// reads, or belongs to a cold order.
     private func checkStrays(beside coldCounts: [GrowingTable: Int]) throws(StoreError) {
         for table in GrowingTable.allCases where table.canBeCold {
             let name = table.keys.table

@@ -122,7 +122,8 @@ enum ColdOrderIndexTables: TableGroup {
         try column.require(isSound, "the sums of event \(row.number)")
     }
 
-    /// The order's rows in `shelved_keys`. Its other keys have indexes in their own tables.
+    /// The order's rows in `shelved_keys`. The ids of orders, payments and refunds are left out,
+    /// because their own tables have an index for them.
     static func keys(of cold: ColdOrder) -> [Key] {
         cold.keys.filter { $0.key.ownIndex == nil }.map {
             Key(
@@ -141,6 +142,7 @@ enum ColdOrderIndexTables: TableGroup {
     static func isNeeded(for changes: RowChanges) -> Bool { changes.coldOrders.count > 0 }
 
     static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
+        // A new or changed row is in memory, so startup must read it, unless it becomes cold below.
         let rows = RowNumbers(
             changes.orders.map(\.number), changes.payments.map(\.number),
             changes.refunds.map(\.number), changes.terms.holds.map(\.holdNumber),
@@ -220,7 +222,7 @@ enum ColdOrderIndexTables: TableGroup {
         }
     }
 
-    /// The keys of the table's rows that startup reads, in pieces of at most `rowsMax`.
+    /// The numbers of the table's rows that startup reads, in pieces of at most `rowsMax`.
     static func presentPieces(
         of table: GrowingTable, rowsMax: Int, _ connection: Connection
     ) throws(StoreError) -> [KeyRange] {
@@ -287,8 +289,8 @@ extension GrowingTable {
 }
 
 extension ColdOrderKey {
-    /// The key as `shelved_keys` stores it. Half of the bits are enough, because a false match only
-    /// loads an order that wasn't needed.
+    /// The key as `shelved_keys` stores it. 64 of its 128 bits are enough, because a false match
+    /// only loads an order that wasn't needed.
     var column: Int64 { Int64(truncatingIfNeeded: bits) }
 
     /// For ids that their own table has an index for: a query for the order's number.

@@ -42,10 +42,11 @@ package final class ColdOrderStore {
 
     private func open(_ shard: ShardID) throws(StoreError) -> ColdOrderReader {
         let connection = try Connection(path: "\(directory)/\(shard.name).sqlite", mode: .existing)
-        // This connection must not checkpoint when it closes, because it wouldn't know if the
-        // writing connection had failed.
+        // SQLite checkpoints when a file's last connection closes. After a failed sync, that could
+        // destroy data (see `Connection.failure`), and this connection wouldn't know of the
+        // writer's failure.
         connection.leaveWAL()
-        // The kernel caches the pages anyway.
+        // A cache of 256 KiB is enough, because the operating system caches the pages anyway.
         try connection.execute(
             "PRAGMA busy_timeout = \(ShardFile.busyTimeoutMilliseconds); PRAGMA cache_size = -256")
         return ColdOrderReader(connection, shard: shard)
@@ -93,6 +94,8 @@ final class ColdOrderReader {
 }
 
 extension ColdOrderReader: ColdOrderFile {
+    /// Finds the orders that have the search's key, such as a user or a seat, sorted by their
+    /// *rank* under that key and then by number.
     func cursors(_ search: ColdOrderSearch) throws(StoreError) -> [ColdOrderCursor] {
         let (key, first) = (search.key, search.first)
         // Ids of orders, payments and refunds are indexed by their own tables.
@@ -127,11 +130,13 @@ extension ColdOrderReader: ColdOrderFile {
     {
         let group = try group
         let id =
-            key.kind == .order
-            ? OrderID(group: group, shard: shard, bits: key.bits).text
-            : key.kind == .payment
-                ? PaymentID(group: group, shard: shard, bits: key.bits).text
-                : RefundID(group: group, shard: shard, bits: key.bits).text
+            if key.kind == .order {
+                OrderID(group: group, shard: shard, bits: key.bits).text
+            } else if key.kind == .payment {
+                PaymentID(group: group, shard: shard, bits: key.bits).text
+            } else {
+                RefundID(group: group, shard: shard, bits: key.bits).text
+            }
         guard let number: UInt64 = try statements.prepared("\(sql)").firstValue(for: id) else {
             return []
         }

@@ -20,7 +20,8 @@ enum ColdOrderTimesTable: TableGroup {
             WHERE organization IS NOT NULL;
         """
 
-    /// The table's rows for a file of an older format, whose payments store no movements.
+    /// A query that derives the table's rows from payments and refunds. It fills the table when a
+    /// file is converted, and stands in for it until then.
     private static let olderRows = """
         SELECT order_no, at_ms, \(organization) AS organization FROM (
             SELECT order_no, coalesce(settled_at_ms, created_at_ms) AS at_ms FROM payments
@@ -54,10 +55,11 @@ enum ColdOrderTimesTable: TableGroup {
         }
     }
 
-    /// The query for orders by time. `ColdOrderReader.cursors` binds its parameters. Until the
-    /// whole cluster is upgraded, files lack the table, and the query reads all their payments
+    /// The query for orders by time. `ColdOrderReader.cursors` binds the same parameters as for its
+    /// other query, so `?1` and `?2` are unused. `?3` and `?4` are the first time and order. `?5`
+    /// is the organization followed by the separator, character 31, which `rtrim` removes. Until
+    /// the whole cluster is upgraded, files lack the table, and the query reads all their payments
     /// instead.
-    /// `?5` is the organization followed by the separator, character 31, which `rtrim` removes.
     static func query(for search: ColdOrderSearch, format found: Int) -> String {
         """
         SELECT DISTINCT at_ms, order_no FROM \(found < format ? "(\(olderRows))" : "shelved_times")

@@ -1,9 +1,9 @@
 import Inventory
 import Primitives
 
-/// The SQLite table for check-ins, the ticket scans that have let a guest in. A `CheckInRow` has
-/// all of a seat's check-ins, and the table has one row for each. They are deleted when the event
-/// is archived.
+/// The SQLite table for check-ins, the ticket scans that have let a guest in. In memory, one
+/// `CheckInRow` has all of a seat's check-ins. The table has a row for each check-in, so saving
+/// replaces all rows of the seat. They are deleted when the event is archived.
 enum CheckInTable: TableGroup {
     static let format = 14
     static let schema = checkIns.schema

@@ -5,8 +5,9 @@ import Primitives
 /// people who are admitted now.
 ///
 /// A million people may join in a minute, so consecutive places share a row. No place is written
-/// twice, because its state follows from its number. Tickets and user digests are stored
-/// big-endian, so they are byte-swapped for `ByteWriter`, which writes little-endian.
+/// twice, because whether its buyer still waits follows from `serving` in the room's own row.
+/// Tickets and user digests are stored big-endian, so they are byte-swapped for `ByteWriter`, which
+/// writes little-endian.
 enum QueueTables: TableGroup {
     static let format = 10
     static let schema = queues.schema + blocks.schema + admissions.schema

@@ -33,8 +33,8 @@ enum KeyTable: TableGroup {
         try column("organization", &row.content.organization)
         try column("expires_at_ms", &row.content.expiresAt)
         try column("created_by", &row.content.issuer)
-        // The id must match the digest. Revoking a key deletes its row by the id that follows from
-        // the digest, so any other row would stay.
+        // An API key's id is derived from its digest, and revoking the key deletes the row with
+        // that id. A row with any other id could never be revoked, so it counts as damage.
         try column.require(row.content.id == id, "\(id.text) has another digest")
         try column("created_at_ms", &row.createdAt)
     }

@@ -17,12 +17,13 @@ package struct SeatAddress: Hashable, Sendable {
     }
 }
 
-/// The rows contradict the state machine. One of the two is wrong, so the node counts an oversell,
-/// logs this error and exits. It must then be rebuilt from a peer.
+/// The file contradicts the state in memory. One of the two is wrong, so the node counts an
+/// oversell, logs this error and exits. It must then be rebuilt from a peer.
 package struct Disagreement: Hashable, Sendable, CustomStringConvertible {
     /// The contradiction, with the rows that it is about.
     package enum Fact: Hashable, Sendable {
-        /// The row is not what the batch's first change of the seat started from.
+        /// The stored seat is not what the batch's first change of it started from. A *batch* is
+        /// the changes that one transaction writes.
         case seat(SeatAddress, expected: SeatImage, found: SeatImage)
         /// Within the batch a change of a seat does not start where the one before it ended.
         case brokenChain(SeatAddress, expected: SeatImage, found: SeatImage)

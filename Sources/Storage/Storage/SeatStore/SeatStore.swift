@@ -7,7 +7,7 @@ import Synchronization
 /// `00.sqlite`, `01.sqlite`, … Changes are written a few seconds after they were made in memory,
 /// and the Raft log covers that gap. Only one thread may use the store at a time.
 package final class SeatStore {
-    /// The inventory shards in order, then the system shard.
+    /// The event shards in order, then the system shard.
     package let shards: [ShardStore]
     package let directory: String
 
@@ -37,7 +37,7 @@ package final class SeatStore {
         shard.isSystem ? shards.count - 1 : Int(shard.rawValue)
     }
 
-    /// Every shard's rows, even cold ones, in the order of `shards`.
+    /// Every shard's rows, even the old orders that startup skips, in the order of `shards`.
     package func loadAll() throws(StoreError) -> [ShardImage] {
         try loadAll { shard throws(StoreError) in try shard.load() }
     }
@@ -95,7 +95,8 @@ package final class SeatStore {
         }
     }
 
-    /// The smallest durable index of all shards. The log may be compacted up to here.
+    /// The last log entry whose changes all shards' files keep through a power failure. The log may
+    /// be compacted up to here.
     package var durableIndex: LogIndex {
         shards.reduce(shards[0].durableIndex) { min($0, $1.durableIndex) }
     }
@@ -143,7 +144,7 @@ package struct StoreIdentity: Hashable, Sendable {
         self = try MetaTable.owner(in: connection)
     }
 
-    /// The inventory shards in order, then the system shard.
+    /// The event shards in order, then the system shard.
     package var shards: [ShardID] { (0..<UInt8(shardCount)).map { ShardID($0) } + [.system] }
 }
 

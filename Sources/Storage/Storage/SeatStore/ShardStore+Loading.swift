@@ -17,7 +17,8 @@ extension ShardStore {
     package static let rowsPerPiece = 4_096
 
     /// Reads all rows at once, even those of cold orders. An inventory that is built from them
-    /// doesn't know which orders are cold, so its changes must not be written to this file.
+    /// doesn't know which orders are cold. Its changes must not be written to this file, because
+    /// they wouldn't update the file's index of cold orders.
     package func load() throws(StoreError) -> ShardImage { try load(withColdOrders: true) }
 
     /// Reads the rows that startup needs, at once.
@@ -49,8 +50,9 @@ extension ShardStore {
         }
     }
 
-    /// Builds the shard with little more memory than it then takes. This reads every row twice,
-    /// because rows can be used only once their digest is known to be right.
+    /// Builds the shard with little more memory than it then takes. This reads every row twice:
+    /// first to compare the sum of their hashes with the file's digest, and then to build the
+    /// shard, which relies on undamaged rows.
     package func loadInPieces(rowsMax: Int = rowsPerPiece) throws(StoreError) -> ShardLoad {
         try read { image, check throws(StoreError) in
             let (image, sums) = (image, try sums(of: image, rowsMax, &check))
@@ -112,7 +114,8 @@ extension ShardStore {
         !shard.isSystem && format >= ColdOrderIndexTables.format
     }
 
-    /// Passes `body` everything except the growing tables, in one transaction.
+    /// Loads everything except the growing tables, and runs `body` in the same transaction. An
+    /// event shard also gets a `BookedSeatsCheck`, to which `body` passes the seats and orders.
     private func read<Value>(
         _ body: (inout ShardImage, inout BookedSeatsCheck?) throws(StoreError) -> Value
     ) throws(StoreError) -> Value {

@@ -57,7 +57,8 @@ package final class ShardStore {
         try writeRows(deltas, betweenRows)
     }
 
-    /// Writes changes that have no log entry. This is used before a cluster starts from these rows.
+    /// Writes changes that have no log entry. This is used on a restored backup, before a cluster
+    /// starts from it.
     package func amend(_ delta: ShardDelta) throws(StoreError) {
         invariant(
             delta.appliedIndex == appliedIndex && delta.clock <= clock,
@@ -101,7 +102,8 @@ package final class ShardStore {
         for delta in deltas {
             invariant(
                 delta.shard == shard, "a delta of shard \(delta.shard.name) for \(shard.name)")
-            // Making orders cold needs no log entry, so such a delta may repeat the index.
+            // Each node decides by itself when old orders leave its memory and become *cold*. That
+            // takes no log entry, so such a delta may repeat the index.
             let addsColdOrders =
                 delta.appliedIndex == index && delta.changes.coldOrders.addsColdOrders
             invariant(
@@ -133,8 +135,9 @@ package final class ShardStore {
 
     private static let problemsReportedMax = 3
 
-    /// A view of the rows as they are now, to be copied while this store keeps writing. As long as
-    /// it lives SQLite can't reuse the WAL, and the durable index does not rise.
+    /// A view of the rows as they are now, to be copied while this store keeps writing. While the
+    /// copy exists, no checkpoint can go beyond that state, so the WAL grows and `durableIndex`
+    /// stays behind.
     package func beginCopy() throws(StoreError) -> sending ShardCopy {
         try ShardCopy(of: connection.path, shard: shard)
     }

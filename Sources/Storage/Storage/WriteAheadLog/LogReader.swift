@@ -54,7 +54,8 @@ package struct LogReader<D: Disk>: EntrySource {
             let end = scan.segments[scan.segments.count - 1].end
             if damage == nil { tornBytes = newest.bytesWritten(behind: end) }
         } catch {
-            // This damage lies before one that `findSegments` has found.
+            // Only the files before any damage that `findSegments` found were scanned, so this
+            // damage comes first.
             damage = error
         }
         self.damage = damage

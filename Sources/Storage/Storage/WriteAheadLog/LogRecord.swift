@@ -21,7 +21,9 @@ enum RecordKind: UInt8 {
 ///
 /// The checksum covers everything after it and is seeded with the segment's number, so that old
 /// bytes in a recycled segment never pass. `synced` is the offset up to which this segment was
-/// durable when the record was made. It distinguishes damage from a torn tail.
+/// durable when the record was made. A bad record below that offset is damage, and one beyond it
+/// may be a write that a crash cut short (see `LogScan`). `previous` is the checksum of the record
+/// before.
 struct LogRecord {
     static let headBytes = 20
     /// An entry's index, term and kind.
@@ -35,7 +37,7 @@ struct LogRecord {
     /// Where the next record would start.
     var end: Int
 
-    /// The size on disk of a record whose body has this size.
+    /// The size on disk of a record whose body has this size, rounded up to a multiple of 8.
     static func bytes(body: Int) -> Int { (headBytes + body + 7) & ~7 }
 
     static func entryBodyBytes(data: Int) -> Int { entryHeadBytes + data }
@@ -80,8 +82,8 @@ struct LogRecord {
         return crc.value == record.checksum ? record : nil
     }
 
-    /// Whether a record can start here. This is a quick test that free space seldom passes. The
-    /// head must lie within the bytes.
+    /// Whether a record can start here. This quick test looks only at the kind and the zero after
+    /// it, which free space seldom passes. The head must lie within the bytes.
     static func mayStart(at offset: Int, of bytes: [UInt8]) -> Bool {
         bytes[offset + 9] == 0 && RecordKind(rawValue: bytes[offset + 8]) != nil
     }
@@ -110,7 +112,8 @@ struct LogRecord {
     }
 }
 
-// These functions decode bodies. The record's checksum is right, so nil means a bug.
+// Encodes and decodes bodies. A body is decoded only after its checksum has passed, so nil means a
+// bug.
 
 extension LogRecord {
     /// An entry without its data.

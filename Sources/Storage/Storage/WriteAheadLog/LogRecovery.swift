@@ -4,8 +4,9 @@
 // 1. `findSegments` checks that the segments belong to this node, and that their numbers have no
 //    gap.
 // 2. `scan` reads their records, and finds where the log ends (`LogScan`).
-// 3. `makeDurable` makes sure that the disk has everything that was just read. It removes the
-//    traces of a bad last record, so it first leaves a marker of the doubt.
+// 3. `makeDurable` makes sure that the disk has everything that was just read. It also removes a
+//    bad last record, which may have been an acknowledged entry. So it first stores that the log's
+//    end is in doubt (`DoubtMarks`).
 //
 // The last step is needed because being readable doesn't make a record durable. If the last process
 // was killed, or its sync failed, the record may exist only in the kernel's cache. Raft treats the
@@ -91,9 +92,10 @@ struct LogRecovery<D: Disk> {
             .compactMap { SegmentNumber(fileName: $0) }.sorted()
     }
 
-    /// Reads the segments. If a compaction was interrupted, the oldest remaining segment may be one
-    /// that the log can't begin with, and the scan starts again at the next. If this throws, the
-    /// scan has everything before the damage.
+    /// Reads the segments. The log can't begin with a segment if a later record has truncated the
+    /// entry that it continues from. An interrupted compaction can leave such a segment as the
+    /// oldest, and the scan then starts again at the next. If this throws, the scan has everything
+    /// before the damage.
     mutating func scan(
         _ found: [OpenSegment], into scan: inout LogScan
     ) throws(WALError) -> Newest {
@@ -126,7 +128,7 @@ struct LogRecovery<D: Disk> {
         return nil
     }
 
-    /// The marks that this startup or an earlier one has stored.
+    /// The `DoubtMarks` that this startup or an earlier one has stored.
     mutating func marks() throws(WALError) -> DoubtMarks {
         DoubtMarks(
             names: try onDisk { () throws(DiskError) in try disk.list(directory: directory) })
@@ -163,11 +165,12 @@ struct LogRecovery<D: Disk> {
         }
         if isEndInDoubt { try recordDoubt() }
         try removeLeftovers(before: oldest)
-        // Write the closing marks again, in case their sync failed. They are empty records that
-        // only state that everything before them is synced, so they may be rewritten in place.
-        let (start, marks) = (scan.closingMarks, newest.bytes[scan.closingMarks..<end])
+        // Write the mark records at the segment's end again, in case their sync failed. They are
+        // empty, and only state that everything before them is synced, so they may be rewritten in
+        // place.
+        let (start, records) = (scan.closingMarks, newest.bytes[scan.closingMarks..<end])
         try onDisk { () throws(DiskError) in
-            if !marks.isEmpty { try disk.write(newest.file, at: start, Array(marks)) }
+            if !records.isEmpty { try disk.write(newest.file, at: start, Array(records)) }
             try disk.sync(newest.file)
         }
         return newest.bytes.count
@@ -199,8 +202,9 @@ struct LogRecovery<D: Disk> {
             write(record.kind, synced: SegmentHeader.bytes, newest.bytes[record.body])
             offset = record.end
         }
-        // This mark is true whenever it can be read, because the file is named only after it is
-        // synced.
+        // This record states that the whole file is synced, although that is yet to happen. It is
+        // still true whenever it can be read, because `install` gives the file its name only after
+        // the sync.
         write(.mark, synced: writer.count, [])
         let file = try WriteAheadLog.install(
             writer.bytes, as: header.number, in: directory, &disk)
@@ -224,7 +228,8 @@ struct LogRecovery<D: Disk> {
 }
 
 extension LogScan {
-    /// Throws if the log lacks an entry that is known to be committed, or one that is not applied.
+    /// Throws unless the log continues from `committed`, the last entry known to be committed. It
+    /// must neither end before that entry nor begin after the next one.
     func requireReaching(_ committed: LogIndex) throws(WALError) {
         let newest = segments[segments.count - 1]
         guard metadata.last.index >= committed else {

@@ -9,8 +9,8 @@
 // A valid record after the bad one doesn't settle the question, because a disk may store the
 // sectors of one write in any order. So each record states how far its segment was synced when the
 // record was made. A bad record below the highest such offset is damage. Any other counts as a torn
-// tail. Nothing follows the newest batch to vouch for it, so an idle log appends an empty record,
-// called a mark.
+// tail. A *batch* is the records of one write. Nothing follows the newest batch to vouch for it, so
+// an idle log appends an empty record, called a mark.
 //
 // If the node ends before that mark is written, damage to the newest batch does look like a torn
 // tail (Alagappan and others, "Protocol-Aware Recovery for Consensus-Based Storage", 2018). So a
@@ -33,8 +33,9 @@ struct LogScan {
     private(set) var segments: [Segment] = []
     /// The checksum of the last record, or of the header if there is no record yet.
     private(set) var lastChecksum: UInt32 = 0
-    /// False once an entry at or below the base was truncated. The log then can't begin with the
-    /// first segment that was read. An interrupted compaction can leave such a segment.
+    /// The *base* is the entry before the first segment that was read. False once a record has
+    /// truncated it. The log then can't begin with the first segment that was read. An interrupted
+    /// compaction can leave such a segment.
     private(set) var baseIsLive = true
     /// The offset up to which the newest segment's records state that it was synced. It is at least
     /// the end of the header.
@@ -156,7 +157,8 @@ struct LogScan {
             truncate(from: index)
         case .entry:
             guard let head = record.entryHead(in: bytes) else { throw disorder }
-            // Without a base there is nothing to compare with, and the scan begins again.
+            // Once the base is truncated, entries are skipped, because `LogRecovery.scan` will
+            // begin again with the next segment.
             if baseIsLive {
                 guard metadata.terms.precedes(head.position) else { throw disorder }
                 metadata.terms.append(head.position)

@@ -6,8 +6,9 @@ import Raft
 import Wire
 
 /// A file that is being prepared as the next segment. It is filled with zeros in advance, because a
-/// sync costs several times as much when the file grows. A partly filled file is used as it is. Its
-/// old contents are harmless, because no record of another segment passes the checksum.
+/// sync costs several times as much when the file grows. A partly filled file is used as it is. It
+/// may also be an old segment that compaction has recycled. Its records are harmless, because each
+/// checksum is seeded with its own segment's number.
 enum SpareSegment {
     static let fileName = "next.spare"
 
@@ -98,12 +99,14 @@ extension WriteAheadLog {
     /// next segment's existence proves that it is complete. If the disk refuses, the current
     /// segment grows by `preallocatedBytes` before the next attempt.
     mutating func rollOver() throws(WALError) {
-        // Postpone the next attempt, in case this one is refused. A success resets the limit below.
+        // `segmentEnd` is the size at which `rollOver` is called. Raise it, in case the disk
+        // refuses this attempt. A success resets it below.
         segmentEnd = segments[segments.count - 1].end + options.preallocatedBytes
         do {
             try flush()
         } catch {
-            // The records stay in the buffer, and the end of this `sync` throws for them.
+            // If the disk is full, the records stay in the buffer. The calling `sync` flushes again
+            // at its end, and reports the refusal then.
             guard case .refused = error else { throw error }
             return
         }

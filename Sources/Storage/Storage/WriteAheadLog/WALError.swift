@@ -48,7 +48,8 @@ package enum LogDamage: Hashable, Sendable {
     case disorder
     /// The log ends before an entry that is known to be committed.
     case committedEntryMissing(LogIndex)
-    /// The log begins after the first entry that is not known to be committed.
+    /// The log begins too late. It lacks the entry after the last one that is known to be
+    /// committed.
     case uncommittedEntryMissing(LogIndex)
 }
 

@@ -42,7 +42,8 @@ extension WriteAheadLog {
         }
     }
 
-    /// The newest segment with which the log can begin and that lacks no entry after `index`.
+    /// The newest segment with which the log can begin while still having every entry after
+    /// `index`.
     private func beginning(after index: LogIndex) -> Int? {
         segments.indices.last { mayBegin(at: $0) && segments[$0].base.index <= index }
     }
@@ -95,7 +96,8 @@ extension WriteAheadLog {
         guard metadata.terms.term(at: snapshot.index) != snapshot.term,
             metadata.base.index < snapshot.index
         else { return nil }
-        // A log's term is never below its entries'. In the later term this node has not voted.
+        // The stored term must never be below an entry's. If the snapshot's term is later, the node
+        // adopts it, and has not voted in it.
         let hardState =
             metadata.hardState.term < snapshot.term
             ? HardState(term: snapshot.term, vote: nil) : metadata.hardState

@@ -6,9 +6,9 @@ package import Raft
 package import Wire
 
 extension WriteAheadLog {
-    /// Makes the directory and an empty log in it, when a node is initialised. From then on, a
-    /// missing log counts as lost. If this is interrupted, it leaves no log and may be called
-    /// again.
+    /// Makes the directory and an empty log in it, when a node is initialised. `open` never creates
+    /// a log, because a node that has lost its log must not vote as if it were new. If this is
+    /// interrupted, it leaves no log and may be called again.
     package static func create(
         disk: inout D, directory: String, identity: NodeIdentity
     ) throws(WALError) {
@@ -114,8 +114,8 @@ extension WriteAheadLog {
     }
 }
 
-/// The oldest files of a log, up to one that can't be read. The log does without them if their
-/// entries are applied, and durable in the shards' files.
+/// The oldest files of a log, up to one that can't be read. Startup may skip them if the shards'
+/// SQLite files durably have the changes of all their entries.
 package struct DispensableFiles: Hashable, Sendable {
     /// The file that can't be read.
     package var last: SegmentNumber

@@ -14,7 +14,8 @@ extension WriteAheadLog {
     ) throws(WALError) -> [Entry] {
         try requireRunning()
         guard index > metadata.base.index else { throw .compacted(metadata.base) }
-        // The newest entries are in memory only, until the disk has space for them.
+        // While the disk is full, `segments` already lists entries that are only in the write
+        // buffer. They can't be read from the file, so return nothing for now.
         guard !waitsForSpace else { return [] }
         var entries: [Entry] = []
         var next = index

@@ -19,8 +19,10 @@ extension WriteAheadLog {
             try disk.makeDirectory(directory)
             try disk.sync(directory: directory + "/..")
         }
-        // The newest first, because startup would take older files alone for the whole log.
+        // The newest first, in case of a crash in between. Startup would mistake the older files
+        // alone for the whole log, and silently lose the newest entries.
         for index in try missingSegments().reversed() {
+            // The copy is written under the spare segment's name, and renamed once it is synced.
             let copy = try Self.openSpare(in: directory, &disk)
             do throws(DiskError) {
                 try rewrite(segments[index], as: copy)

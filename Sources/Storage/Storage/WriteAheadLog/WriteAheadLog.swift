@@ -37,22 +37,23 @@ package struct WriteAheadLog<D: Disk> {
     var lastChecksum: UInt32
     /// The offset up to which the current segment is durable.
     var synced: Int
-    /// Where the current segment's file ends. Syncing records beyond that costs several times as
-    /// much, because the file grows.
+    /// Where the current segment's file ends, including the zeros after its records. Syncing
+    /// records beyond that costs several times as much, because the file grows.
     var fileEnd: Int
     /// Records not yet written; they end at the current segment's `end`.
     private var buffer = ByteWriter()
-    /// Whether the newest record is there only to state that all records before it were synced.
+    /// Whether the newest record is a *mark*, which only states that all records before it were
+    /// synced.
     private var isMarked = false
     /// Why there is no next segment yet, if the disk has refused one.
     package internal(set) var spareRefusal: DiskError?
-    /// The current segment ends before it would grow beyond this. That is the configured size, or
-    /// more while the disk refuses the next segment.
+    /// The size limit of the current segment, at which the next one begins. That is the configured
+    /// size, or more while the disk refuses the next segment.
     var segmentEnd: Int
     private var pending: [LogWrite] = []
     private var lastWrite = WriteID.zero
-    /// Raft's notes on whether this log may have lost entries. They are files, and unrelated to the
-    /// mark record above. They are stored once the buffered records are synced.
+    /// Raft's notes on whether this log may have lost entries. They are files (`DoubtFiles.swift`),
+    /// and unrelated to mark records. They are stored once the buffered records are synced.
     private var pendingDoubtMarks: DoubtMarks?
     private var failure: DiskError?
 
@@ -116,8 +117,8 @@ package struct WriteAheadLog<D: Disk> {
     }
 
     /// Appends and syncs a record that states that everything before it is synced, unless the
-    /// newest record already does. Call this when idle. Without the mark, damage to the newest
-    /// batch would look like a torn tail.
+    /// newest record already does. Call this when idle. Without the mark, startup would mistake
+    /// damage to the newest batch for a write that a crash cut short (see `LogScan`).
     package mutating func appendIdleMark() throws(WALError) {
         // A mark that the disk has refused is still in the buffer, and is written again.
         let isMarkDurable = isMarked && buffer.count == 0

@@ -3,8 +3,8 @@ import Inventory
 import Primitives
 
 /// One row of the SQLite table `hold_blocks`, which stores 16 holds with consecutive numbers. Such
-/// holds begin, end and are forgotten at about the same time, and a row costs SQLite as much as ten
-/// holds inside it.
+/// holds begin, end and are forgotten at about the same time, and writing one more row takes SQLite
+/// as long as writing ten more holds within a row.
 ///
 /// The text is a JSON array with a line for each hold, so that one can be changed without parsing
 /// the others. A line is the hold's own array (`HoldRow+JSON.swift`), or `null` for a forgotten
@@ -14,7 +14,7 @@ struct HoldBlock {
     static let holdCount: UInt64 = 16
     /// The line of a hold that is forgotten, or never existed.
     static let emptyLine = Array("null".utf8)
-    /// A hold's line begins with `["`, its id and `"`.
+    /// The length of a line's beginning, `["hold_…"`, which identifies the hold.
     private static let idSize = HoldID.textLength + 3
 
     private(set) var lines: [[UInt8]] = []

@@ -27,8 +27,9 @@ extension HoldRow {
     var json: [UInt8] {
         withStrings { user, key in
             withSeats { requestedSeats, seats in
-                // An upper bound of the size. There are eight numbers, and the id and the status
-                // together are shorter than three more.
+                // An upper bound of the size. There are eight numbers. The id and the status
+                // together are shorter than three more, so they are counted as those. An amendment
+                // has 64 hexadecimal digits.
                 let sizeMax =
                     JSONTupleWriter.sizeMax(strings: 2, ofBytes: user.count + key.count)
                     + JSONTupleWriter.sizeMax(lists: 2, ofSeats: requestedSeats.count + seats.count)

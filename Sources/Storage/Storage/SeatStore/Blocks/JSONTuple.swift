@@ -10,10 +10,11 @@ import Primitives
 struct JSONTupleWriter {
     private let buffer: UnsafeMutableBufferPointer<UInt8>
     private var size = 0
-    /// Nulls that are written once another value follows.
+    /// Postponed nulls, which are written only if another value follows.
     private var nullCount = 0
 
-    // The maximum sizes of values, each with the comma before it.
+    // The maximum sizes of values, each with the comma before it. A number has up to 20 characters,
+    // a seat 10, and an escaped byte 6 (`\u0000`). Quotes or brackets add 2.
     static func sizeMax(numbers: Int) -> Int { 21 * numbers }
     static func sizeMax(strings: Int, ofBytes bytes: Int) -> Int { 3 * strings + 6 * bytes }
     static func sizeMax(lists: Int, ofSeats seats: Int) -> Int { 3 * lists + 11 * seats }

@@ -2,7 +2,8 @@ import Inventory
 import Primitives
 
 /// One row of the SQLite table `seat_blocks`, which stores 64 neighbouring seats. Buyers want seats
-/// side by side, and a row costs SQLite as much as sixty seats inside it.
+/// side by side, and writing one more row takes SQLite as long as writing sixty more seats within a
+/// row.
 ///
 /// Each seat has an *image* of 15 bytes: a letter for its state, 6 digits for its version and 8 for
 /// its hold's number. For example, `h00000100000005` is held, at version 1, by hold 5. The width is
@@ -87,7 +88,7 @@ struct SeatBlock {
 }
 
 extension SeatState {
-    /// The state's letter in a row.
+    /// The state's letter in an image.
     var letter: UInt8 {
         switch self {
         case .available: UInt8(ascii: "a")

@@ -34,7 +34,8 @@ extension Statement {
 }
 
 extension ColumnValue where Self: FixedWidthInteger {
-    /// SQLite's integers are signed, so a number beyond 2^63 is a bug.
+    /// SQLite's integers are signed, so this traps for a number from 2^63 on. Callers convert
+    /// hashes first.
     func bind(to statement: Statement) { statement.bind(Int64(self)) }
     init(from row: Statement) throws(StoreError) {
         let value = row.int64()

@@ -19,7 +19,8 @@ final class Table<Row: Sendable>: Sendable {
 
     /// - Parameters:
     ///   - order: how loaded rows are sorted. Nil sorts them by their key.
-    ///   - selectsByName: whether the `SELECT` names its columns. Reports of damage quote it.
+    ///   - selectsByName: whether the `SELECT` names its columns even if `*` would do. That only
+    ///     changes the SQL that a report of damage quotes.
     init(
         _ schema: String, onConflict conflict: TableSQL.Conflict = .replace, order: String? = nil,
         selectsByName: Bool = false, blank: Row, columns: @escaping ColumnList
@@ -46,11 +47,12 @@ enum Columns {
 
     enum Role {
         case plain
-        /// A part of the key. A table without a key has at most one row.
+        /// A part of the primary key. A table without one has at most one row.
         case key
         /// A part of the key that only keeps the rows in order, and isn't loaded.
         case position
-        /// Must be equal in the stored row for `Conflict.update` to change that row.
+        /// With `Conflict.update`, a stored row is changed only if it has the same value here. For
+        /// example, order 7 must still have the same id.
         case identity
         /// Is overwritten by `Conflict.update`.
         case updated

@@ -18,7 +18,8 @@ struct TableSQL {
 
     let name: String
     let insert: Query
-    /// Deletes by the first column of the key, by the first two, and so on.
+    /// `deletes[0]` deletes by the first column of the primary key, `deletes[1]` by the first two,
+    /// and so on.
     let deletes: [Query]
     /// Like `deletes`, but also deletes rows with a lower value in the last of those columns.
     let deletesThrough: [Query]
@@ -40,6 +41,7 @@ struct TableSQL {
         let targets = (key.isEmpty ? ["rowid"] : []) + columns.map(\.name)
         let values = (key.isEmpty ? ["1"] : []) + columns.map { _ in "?" }
         let into = "INTO \(name) (\(list(targets))) VALUES (\(list(values)))"
+        // In SQLite's upsert, `excluded` is the row that was to be inserted.
         let updates = names(.updated).map { "\($0) = excluded.\($0)" }
         let checks = names(.identity).map { "\($0) = excluded.\($0)" }
         switch conflict {
@@ -61,6 +63,7 @@ struct TableSQL {
         (deletes, deletesThrough) = (deletions("="), deletions("<="))
 
         let loaded = names(.plain, .key, .identity, .updated)
+        // `*` is right only if every column that is written is also loaded.
         let from = "SELECT \(selectsByName || loaded != targets ? list(loaded) : "*") FROM \(name)"
         let order = order ?? list(key)
         select = order.isEmpty ? from : "\(from) ORDER BY \(order)"

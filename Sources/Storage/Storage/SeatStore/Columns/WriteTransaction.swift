@@ -12,7 +12,8 @@ struct WriteTransaction {
     /// Called every few rows, so that the writing thread can do other work during a long batch.
     let betweenRows: () -> Void
 
-    /// - Returns: false if the table kept a conflicting row.
+    /// - Returns: false if the table already had a row with this key, and its `Conflict` rule kept
+    ///   that row.
     @discardableResult
     func save<Row>(_ row: Row, in table: Table<Row>) throws(StoreError) -> Bool {
         let insert = try statements.prepared(table.sql.insert)
@@ -88,7 +89,8 @@ final class PreparedStatements {
 
     init(_ connection: Connection) { self.connection = connection }
 
-    /// The query must never be freed, because another query could then get its address.
+    /// Statements are found by the query's address. So the query must never be freed, or another
+    /// one could get that address. Queries belong to `Table`s, which are static.
     func prepared(_ query: TableSQL.Query) throws(StoreError) -> Statement {
         if let statement = byQuery[ObjectIdentifier(query)] { return statement }
         let statement = try prepared(query.text)

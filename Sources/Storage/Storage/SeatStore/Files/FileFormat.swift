@@ -8,8 +8,9 @@ import Primitives
 /// further step, which a file takes when it first gets rows that need it. Until then the previous
 /// version can still open the file, so an upgrade can be undone.
 package struct FileFormat: Sendable {
-    /// The statements that the next format adds. They must not change the rows' content, or the
-    /// digest would be wrong.
+    /// The statements that the next format adds. They must not change the rows' content, because
+    /// the file stores a digest of it that startup checks. `events` is for the files of event
+    /// shards, and `system` for the system shard's.
     package struct Step: Sendable {
         package var events: String
         package var system: String
@@ -39,7 +40,8 @@ package struct FileFormat: Sendable {
                     system: ShardTables.schema(of: ShardTables.ofSystem, addedIn: format)
                 ) { changes in
                     if added.contains(where: { $0.isNeeded(for: changes) }) { return true }
-                    // From level 11 on, an added field needs its level's format too.
+                    // From feature level 11 on, a row with a new field needs that level's format
+                    // too. See `number(of:)`.
                     return format >= number(of: .v11)
                         && format <= number(of: changes.levelOfAddedFields)
                 }

@@ -38,12 +38,13 @@ package final class ShardCopy {
     init(of path: String, shard: ShardID) throws(StoreError) {
         self.shard = shard
         source = try Connection(path: path, mode: .existing)
-        // This connection must not checkpoint when it closes, because it wouldn't know if the
-        // store's own connection had failed.
+        // SQLite checkpoints when a file's last connection closes. After a failed sync, that could
+        // destroy data (see `Connection.failure`), and this connection wouldn't know of the
+        // writer's failure.
         source.leaveWAL()
         // Closing another copy locks the file for a moment.
         try source.execute("PRAGMA busy_timeout = \(ShardFile.busyTimeoutMilliseconds)")
-        // The transaction sees the moment of its first read, which follows.
+        // A transaction's snapshot is taken at its first read, which is the next line's.
         try source.execute("BEGIN")
         let progress = try MetaTable.progress(source)
         appliedIndex = progress.appliedIndex

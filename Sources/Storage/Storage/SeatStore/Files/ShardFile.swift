@@ -37,7 +37,8 @@ enum ShardFile {
         _ connection: Connection, _ formats: FileFormat = .present
     ) throws(StoreError) -> Int {
         guard try !isEmpty(connection) else { throw connection.damaged("there is nothing in it") }
-        // The file itself can be written, or it would not have been opened.
+        // `Connection.init` has already refused a file without write permission. So if SQLite now
+        // refuses to write, the reason is in the file's header.
         guard !connection.isReadOnly else {
             throw connection.damaged("its header names a format that SQLite can't write")
         }
@@ -52,8 +53,9 @@ enum ShardFile {
         return number
     }
 
-    /// Finds a changed bit in a definition, which would otherwise show much later, as an error that
-    /// does not look like damage. Tables and indexes that people have added are left alone.
+    /// Compares the file's `CREATE` statements with those of a new file of the same format. A
+    /// changed bit in one of them would otherwise show much later, as an error that doesn't look
+    /// like damage. Tables and indexes that people have added are left alone.
     private static func checkSchema(
         _ connection: Connection, of shard: ShardID, _ formats: FileFormat, _ format: Int
     ) throws(StoreError) {
@@ -81,9 +83,8 @@ enum ShardFile {
         let format = try checkFormat(connection)
         try MetaTable.adopt(identity, in: connection)
         try MetaTable.check(identity, shard: shard, format: format, in: connection)
-        // The file is then moved without its WAL. Closing it would checkpoint, but wouldn't report
-        // a failure.
-        // All frames of the WAL must have been copied into the file.
+        // The caller moves the file without its WAL, so all frames of the WAL must be copied into
+        // it first. Closing the connection would do that too, but wouldn't report a failure.
         guard case .frames(let total, let backfilled) = try connection.checkpoint(),
             total == backfilled
         else { throw .interrupted }

@@ -69,7 +69,8 @@ final class Connection {
     /// Whether SQLite refuses to write. It knows only once it has read the file's header.
     var isReadOnly: Bool { sqlite3_db_readonly(handle, "main") == 1 }
 
-    /// Keeps the WAL as it is when this connection closes, even if it is the last.
+    /// Keeps SQLite from checkpointing and removing the WAL when this connection closes, even if it
+    /// is the last.
     func leaveWAL() { holdfast_sqlite3_leave_wal(handle) }
 
     /// The last connection that closes checkpoints, syncs and removes the WAL.
@@ -164,8 +165,9 @@ final class Connection {
 
     /// The connection's latest error, which `code` announced.
     func failure(_ code: Int32, _ sql: String) -> StoreError {
-        // After a failed sync the kernel may show pages that are not on the disk. Closing the last
-        // connection would copy them and remove the WAL, which the next startup needs.
+        // After a failed sync, the operating system may still show pages that never reached the
+        // disk. Closing the last connection would trust them and remove the WAL, which the next
+        // startup needs.
         leaveWAL()
         return .sqlite(
             SQLiteError(

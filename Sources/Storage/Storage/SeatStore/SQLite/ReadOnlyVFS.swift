@@ -46,9 +46,9 @@ enum ReadOnlyVFS {
         let isMissingWAL = flags & SQLITE_OPEN_WAL != 0 && code == SQLITE_OK && exists == 0
         let opened = base.pointee.xOpen(
             base, isMissingWAL ? characters(of: "/dev/null") : path, file, reading, outFlags)
-        // SQLite skips CHECK constraints of a database that it knows to be read-only, and would not
-        // notice damage to them that startup finds. So it is told that it may write. The descriptor
-        // refuses writes all the same.
+        // If SQLite knows that a database is read-only, it skips its CHECK constraints. A tool
+        // would then miss damage in them that a node finds at startup. So SQLite is told that it
+        // may write. The file descriptor still refuses writes.
         if flags & SQLITE_OPEN_MAIN_DB != 0 { outFlags?.pointee = flags }
         return opened
     }

@@ -24,7 +24,8 @@ enum AddedFieldsTable: TableGroup {
     /// Writes the added fields of a batch's rows, and deletes those of deleted rows.
     ///
     /// This table has people's names. SQLite leaves deleted and moved cells in the file, and
-    /// backups copy whole pages, so every write here overwrites what it frees.
+    /// backups copy whole pages, so erased names could survive there. With `secure_delete`, every
+    /// write here overwrites what it frees.
     static func saveAddedFields(
         _ deltas: [ShardDelta], events: [EventRow], _ transaction: WriteTransaction
     ) throws(StoreError) {
@@ -102,7 +103,7 @@ enum AddedFieldsTable: TableGroup {
     }
 }
 
-/// The same for the system shard, whose rows have no numbers.
+/// Like `AddedFieldsTable`, for the system shard, whose rows are identified by a text.
 enum SystemFieldsTable: TableGroup {
     static let format = 19
     static let schema = """

@@ -5,7 +5,8 @@ import Primitives
 // written once. For example, a seat that was held and then booked in one batch becomes one step
 // from available to booked.
 
-/// A batch's effect on one seat: the image before its first change, and after its last.
+/// A batch's effect on one seat: its *image* (state, version and hold) before its first change, and
+/// after its last.
 struct SeatStep {
     var address: SeatAddress
     var before: SeatImage
@@ -13,8 +14,8 @@ struct SeatStep {
 }
 
 /// Joins each seat's changes into one step, sorted by event and seat. Throws if a change doesn't
-/// start where the previous one ended, because then the state machine has changed a seat without a
-/// delta.
+/// start where the previous one ended, because the seat was then changed in memory without that
+/// being recorded.
 func joinSeatChains(
     _ deltas: [ShardDelta], _ transaction: WriteTransaction
 ) throws(StoreError) -> [SeatStep] {
@@ -93,8 +94,8 @@ func lastRows<Row>(
 }
 
 extension Array {
-    /// Calls `body` for each run of neighbours with the same key, so that a shared row on disk is
-    /// read and written once.
+    /// Calls `body` for each run of consecutive elements with the same key. For example, 64 seats
+    /// share one row on disk, which is then read and written once for all of them.
     func forEachRun<Key: Equatable>(
         of key: (Element) -> Key,
         _ body: (Key, ArraySlice<Element>) throws(StoreError) -> Void

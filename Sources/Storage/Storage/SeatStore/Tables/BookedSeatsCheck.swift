@@ -22,16 +22,17 @@ struct BookedSeatsCheck {
 
     init(of image: ShardImage, _ connection: Connection) throws(StoreError) {
         var booked = try OrderTable.loadBooked(connection)
-        let present = Set(image.events.lazy.filter { $0.archivedAt == nil }.map(\.number))
+        let live = Set(image.events.lazy.filter { $0.archivedAt == nil }.map(\.number))
         let known = Set(image.events.lazy.map(\.number))
-        // `retired.event` is the highest number of a purged event.
+        // A row is stale if its event is archived or purged. A purged event is no longer known, but
+        // its number is at most `retired.event`. Rows of any other unknown event are damage.
         let staleEvents = Set(booked.lazy.map(\.address.eventNumber)).filter {
-            !present.contains($0) && (known.contains($0) || $0 <= image.retired.event)
+            !live.contains($0) && (known.contains($0) || $0 <= image.retired.event)
         }
         if !staleEvents.isEmpty {
             booked.removeAll { staleEvents.contains($0.address.eventNumber) }
         }
-        (self.eventsWithStaleRows, self.liveEvents, self.booked) = (staleEvents, present, booked)
+        (self.eventsWithStaleRows, self.liveEvents, self.booked) = (staleEvents, live, booked)
         self.connection = connection
     }
 

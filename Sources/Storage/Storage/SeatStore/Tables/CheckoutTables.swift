@@ -2,8 +2,9 @@ import Inventory
 import Primitives
 
 /// The SQLite tables that file format 9 added: sellers' payments, partly cancelled orders, failed
-/// refunds, prices of single seats, and the feed of changes. The first three add columns to rows of
-/// older tables, whose definitions can't change.
+/// refunds, prices of single seats, and the feed of changes. A released table can't get new
+/// columns, so the first three each store further fields of a payment, an order or a refund under
+/// its number.
 enum CheckoutTables: TableGroup {
     static let format = 9
     static let schema = [

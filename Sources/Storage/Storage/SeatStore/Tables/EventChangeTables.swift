@@ -54,9 +54,9 @@ enum EventChangeTables: TableGroup {
         changes.events.contains { $0.terms != nil }
     }
 
-    /// Writes the event's changes. A busy event's row is saved again and again, usually with the
-    /// same terms, so an `UPDATE` that changes nothing first checks whether this revision is
-    /// already stored.
+    /// Writes what the organizer has changed. An event's row is saved after every sale of a seat,
+    /// but `terms.revision` changes only when the organizer edits it. So an `UPDATE` that changes
+    /// nothing first counts whether this revision is already stored.
     static func saveEvent(_ row: EventRow, _ transaction: WriteTransaction) throws(StoreError) {
         guard let terms = row.terms else { return }
         let matchingRows = try transaction.run(

@@ -90,18 +90,20 @@ enum EventTable: OriginalTableGroup {
             FROM events;
         """
 
-    /// Writes the last rows of a batch's events, sorted by number. An event that the batch forgets
-    /// or purges may be created again in it, with the same id and another number. So the old row's
-    /// id is changed first.
+    /// Writes the final row of each event that a batch has changed, sorted by number. One batch may
+    /// purge an event and create another with the same id and a higher number. `event_id` is
+    /// unique, so the purged event's id is first replaced by a placeholder.
     static func saveEvents(
         _ rows: [EventRow], purged: Set<UInt32>, _ transaction: WriteTransaction
     ) throws(StoreError) {
-        let freeID = "UPDATE events SET event_id = 'purged ' || event_no WHERE event_no = ?"
-        for number in purged.subtracting(rows.map(\.number)) { try transaction.run(freeID, number) }
+        let releaseID = "UPDATE events SET event_id = 'purged ' || event_no WHERE event_no = ?"
+        for number in purged.subtracting(rows.map(\.number)) {
+            try transaction.run(releaseID, number)
+        }
         for row in rows {
             try updateOrInsert(row, transaction)
             if row.isForgotten || purged.contains(row.number) {
-                try transaction.run(freeID, row.number)
+                try transaction.run(releaseID, row.number)
             }
         }
     }
@@ -114,8 +116,8 @@ enum EventTable: OriginalTableGroup {
             "UPDATE events SET revision = ? WHERE event_no = ? AND event_id = ?",
             row.revision.rawValue, row.number, row.content.event)
         guard updated == 0 else { return }
-        // The event isn't stored yet. Insert it as live, so that `archiveSeats` still does its
-        // work.
+        // The event isn't stored yet. Insert it without `archivedAt`, because `archiveSeats`
+        // deletes seats only if that column is still null.
         var live = row
         live.archivedAt = nil
         try transaction.save(live, in: events)
@@ -145,7 +147,7 @@ enum EventTable: OriginalTableGroup {
     }
 
     /// Marks the event as archived, and deletes its seats and `booked_seats`. Orders keep their own
-    /// lists. Call this after the batch's other changes, which may affect these seats.
+    /// lists of seats. Call this after the batch's other changes, which may affect these seats.
     static func archiveSeats(of row: EventRow, _ transaction: WriteTransaction) throws(StoreError) {
         let updated = try transaction.run(
             "UPDATE events SET archived_at_ms = ? WHERE event_no = ? AND archived_at_ms IS NULL",

@@ -54,7 +54,7 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
 
     init(_ members: [JSONValue.Member]) { unread = members }
 
-    /// For an object, or for a value on its own.
+    /// A plain value, such as a number, is read like an object with one member of this name.
     private init(_ name: StaticString, _ json: JSONValue) {
         unread =
             if case .object(let members) = json { members } else {
@@ -132,7 +132,7 @@ private struct FieldObjectReader: AddedFieldVisitor, FieldVisitor {
     }
 
     mutating func flag(_ name: StaticString, _ value: inout Bool) throws(StoredFieldError) {
-        value = try take(name) { $0 == .boolean(true) ? true : $0 == .boolean(false) ? false : nil }
+        value = try take(name) { if case .boolean(let flag) = $0 { flag } else { nil } }
     }
     mutating func time(_ name: StaticString, _ value: inout WallTime) throws(StoredFieldError) {
         value = WallTime(try take(name, \.integer))

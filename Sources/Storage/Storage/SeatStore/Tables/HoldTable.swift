@@ -50,19 +50,21 @@ enum HoldTable: OriginalTableGroup {
             .joined(separator: ",\n            ")
     }
 
-    /// An SQL condition for the row that a hold is in.
+    /// An SQL condition for the block that a hold is in. `hold` is an SQL expression for its
+    /// number, and `block` is the table's alias.
     static func row(of hold: String, in block: String) -> String {
         "\(block).first_hold_no = \(hold) - \(hold) % \(HoldBlock.holdCount)"
     }
 
-    /// An SQL expression for one of a hold's columns, in a query that has the hold's row.
+    /// An SQL expression for one of a hold's columns, in a query that has the hold's block.
     static func column(_ name: String, of hold: String, in block: String) -> String {
         let index = HoldRow.columns.firstIndex(of: name) ?? { invariantFailure("no \(name)") }()
         let path = "'$[' || (\(hold) % \(HoldBlock.holdCount)) || '][\(index)]'"
         return "json_extract(\(block).holds, \(path))"
     }
 
-    /// Writes rows that are sorted by number. A new hold must come after all stored holds.
+    /// Writes holds that are sorted by number. Holds are numbered in order of creation, so a new
+    /// hold must come after all stored holds.
     static func saveHolds(_ rows: [HoldRow], _ transaction: WriteTransaction) throws(StoreError) {
         guard !rows.isEmpty else { return }
         let newest = try transaction.statements.prepared(

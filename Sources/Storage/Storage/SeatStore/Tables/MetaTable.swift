@@ -34,7 +34,8 @@ enum MetaTable {
         var checksum: UInt64
     }
 
-    /// Records the batch's last delta. Throws unless the row is as this process left it.
+    /// Records the log entry that a write has reached. Throws unless the row still names
+    /// `previous`, because another process must then have written the file.
     static func savePosition(
         _ delta: ShardDelta, after previous: LogIndex, _ transaction: WriteTransaction
     ) throws(StoreError) {
@@ -68,7 +69,8 @@ enum MetaTable {
     static func adopt(
         _ identity: StoreIdentity, in connection: Connection
     ) throws(StoreError) {
-        // The ids in the rows name their group, so a file can't move to another.
+        // Each stored id names its *group*, one of the clusters that share an address. So a file
+        // can't move to another group.
         let (found, expected) = (try owner(in: connection).group, identity.group)
         guard found == expected else {
             throw .wrongFile(

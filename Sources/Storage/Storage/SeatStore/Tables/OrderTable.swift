@@ -3,8 +3,8 @@ import Primitives
 
 /// The SQLite tables for orders, and for the seats that confirmed orders own (`booked_seats`).
 ///
-/// The primary key of `booked_seats` makes SQLite itself refuse to sell a seat twice. That check is
-/// independent of the seats' own rows, because the table is written from the orders' lists.
+/// The primary key of `booked_seats` makes SQLite itself refuse to sell a seat twice. That table is
+/// written from the orders' lists of seats, so this check is independent of the one in `SeatTable`.
 enum OrderTable: OriginalTableGroup {
     static let schema = orders.schema + bookedSeats.schema
 
@@ -72,8 +72,8 @@ enum OrderTable: OriginalTableGroup {
             FROM orders o JOIN events e ON e.event_no = o.event_no;
         """
 
-    /// Writes the last rows of a batch's orders. A seat may pass from one order to another in the
-    /// batch, so all seats are released before any is taken.
+    /// Writes the final row of each order that a batch has changed. A seat may pass from one order
+    /// to another in the batch, so all seats are released before any is taken.
     static func saveOrders(_ rows: [OrderRow], _ transaction: WriteTransaction) throws(StoreError) {
         guard !rows.isEmpty else { return }
         let find = try transaction.statements.prepared(
@@ -85,7 +85,7 @@ enum OrderTable: OriginalTableGroup {
             "DELETE FROM booked_seats WHERE event_no = ? AND seat_no = ? AND order_no = ?")
         var gains: [(row: OrderRow, seats: [SeatIndex])] = []
         for row in rows {
-            // An archived event's orders own no seats, whatever happens to them.
+            // Nil means that the event is archived. Its orders have no rows in `booked_seats`.
             guard let before = try storedSeats(of: row.number, find) else { continue }
             let after = row.status == .confirmed ? row.seats : []
             guard before != after else { continue }

@@ -83,8 +83,9 @@ enum VenueZoneTable: TableGroup {
     }
 }
 
-/// A format without tables. `cancel_at` is an added field, which an older program would take for
-/// damage. With this format, that program says that the file is newer, and leaves it alone.
+/// A file format without tables. An older program would report an event's `scheduledCancellation`
+/// as damage, because it doesn't know the field. If the file has this format, that program says
+/// instead that the file is newer, and leaves it alone.
 enum ScheduledCancellationFormat: TableGroup {
     static let format = 16
     static let schema = ""
@@ -217,8 +218,8 @@ enum VoidCheckInTable: TableGroup {
         changes.features.checkIns.contains { !$0.voids.isEmpty }
     }
 
-    /// Rows without voids are skipped, because a seat never loses all its voids before its event is
-    /// archived.
+    /// Such check-ins are a seat's `voids`. A seat without any has nothing to delete here, because
+    /// it never loses all its voids before its event is archived.
     static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
         for row in changes.features.checkIns where !row.voids.isEmpty {
             try transaction.delete(from: checkIns, row.eventNumber, row.seat.rawValue)

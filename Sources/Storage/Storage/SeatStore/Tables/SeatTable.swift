@@ -87,13 +87,13 @@ enum SeatTable: OriginalTableGroup {
         "substr(images, \(SeatBlock.imageSize) * place + \(range.lowerBound + 1), \(range.count))"
     }
 
-    /// An SQL condition for the rows of the event with the number `event`.
+    /// An SQL condition for the blocks of the event with the number `event`.
     static func rowsOfEvent(_ event: String) -> String {
         "first_seat_key BETWEEN \(event) << 32 AND (\(event) << 32) + 4294967295"
     }
 
-    /// Compares each stored seat with the image before its step, and writes the image after it.
-    /// Throws a disagreement if they differ.
+    /// A *step* is all of a batch's changes to one seat. This compares each stored seat with the
+    /// image before its step, and writes the image after it. Throws a disagreement if they differ.
     static func saveSeats(_ steps: [SeatStep], _ transaction: WriteTransaction) throws(StoreError) {
         guard !steps.isEmpty else { return }
         let find = try transaction.statements.prepared(
@@ -126,7 +126,7 @@ enum SeatTable: OriginalTableGroup {
             .firstValue(for: seat.eventNumber)
     }
 
-    /// Loads all seats of the events, including those without a row. An archived event has none.
+    /// Loads all seats of the events, including those without a block. An archived event has none.
     static func load(_ piece: Piece, into image: inout ShardImage) throws(StoreError) {
         guard piece.table == .seats else { return }
         let (events, range) = (image.events, piece.range)
@@ -173,7 +173,7 @@ extension SeatBlock: ColumnValue {
 }
 
 extension SeatAddress {
-    /// The order of the rows on disk.
+    /// The event's number and the seat's in one integer. Blocks are sorted by it.
     var key: UInt64 { UInt64(eventNumber) << 32 | UInt64(seat.rawValue) }
 
     fileprivate init(key: UInt64) {
@@ -182,7 +182,7 @@ extension SeatAddress {
             seat: SeatIndex(UInt32(truncatingIfNeeded: key)))
     }
 
-    /// The key of the first seat in this one's row.
+    /// The key of the first seat in this one's block.
     fileprivate var blockKey: UInt64 { key & ~UInt64(SeatBlock.seatCount - 1) }
     fileprivate var slotInBlock: Int { Int(seat.rawValue) & (SeatBlock.seatCount - 1) }
 }

@@ -34,6 +34,8 @@ struct ShardTables {
         groups = (shard.isSystem ? Self.ofSystem : Self.ofEvents).filter { $0.format <= format }
     }
 
+    /// Writes the row changes of some log entries. Rows are deleted only after everything is
+    /// written, because a later delta may delete a row that an earlier one adds.
     func saveDeltas(_ deltas: [ShardDelta], _ transaction: WriteTransaction) throws(StoreError) {
         let events = lastRows(deltas, { $0.events }, number: { UInt64($0.number) })
         if !shard.isSystem { try saveSales(deltas, of: events, transaction) }
@@ -52,7 +54,8 @@ struct ShardTables {
         }
     }
 
-    /// Events, seats, holds and orders change often, so only their last state is written.
+    /// Events, seats, holds and orders change often, so only their last state in all the deltas is
+    /// written.
     private func saveSales(
         _ deltas: [ShardDelta], of events: [EventRow], _ transaction: WriteTransaction
     ) throws(StoreError) {

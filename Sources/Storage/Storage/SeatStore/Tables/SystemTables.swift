@@ -61,7 +61,8 @@ enum AgreementTable: TableGroup {
     }
 }
 
-/// The backups that the cluster was restored from, in the system shard.
+/// The backups that the cluster was restored from, in the system shard. Each restore ends one
+/// *history* of the log and begins another.
 enum FormerHistoryTable: TableGroup {
     static let format = 13
     static let schema = histories.schema

@@ -43,9 +43,10 @@ struct Piece {
 }
 
 extension GrowingTable {
-    /// The pieces of this table that startup reads. It skips cold orders, which are loaded on
-    /// demand. In a file without them, the ranges cover all keys, so that stray rows in related
-    /// tables are found too.
+    /// The pieces of this table that startup reads. If the file can have *cold* orders, which are
+    /// loaded on demand, their rows are skipped. Otherwise the ranges cover all keys without gaps.
+    /// Related tables are read by the same ranges, so a row there that belongs to nothing is
+    /// noticed too.
     /// - Parameter rowsMax: roughly how many rows a piece may have.
     func pieces(
         rowsMax: Int, _ connection: Connection, format: Int
@@ -59,8 +60,8 @@ extension GrowingTable {
         var (pieces, count) = ([KeyRange()], 0)
         while try rows.step() {
             let (key, weight) = (rows.int64(), rows.int64())
-            // End the piece before this key. A key may occur several times, and the second test
-            // keeps the piece from being empty.
+            // If the piece is full, end it before this key. The feed can have many rows with one
+            // key, and those can't be split, so a piece never ends before its own first key.
             if count >= rowsMax, key > pieces[pieces.count - 1].first {
                 pieces[pieces.count - 1].last = key - 1
                 pieces.append(KeyRange(first: key))

@@ -2,8 +2,9 @@ import Inventory
 import Primitives
 
 /// The SQLite tables for the *terms* of holds and orders: details that few of them have, such as
-/// exchanged seats or a new holder. A venue with aisles, accessible seats or standing places needs
-/// this file format too, although it has no rows here.
+/// exchanged seats or a new holder. A venue with aisles, accessible seats or standing places has no
+/// rows here, but needs this file format too, so that an older program refuses the file instead of
+/// misreading the layout.
 enum TermsTables: TableGroup {
     static let format = 12
     static let schema = holdTerms.schema + orderTerms.schema
