@@ -22,7 +22,7 @@ extension Inventory {
     /// Applies a committed entry whose outcomes nobody waits for. Shards that are already past the
     /// entry skip it.
     /// - Parameter files: asked for the cold orders that the entry needs, which are orders of
-    ///   archived events that have left memory. If they return nil, the entry is not applied.
+    ///   archived events that have left memory. If it returns nil, the entry is not applied.
     package mutating func replay(
         _ entry: Entry, asking files: (ColdOrderQuery) -> ColdOrderAnswer? = { _ in nil }
     ) throws(CommandCodecError) {
@@ -49,11 +49,12 @@ extension NodeCore {
     private static let bytesPerStep = 128 * 1_024
     private static let entriesPerStepMax = 64
 
-    /// If a follower's storage thread is behind, the follower stops applying entries but still
-    /// acknowledges them. It also stops while it loads the orders that the next entry needs. A
-    /// leader has usually loaded them before it proposed.
+    /// Whether applying has to wait, for one of two reasons. A follower waits while its storage
+    /// thread is too far behind, although it still acknowledges entries. And any node waits while
+    /// it loads archived orders that the next entry needs. A leader has usually loaded those before
+    /// it proposed.
     var mustPauseApplying: Bool {
-        !isLeading && writeBehind.backlogRows > configuration.writeBehindRowsMax
+        (!isLeading && writeBehind.backlogRows > configuration.writeBehindRowsMax)
             || !coldOrders.entryQueries.isEmpty
     }
 
@@ -86,7 +87,8 @@ extension NodeCore {
         self.applying = applying
     }
 
-    /// The requests that wait for the entry. Those that waited for another one at its index failed.
+    /// Returns the requests that wait for the entry. Requests that waited for another entry at the
+    /// same index are redirected to the leader.
     private mutating func takeWaiters(for entry: Entry, _ effects: inout Effects) -> [Waiter]? {
         let waiters = proposals.takeWaiters(at: entry.position)
         for waiter in waiters.superseded { answer(waiter, notLeading, &effects) }
@@ -131,7 +133,8 @@ extension NodeCore {
         )
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
         let isOwn = isLeading && entry.term == raft.term
-        // A leader has just looked up the same rows in its dry runs, so only other nodes prefetch.
+        // Prefetching brings the commands' rows into the processor's cache. The node that proposed
+        // the entry skips it, because it has just read those rows to check the commands.
         if !isOwn, batch.commands.count > 1 { inventory.prefetch(for: batch.commands) }
         for (offset, command) in batch.commands.enumerated() {
             record(applying: (entry.index, offset))
@@ -158,8 +161,9 @@ extension NodeCore {
         return .shard(shard, .expireDue(step))
     }
 
-    /// Whether the command repeats what is already known about a refund. It then has no effect, but
-    /// its outcome doesn't show that. A confirmed refund can still fail days later.
+    /// Whether the command repeats what is already known about a refund. Its outcome doesn't show
+    /// that, and `follow` would report the refund to the operator twice. The failure of a confirmed
+    /// refund is no repetition, because a refund can bounce days later.
     private func repeatsRefundReport(_ command: Command) -> Bool {
         guard case .shard(_, .observeRefund(let observation)) = command.unattributed,
             let refund = inventory.refund(observation.refund)
@@ -174,8 +178,9 @@ extension NodeCore {
         case .nobody:
             break
         case .provider(let request):
-            // Make the provider send its notice again, because an earlier command has changed or
-            // forgotten the payment since it arrived. The next time, it is stored for operators.
+            // The webhook matched a payment when it arrived, but an earlier command has since
+            // changed or removed that payment. An error makes the provider send it again, and it is
+            // then stored for operators.
             if case .refused = outcome {
                 return answer(request, .outcomeUnknown, &effects)
             }

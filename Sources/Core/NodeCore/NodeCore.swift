@@ -18,13 +18,13 @@ package import Primitives
 package import Raft
 import Wire
 
-/// The whole state of one node. Each part of it has one owner, which alone can change it: the
-/// part's own type, or the extension next to which the type is declared (`MembersState` and
-/// `NodeCore+Members`).
+/// The whole state of one node. Each part of it is changed in only one place, either by the part's
+/// own type or by the file that declares that type. For example, only `NodeCore+Members.swift`
+/// changes `MembersState`.
 ///
-/// The struct has 2 KB, and Swift may copy it for calls that don't change it. So it stays in place
-/// (`InPlace`), and the checks made at every step are inlined, or are `mutating` without changing
-/// anything.
+/// The struct has 2 KB, and Swift may copy it for calls that don't change it. Three things avoid
+/// that. The field `inPlace` makes Swift pass it by address, frequent checks are inlined, and some
+/// methods are `mutating` although they change nothing.
 package struct NodeCore: Sendable {
     /// The host's settings, which don't change while the node runs.
     package let configuration: NodeCoreConfiguration
@@ -96,8 +96,8 @@ package struct NodeCore: Sendable {
         buggify = configuration.buggify
         self.inventory = inventory
         var log = log
-        // A backup names the members of the cluster that it was taken from. The first entry of the
-        // new cluster names its own members.
+        // Take the members from the state, unless that state is still a restored backup, which ends
+        // at `bootstrapIndex`. A backup names the members of the old cluster.
         if log.committed > configuration.bootstrapIndex { log.membership = inventory.membership }
         raft = Raft(configuration.raft, restored: log, random: random)
         appliedIndex = log.committed
@@ -181,7 +181,7 @@ package struct NodeCore: Sendable {
         case .logCompacted(let base):
             raft.compact(to: base)
         case .snapshotArrived(let position):
-            install(position, &effects)
+            haltToInstallSnapshot(position, &effects)
         case .iteration:
             beginIteration(&effects)
         }
@@ -192,7 +192,7 @@ package struct NodeCore: Sendable {
     /// Whether there is work that needs no further input. If so, send another `.iteration` without
     /// waiting.
     package var hasWorkLeft: Bool {
-        (appliedIndex < raft.commitIndex && !mustPauseApplying || coldOrders.needsIteration)
+        ((appliedIndex < raft.commitIndex && !mustPauseApplying) || coldOrders.needsIteration)
             && halted == nil
     }
 
@@ -200,8 +200,9 @@ package struct NodeCore: Sendable {
     /// enough for ticks anyway, it may skip iterations that would do nothing else.
     package mutating func needsIteration(at now: MonotonicTime) -> Bool {
         if hasWorkLeft { return true }
-        // Rare choices may be made at any iteration. These are separate statements, because as
-        // operands of one expression they would be closures, each with a copy of the core.
+        // These are separate statements, because as operands of `||` they would be closures, each
+        // with a copy of the core. With `buggify`, a simulation may make a rare choice at any
+        // iteration, so none is skipped.
         if buggify.isOn { return true }
         if !raftEffects.isEmpty { return true }
         if reads.isDue(at: now, every: configuration.freshnessInterval) { return true }
@@ -214,7 +215,8 @@ package struct NodeCore: Sendable {
     /// Requests that have arrived and are not answered yet.
     package var requestsInFlight: Int { queueDepth + paymentWaiters.count }
 
-    /// The requests that count as load. Purchases that wait for a bank take nothing but memory.
+    /// The requests that count as load. Purchases that wait for the payment provider don't, because
+    /// they take nothing but memory.
     package var queueDepth: Int {
         proposals.count + reads.count + members.requestedChanges.count + coldOrders.count
     }
@@ -249,10 +251,10 @@ package struct NodeCore: Sendable {
         effects.halt = reason
     }
 
-    /// Ends the node, so that it can start again from the snapshot. Does so only if the snapshot is
-    /// still needed. If the missing entries arrived after all, this node may have acknowledged
-    /// them, and they would be lost.
-    private mutating func install(_ position: LogPosition, _ effects: inout Effects) {
+    /// Halts the node, so that it can start again from the snapshot, which replaces its log. Does
+    /// nothing if the missing entries have arrived in the meantime. This node may have acknowledged
+    /// them, and must not lose them.
+    private mutating func haltToInstallSnapshot(_ position: LogPosition, _ effects: inout Effects) {
         guard raft.commitIndex < position.index, raft.term(at: position.index) != position.term
         else { return }
         halt(.snapshotArrived(position), &effects)
@@ -262,8 +264,9 @@ package struct NodeCore: Sendable {
 // The steps of an iteration, in order.
 extension NodeCore {
     /// Ticks come first, because they may end this node's leadership, and then it must not call any
-    /// provider. Due calls go with the reads, because they also need a confirmed leader. Calls for
-    /// payments come before calls for refunds.
+    /// provider. Calls to the payment provider wait in `reads`, because like linearizable reads
+    /// they need a quorum to confirm the leadership. Calls for payments come before calls for
+    /// refunds.
     private mutating func beginIteration(_ effects: inout Effects) {
         tick(&effects)
         if isLeading, payments.isDue(at: now.monotonic) {

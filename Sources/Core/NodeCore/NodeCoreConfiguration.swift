@@ -8,13 +8,15 @@ package import Raft
 /// The settings of a node's core. Limits are per node.
 package struct NodeCoreConfiguration: Equatable, Sendable {
     package var raft: RaftConfiguration
-    /// If this node's log began with the state of another cluster's log, the index of that state's
-    /// last entry. Zero otherwise.
+    /// If this cluster was restored from a backup, the index of the backup's last entry. Zero
+    /// otherwise.
     package var bootstrapIndex = LogIndex.zero
     /// Whether this node was there when the cluster began, and the cluster began without any data.
-    /// If so, no other cluster has ever used the revisions of its events.
+    /// If so, an event's revision means only one state, even in a tag that names no history
+    /// (`SeenHistory`).
     package var beganEmpty = true
-    /// Whether this node was restored. The state doesn't show that if its backup is very old.
+    /// Whether this node was restored from a backup. `Inventory.continuesBackup` usually says so,
+    /// too, but not for the backups of early versions.
     package var beganWithBackup = false
     /// This cluster's group, if several clusters share an address. Ids of other groups name nothing
     /// here.
@@ -44,6 +46,7 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     /// How long a seller may take to collect money before the feed reports the payment as overdue.
     package var sellerPaymentTimeout: Milliseconds = .seconds(86_400)
     package var paymentProvider: String = "simulated"
+    /// Whether there is a payment program, the process that talks to the provider.
     package var hasPaymentProgram = true
     /// Whether buyers pay in the provider's own window, without a token.
     package var paysInWindow = false
@@ -64,7 +67,7 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     /// waiting requests are then answered with an unknown outcome.
     package var commitStallMax: Milliseconds = .seconds(5)
     /// If less than this is free on its disk, a node is short of space. 0: only if nothing is free.
-    /// While a majority is short of space, new business is refused.
+    /// While a majority is short of space, new holds, events and venues are refused.
     package var freeBytesMin: Int = 0
     /// How long applied entries stay in the log for members that are away, if the log's size limit
     /// allows it.
@@ -78,7 +81,7 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     /// If all shards together have this many changed rows, the next shard's rows are written
     /// without waiting.
     package var writeBehindRowsEarly: Int = 262_144
-    /// How often the applied index and its digest are sent to peers.
+    /// How often a node sends its status report (gossip) to its peers.
     package var gossipInterval: Milliseconds = Milliseconds(250)
     /// How often the leader checks for holds and other things that are due.
     package var expiryInterval: Milliseconds = Milliseconds(100)

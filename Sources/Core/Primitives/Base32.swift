@@ -22,7 +22,8 @@
         var rest = value
         var index = digits.count
         while index > 0 {
-            // Twelve digits at a time: 64-bit arithmetic costs a fraction of 128-bit arithmetic.
+            // Twelve digits are 60 bits, so they can use 64-bit arithmetic, which is much faster
+            // than 128-bit arithmetic.
             var part = UInt64(truncatingIfNeeded: rest)
             rest >>= 60
             let end = max(index - 12, 0)
@@ -119,6 +120,7 @@
         switch character {
         case UInt8(ascii: "0")...UInt8(ascii: "9"): character - UInt8(ascii: "0")
         case UInt8(ascii: "a")...UInt8(ascii: "h"): character - UInt8(ascii: "a") + 10
+        // Each range begins after a letter that the alphabet leaves out.
         case UInt8(ascii: "j")...UInt8(ascii: "k"): character - UInt8(ascii: "j") + 18
         case UInt8(ascii: "m")...UInt8(ascii: "n"): character - UInt8(ascii: "m") + 20
         case UInt8(ascii: "p")...UInt8(ascii: "t"): character - UInt8(ascii: "p") + 22

@@ -9,6 +9,7 @@ package enum Base64 {
             let group = bytes[start..<min(start + 3, bytes.count)]
             // Three bytes make 24 bits, or four digits. A shorter last group is padded with `=`.
             let bits = group.reduce(0) { $0 << 8 | Int($1) } << (8 * (3 - group.count))
+            // Digit 0 has the highest six bits. A group of n bytes fills n + 1 digits.
             for index in 0..<4 {
                 text.append(
                     index <= group.count
@@ -29,6 +30,7 @@ package enum Base64 {
 
     /// The value of each character. It is above 63 if the character isn't a digit.
     private static let values = (0...UInt8.max).map { UInt8(digits.firstIndex(of: $0) ?? 64) }
+    /// The same, except that `-` and `_` also stand for 62 and 63.
     private static let urlValues = zip(0...UInt8.max, values).map { character, value -> UInt8 in
         character == UInt8(ascii: "-") ? 62 : character == UInt8(ascii: "_") ? 63 : value
     }

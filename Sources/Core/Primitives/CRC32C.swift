@@ -67,8 +67,8 @@ package struct CRC32C: Sendable {
         return register
     }
 
-    /// The table's entry for one byte of a word. When `fold` was one expression with these
-    /// operators, it took the compiler a second, at the beginning of every build.
+    /// The table's entry for one byte of a word. Byte 0 has seven bytes after it, so it uses table
+    /// 7. This is a function of its own because the whole expression took a second to compile.
     @inline(__always)
     private static func entry(
         _ byteIndex: Int, of word: UInt64, _ tables: UnsafeBufferPointer<UInt32>

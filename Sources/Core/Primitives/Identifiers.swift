@@ -30,7 +30,8 @@
     }
 }
 
-/// A member of the cluster, 1…65,535, never reused during the cluster's life. Shown in decimal.
+/// A member of the cluster, 1…65,535. A node that is wiped can return with the same id, but as
+/// another `Incarnation`.
 @usableFromInline package struct NodeID: Hashable, Comparable, Sendable, CustomStringConvertible {
     @usableFromInline package var rawValue: UInt16
     @inlinable package init(_ rawValue: UInt16) { self.rawValue = rawValue }

@@ -2,9 +2,10 @@
 
 /// A list of texts that needs no allocation if they are few and short, like a hold's seat names.
 @usableFromInline @propertyWrapper package struct InlineTexts: Sendable {
-    /// The first texts, one after the other.
+    /// The first texts, one after the other: at most eight, with 112 bytes in all.
     @usableFromInline var bytes = InlineArray<112, UInt8>(repeating: 0)
-    /// Where each of these starts, and then where the last one ends.
+    /// Where each of these starts, and then where the last one ends. For "A-1" and "A-10", that is
+    /// 0, 3 and 7.
     @usableFromInline var starts = InlineArray<9, UInt8>(repeating: 0)
     @usableFromInline var inlineCount: UInt8 = 0
     /// The first text that didn't fit, and all after it.

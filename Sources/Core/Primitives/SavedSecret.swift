@@ -8,8 +8,8 @@ package struct SavedSecret: Hashable, Sendable {
     /// The secret as a person sees it, in UTF-8. The same as `bytes` if these are not text.
     package let text: [UInt8]
 
-    /// - Parameter textBytesMin: a shorter text can't be a secret, so `text` is then the same as
-    ///   `bytes`.
+    /// - Parameter textBytesMin: the shortest valid secret. If removing invisible characters leaves
+    ///   less than this, they are kept, and `text` is the same as `bytes`.
     package init(file: [UInt8], textBytesMin: Int = 1) {
         let end = file.lastIndex { $0 != UInt8(ascii: "\n") }.map { $0 + 1 } ?? 0
         self.init(file, bytes: Array(file[..<end]), textBytesMin)
@@ -35,6 +35,7 @@ package struct SavedSecret: Hashable, Sendable {
     /// position. Nil if both readings are the same.
     package var surplus: String? {
         guard text != bytes else { return nil }
+        // The first byte in which the two readings differ.
         let position = TextPosition(at: zip(text, bytes).prefix { $0 == $1 }.count, of: bytes)
         // If the bytes aren't UTF-8 there, or are zero, the file was saved as UTF-16.
         guard let character = position.character, character != "\u{FFFD}", character != "\0" else {

@@ -46,6 +46,8 @@ package struct Shuffle: Sendable {
         invariant(place < count, "place \(place) of \(count)")
         var place = UInt64(place)
         for round in rounds {
+            // The partner is (pivot - place) modulo `count`. Both have the same maximum, so they
+            // get the same coin, and either swap or both stay.
             let other =
                 round.pivot >= place ? round.pivot - place : round.pivot + count - place
             let coin = round.factor &* max(place, other) &+ round.offset

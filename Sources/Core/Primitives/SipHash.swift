@@ -4,7 +4,7 @@
 /// short message costs a few hundred instructions, a long one about four per byte.
 package struct SipHash: Sendable {
     /// 128 secret bits. They are in two halves because Swift 6.3 misaligns a 128-bit field in an
-    /// enum's payload (see `SocketAddress`).
+    /// enum's payload.
     package struct Key: Hashable, Sendable {
         fileprivate var low: UInt64
         fileprivate var high: UInt64
@@ -51,6 +51,8 @@ package struct SipHash: Sendable {
     /// - Returns: the code. Its bytes are those of the number, little-endian.
     package consuming func finish(_ rest: UnsafeRawBufferPointer) -> UInt128 {
         let tail = compressWords(of: rest)
+        // The last word has the message's length in its highest byte. 0xEE and 0xDD are the
+        // reference implementation's constants for the two halves of a 128-bit code.
         compress(UInt64(truncatingIfNeeded: byteCount + rest.count) << 56 | tail)
         v2 ^= 0xEE
         let low = digest()

@@ -61,8 +61,9 @@ extension String {
 
 extension UInt8 {
     /// Whether this UTF-8 byte is the first byte of a character from U+00C0 to U+02FF, or a
-    /// continuation byte of any character. Characters in that range are visible letters that don't
-    /// compose with others.
+    /// continuation byte of any character. Every other non-ASCII character fails on its first byte.
+    /// So if all non-ASCII bytes of a text pass, it has only characters in that range, which are
+    /// visible and don't compose with others.
     package var isLatin: Bool { 0xC3...0xCB ~= self || 0x80...0xBF ~= self }
 }
 

@@ -7,9 +7,9 @@ extension Raft {
     /// Handles a message from another node. Messages from this node itself are ignored.
     ///
     /// Requests are accepted or rejected by the sender's term and log, whether it is a member or
-    /// not. This node may lack the entry that added the sender, and a leader that was removed still
-    /// has to commit the entry that removes it (thesis §4.2.2). Responses form quorums, so they
-    /// count only if they come from a member in the incarnation that the membership names.
+    /// not. This node may still lack the entry that added the sender (thesis §4.1). Responses form
+    /// quorums, so they count only if they come from a member in the incarnation that the
+    /// membership names.
     package mutating func receive(
         _ message: Message, from instance: NodeInstance, effects: inout RaftEffects
     ) {
@@ -37,9 +37,9 @@ extension Raft {
         }
     }
 
-    /// Whether this node is the whole cluster and follows no other node. Other nodes join only
-    /// through an entry in this node's log, so any other node that sends it messages has the log of
-    /// another cluster.
+    /// Whether this node is its cluster's only member, and follows no other node. A new member
+    /// would first appear in this node's own log. So any node that sends it messages belongs to
+    /// another cluster, and must not depose it.
     private var isAlone: Bool {
         guard membership.members.count == 1, membership.hasMember(configuration.instance) else {
             return false
@@ -75,8 +75,9 @@ extension Raft {
         becomeFollower(of: nil, effects: &effects)
     }
 
-    /// Gives up this node's role but keeps the term. Candidates keep their timer, so that a stream
-    /// of higher terms can't stop a healthy node from campaigning.
+    /// Gives up this node's role but keeps the term. Only a former leader gets a new election
+    /// timer. If every higher term restarted the timer, a candidate that can't win could keep a
+    /// healthy node from ever campaigning.
     mutating func becomeFollower(of leader: NodeID?, effects: inout RaftEffects) {
         // Every heartbeat calls this function, so the usual case returns early.
         if role == .follower(leader: leader) { return }

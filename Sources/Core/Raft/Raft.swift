@@ -26,6 +26,7 @@ package import Primitives
 /// One member's part in the Raft algorithm, as a value that turns inputs into effects.
 package struct Raft: Sendable {
     package let configuration: RaftConfiguration
+    /// Makes Swift pass this large struct by address instead of copying it.
     private let inPlace = InPlace()
     /// Set by the host. To stop a node that already leads, call `stepDown` as well.
     package var eligibility = Eligibility.full
@@ -39,8 +40,8 @@ package struct Raft: Sendable {
     package internal(set) var hardState: HardState
     /// The role with its data. Only `become` replaces it.
     var state = RoleState.follower(leader: nil)
-    /// This node's role in that term. `state` has it, too, but is large, and checking it after
-    /// every input would copy it each time.
+    /// This node's role in the current term. `state` has it, too, but is large, and checking it
+    /// after every input would copy it each time.
     package private(set) var role = Role.follower(leader: nil)
     var timer: ElectionTimer
     var log: LogView
@@ -56,9 +57,9 @@ package struct Raft: Sendable {
     var writeTracker: WriteTracker
     var awaitingSync = MessagesAwaitingSync()
     var random: PRNG
-    /// A random number that is XORed into read ids when they leave this process. Every process
-    /// starts with the same id, and an answer to a request from the previous process must not be
-    /// taken for an answer to this one's.
+    /// A random number that is XORed into read ids when they leave this process. Read ids start
+    /// again at 1 after a restart, so a late answer to the previous process could otherwise be
+    /// taken for an answer to this one.
     let readIDMask: UInt64
 
     /// The configuration must be valid. Entries known to be committed before the restart may be
@@ -191,11 +192,12 @@ extension Raft {
             bytesMax: bytesMax ?? configuration.tailBytesMax)
     }
 
-    /// Log compaction: tells Raft that the log's files now begin after `base`. Every part of this
-    /// node must have applied that entry. Members that need older entries are offered a snapshot.
+    /// Log compaction: tells Raft that the log's files now begin after `base`. The state machine
+    /// must have stored the effects of that entry. Members that need older entries are offered a
+    /// snapshot.
     package mutating func compact(to base: LogPosition) {
         invariant(
-            base.index <= commitIndex && log.matches(base) || base.index < log.base.index,
+            (base.index <= commitIndex && log.matches(base)) || base.index < log.base.index,
             "INV-14: cut to \(base), committed \(commitIndex), log \(log.base)...\(log.last)")
         log.compact(to: base)
     }

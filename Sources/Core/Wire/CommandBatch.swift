@@ -17,7 +17,8 @@ package struct CommandBatch: Hashable, Sendable {
     ///   command needs a higher level, the batch gets that one.
     package init(stamp: WallTime, level: FeatureLevel, commands: [Command]) {
         self.stamp = stamp
-        // No command needs more than the current level, so the usual case looks at none of them.
+        // `.current` is the highest level that this program knows. Usually all members have it, and
+        // then the commands needn't be examined.
         featureLevel =
             level >= .current ? level : commands.reduce(level) { max($0, $1.featureLevel) }
         self.commands = commands

@@ -1,7 +1,7 @@
 // Finds the client's address when a request has come through proxies. Each proxy appends the
 // address that it got the request from to a header. Anybody can write these headers, and only
-// entries that trusted proxies added count. So the list is read from its end, for as long as it
-// names trusted proxies.
+// entries that trusted proxies added count. So the list is read from its end, and the first address
+// that isn't a trusted proxy is the client.
 //
 // For example, the trusted proxy 10.0.0.1 sends `X-Forwarded-For: 1.1.1.1, 192.0.2.7`. The client
 // is 192.0.2.7, because that client may have made up the first entry.

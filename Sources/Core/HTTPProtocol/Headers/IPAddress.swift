@@ -1,6 +1,6 @@
 /// An IPv4 or IPv6 address, without port and zone. IPv4 addresses are stored in their IPv6-mapped
-/// form (RFC 4291 §2.5.5.2), so a host has the same address on either kind of socket.
-/// `SocketAddress` explains why there are two halves.
+/// form (RFC 4291 §2.5.5.2), so a host has the same address on either kind of socket. It is kept in
+/// two halves because Swift 6.3 misaligns a 128-bit field in an enum's payload.
 package struct IPAddress: Hashable, Sendable {
     /// The first octet is the highest.
     package let high: UInt64

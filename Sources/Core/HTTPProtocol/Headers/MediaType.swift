@@ -45,7 +45,7 @@ package enum MediaType {
                 isEmpty = false
                 if let range = MediaRange(&cursor),
                     let specificity = range.specificity(type, subtype),
-                    specificity > best?.specificity ?? -1
+                    specificity > (best?.specificity ?? -1)
                 {
                     best = (specificity, range.quality)
                 }
@@ -101,6 +101,7 @@ private struct MediaRange {
                 guard byte == UInt8(ascii: ".") else { return nil }
             } else {
                 guard byte.isDigit else { return nil }
+                // Tenths, hundredths and thousandths, so "0.85" is 850.
                 weight += Int(byte - 0x30) * [100, 10, 1][index - 1]
             }
         }

@@ -68,10 +68,12 @@ extension JSONError {
         // 1}`, that string is `"b”, "`.
         let text = String(decoding: bytes[string].dropFirst(), as: UTF8.self).unicodeScalars
         guard let quote = text.lastIndex(where: \.isTypographicQuote) else { return nil }
-        let behind = text[quote...].dropFirst()
-        guard behind.first(where: { !$0.isBlank }).map(":,]}".unicodeScalars.contains) ?? true,
-            behind.allSatisfy(\.isBetweenStrings),
-            String(behind).split(whereSeparator: { !$0.isLetter })
+        // The quote was meant to end the string if what follows it looks like JSON. That must
+        // begin with one of `:,]}`, and have no words but `true`, `false` and `null`.
+        let afterQuote = text[quote...].dropFirst()
+        guard afterQuote.first(where: { !$0.isBlank }).map(":,]}".unicodeScalars.contains) ?? true,
+            afterQuote.allSatisfy(\.isBetweenStrings),
+            String(afterQuote).split(whereSeparator: { !$0.isLetter })
                 .allSatisfy({ ["true", "false", "null"].contains($0) })
         else { return nil }
         return string.lowerBound + 1 + String(text[..<quote]).utf8.count
@@ -113,8 +115,8 @@ private struct JSONTokens {
         return (.symbol(symbol ?? "\u{FFFD}"), start..<position)
     }
 
-    /// Skips ASCII up to the next string or symbol. A `//` comment is skipped whole, whatever it
-    /// has.
+    /// Skips ASCII up to the next string or symbol. A `//` comment is skipped whole, even if it has
+    /// quotes or other characters.
     private mutating func skipPlain(from start: Int) {
         position = start
         while position < text.count, text[position] < 0x80, text[position] != ASCII.quote {

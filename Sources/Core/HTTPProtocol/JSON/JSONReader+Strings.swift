@@ -45,6 +45,7 @@ extension JSONReader {
     /// §13).
     private mutating func limitMarks(in text: ArraySlice<UInt8>, at start: Int) throws(JSONError) {
         let marksMax = 256
+        // A mark takes at least two bytes, so a shorter text can't have too many.
         guard text.count > 2 * marksMax else { return }
         var marks = 0
         for scalar in String(decoding: text, as: UTF8.self).unicodeScalars {
@@ -122,7 +123,8 @@ extension JSONReader {
             }
             let byte = span[index]
             if byte == ASCII.quote {
-                return (index, hasEscape ? .escaped : allBytesORed < 0x80 ? .ascii : .utf8)
+                if hasEscape { return (index, .escaped) }
+                return (index, allBytesORed < 0x80 ? .ascii : .utf8)
             }
             guard byte >= 0x20 else { throw malformed(.controlCharacter, at: index) }
             if byte == ASCII.backslash {
@@ -173,7 +175,8 @@ extension JSONReader {
         at index: Int, before end: Int
     ) throws(JSONError) -> (Unicode.Scalar, length: Int) {
         let first = try codeUnit(at: index, before: end)
-        // Only half of a surrogate pair is no scalar, and needs a second escape after it.
+        // Every code unit is a scalar, except half of a surrogate pair, which needs a second
+        // escape. One escape has 6 bytes.
         if let scalar = Unicode.Scalar(first) { return (scalar, 6) }
         guard UTF16.isLeadSurrogate(first), index + 7 < end,
             bytes[index + 6] == ASCII.backslash, bytes[index + 7] == UInt8(ascii: "u")

@@ -58,8 +58,8 @@ struct ControlFields {
         return count == 0 ? .empty : .length(count)
     }
 
-    /// Only `chunked` is supported, alone and once. Before another coding it doesn't delimit the
-    /// body.
+    /// Only `chunked` is supported, alone and once. `gzip, chunked` is valid but unknown. `chunked,
+    /// gzip` is invalid, because only a final `chunked` says where the body ends.
     private func checkTransferCodings() throws(HTTPParseError) {
         var isUnknown = false
         for (index, coding) in transferCodings.enumerated() {

@@ -54,6 +54,7 @@ struct FieldScanner {
                 return true
             }
         }
+        // The section hasn't ended within the bytes so far. That is an error only at the limit.
         guard bytes.count < limits.headBytesMax else { throw .headTooLarge }
         return false
     }
@@ -73,8 +74,9 @@ struct FieldScanner {
             cursor += 1
             return
         }
-        // RFC 9112 §5.2: a server must refuse folding or replace it. This one refuses. The same
-        // rule covers blanks between the start line and the first field (§2.2).
+        // A line that begins with a blank continues the previous header, which is called folding.
+        // RFC 9112 §5.2 lets a server refuse that. The same rule covers blanks between the start
+        // line and the first field (§2.2).
         guard !byte.isBlank else { throw .obsoleteFolding }
         guard lines.count < limits.fieldCountMax else { throw .tooManyFields }
         nameStart = cursor

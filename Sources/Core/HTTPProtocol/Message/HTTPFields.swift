@@ -3,8 +3,8 @@ import Primitives
 /// A header's name or value. It is valid only during the call that passes it on.
 package typealias HeaderText = UnsafeBufferPointer<UInt8>
 
-/// The headers of a received message: one copy of the head's bytes, and the position of each header
-/// in it. The parser has validated names and values.
+/// The headers (fields) of a received message: one copy of the head's bytes, and the position of
+/// each header in it. The parser has validated names and values.
 package struct HTTPFields: Hashable, Sendable {
     /// Offsets into `bytes`. 16 bits are enough, because a head has at most 65,535 bytes.
     struct Line: Hashable, Sendable {
@@ -60,9 +60,9 @@ package struct HTTPFields: Hashable, Sendable {
         bytes[Int(line.valueStart)..<Int(line.valueEnd)]
     }
 
-    /// Compares the line's name with a lower-case name, ignoring case. A header's name is a token,
-    /// so setting bit 5 lowers its letters, and can't turn another byte into a letter, digit or
-    /// hyphen.
+    /// Compares the line's name with a lower-case name, ignoring case. Setting bit 5 (0x20) turns a
+    /// capital into a small letter. It would also turn some control characters into digits or a
+    /// hyphen, but the parser allows none of those in a name.
     @inline(__always) func isNamed(_ line: Line, _ name: StaticString) -> Bool {
         let length = name.utf8CodeUnitCount
         guard Int(line.nameEnd) - Int(line.nameStart) == length else { return false }

@@ -49,8 +49,8 @@ package struct HeaderBlock: Hashable, Sendable {
     /// Removes all lines, and keeps their storage.
     package mutating func clear() { bytes.clear() }
 
-    /// Appends a line. The name must be a token, and not a header that frames a message, because
-    /// `HTTPRequest` and `ResponseWriter` add those.
+    /// Appends a line. The name must be a token, and not `Content-Length` or `Transfer-Encoding`,
+    /// because `HTTPRequest` and `ResponseWriter` add those.
     package mutating func add(_ name: StaticString, _ value: HTTPHeaderValue) {
         var text = value.text
         text.withUTF8 { value in
@@ -106,6 +106,7 @@ extension HeaderBlock {
             while let colon = all[start...].firstIndex(of: ASCII.colon),
                 let end = all[colon...].firstIndex(of: ASCII.carriageReturn)
             {
+                // Every line was written as `name: value\r\n`, so both separators have two bytes.
                 let value = HeaderText(rebasing: all[colon + 2..<end])
                 use(HeaderText(rebasing: all[start..<colon]), value)
                 start = end + 2
@@ -117,7 +118,8 @@ extension HeaderBlock {
     package func append(to output: inout [UInt8]) { output.append(contentsOf: bytes) }
 
     /// Appends a line that another process sent. Returns false, and appends nothing, if the name
-    /// isn't a token, the value has a control character, or the line would frame the message.
+    /// isn't a token, the value has a control character, or the header is `Content-Length` or
+    /// `Transfer-Encoding`.
     package mutating func add(received name: HeaderText, _ value: HeaderText) -> Bool {
         guard !name.isEmpty, name.allSatisfy(ASCIISet.token.contains), value.isFieldContent,
             !equalsIgnoringCase(name, "content-length"),

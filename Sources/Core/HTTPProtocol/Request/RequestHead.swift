@@ -73,7 +73,8 @@ extension HTTPFields {
     }
 }
 
-/// Where path and query are in a target of origin, absolute or asterisk form (RFC 9112 §3.2).
+/// Where path and query are in a request's target. It has one of three forms (RFC 9112 §3.2):
+/// `/a?b`, the absolute form `http://host/a?b`, or `*`.
 struct TargetParts: Hashable, Sendable {
     /// Empty if an absolute form has no path.
     let path: Range<Int>

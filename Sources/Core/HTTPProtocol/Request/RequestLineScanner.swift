@@ -8,7 +8,8 @@ struct RequestLine {
 }
 
 /// Reads `method SP request-target SP HTTP-version CRLF` (RFC 9112 §3) as it arrives. Only single
-/// spaces are accepted, because the lenient splitting that §3 allows would make smuggling possible.
+/// spaces are accepted, although §3 allows more. If a proxy and this server split a line
+/// differently, an attacker could hide one request in another (request smuggling).
 struct RequestLineScanner {
     private enum Step {
         case start
@@ -68,6 +69,7 @@ struct RequestLineScanner {
         while cursor < stop, ASCIISet.token.contains(bytes[cursor]) { cursor += 1 }
         guard cursor < end else { return }
         guard bytes[cursor] == ASCII.space, cursor > partStart else {
+            // If the next byte is valid, the loop has only stopped at the length limit.
             throw ASCIISet.token.contains(bytes[cursor]) ? .methodTooLong : .invalidMethod
         }
         line.method = HTTPMethod(bytes.extracting(partStart..<cursor))
@@ -104,6 +106,7 @@ struct RequestLineScanner {
             guard fits else { throw .invalidVersion }
             cursor += 1
             guard cursor - partStart == pattern.utf8CodeUnitCount else { continue }
+            // The pattern's digits are at offsets 5 and 7.
             line.version = try HTTPVersion(major: bytes[partStart + 5], minor: bytes[partStart + 7])
             step = .lineEnd
             return

@@ -88,11 +88,13 @@ package struct ResponseWriter: Hashable, Sendable {
     ) {
         let reason = status.reason
         let variableCount = reason.utf8CodeUnitCount + date.line.count + headers.bytes.count
+        // 40 bytes are enough for the fixed texts and the status code.
         output.appendText(countMax: 40 + variableCount) { text in
             text.put("HTTP/1.1 ")
             text.put(decimal: status.rawValue)
             text.put(" ")
             text.put(reason)
+            // This begins with the line break that ends the status line.
             text.put(date.line)
             switch (persistence, version) {
             case (.close, _): text.put("Connection: close\r\n")

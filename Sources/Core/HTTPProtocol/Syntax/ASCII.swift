@@ -32,6 +32,8 @@ extension UInt8 {
     /// The value of a hexadecimal digit, or nil.
     @inline(__always) var hexadecimalValue: UInt8? {
         if isDigit { return self &- 0x30 }
+        // Setting 0x20 makes a letter lower case, and 0x61 is `a`. The subtraction wraps, so one
+        // comparison checks both ends of the range, as in `isDigit` and `lowercased`.
         let letter = (self | 0x20) &- 0x61
         return letter < 6 ? letter &+ 10 : nil
     }
@@ -62,9 +64,9 @@ func trimmingBlanks(_ bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
     return slice
 }
 
-/// A set of bytes that a grammar names. Most bytes of a head are tested one by one, so a test is
-/// one load and one mask. With shifted masks, a request takes a fifth more instructions
-/// (callgrind).
+/// A set of bytes that a grammar names. Most bytes of a request's head are tested one by one, so a
+/// test is only one lookup in a table. With a bit set that needs shifts, a request takes a fifth
+/// more instructions (callgrind).
 struct ASCIISet {
     private let bit: UInt8
 

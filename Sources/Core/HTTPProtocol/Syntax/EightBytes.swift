@@ -4,8 +4,9 @@ import Primitives
 /// ordinary bytes, and a loop over single bytes takes twice the instructions (callgrind, body of a
 /// hold).
 ///
-/// A mask has the high bit of every matching byte. Only the first match is reliable: borrows may
-/// mark bytes above it.
+/// Each search returns a mask, which has the high bit of every matching byte. Subtracting 1 from a
+/// zero byte sets its high bit, and `equal` first turns the matching bytes into zeros. Only the
+/// first match is reliable, because the subtraction borrows from the bytes after it.
 struct EightBytes {
     private let word: UInt64
 

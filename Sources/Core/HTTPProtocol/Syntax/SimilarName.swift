@@ -11,7 +11,7 @@ package func similarName(to name: String, among known: [StaticString]) -> Static
         return known.first { candidate in
             candidate.withUTF8Buffer { text in
                 let own = LetterCount(of: text)
-                let distanceMax = own.count < 4 ? 0 : own.count < 12 ? 1 : 2
+                let distanceMax = if own.count < 4 { 0 } else if own.count < 12 { 1 } else { 2 }
                 return own.mayBe(sent, within: distanceMax)
                     && editDistance(from: letters(of: name), to: letters(of: text)) <= distanceMax
             }
@@ -61,8 +61,10 @@ package func editDistance(from one: [UInt8], to other: [UInt8]) -> Int {
         var currentRow = [row + 1]
         for column in other.indices {
             let isSame = one[row] == other[column]
+            // The cheapest of an insertion, a deletion and a substitution.
             var least = min(
                 currentRow[column] + 1, lastRow[column + 1] + 1, lastRow[column] + (isSame ? 0 : 1))
+            // Two neighbours are swapped.
             if row > 0, column > 0, one[row] == other[column - 1], one[row - 1] == other[column] {
                 least = min(least, rowBeforeLast[column - 1] + 1)
             }

@@ -14,11 +14,12 @@ package enum FeatureRead: Sendable {
     case eventLog(EventID, after: UInt64, limit: Int)
     case keys(KeyRead)
     case drawing(VenueID)
-    /// The shop of the event's organization, or else of the requester's.
+    /// The shop of the event's organization. Without an event, the requester's own shop.
     case shop(EventID?)
     case door(EventID, DoorRead)
     case wishes(EventID, WishRead)
-    /// A page of a certificate, starting at an offset in the event's orders.
+    /// A page of a certificate, the public list of who got an event's seats. It starts at an offset
+    /// in the event's orders.
     case certificate(CertificateID, of: EventID, from: Int)
     indirect case ledger(LedgerPage)
     case openRefunds(OpenRefundQuery)
@@ -77,7 +78,8 @@ extension NodeCore {
         return false
     }
 
-    /// Adds what lets the hold pass a waiting room: that a seller asks, or the buyer's ticket.
+    /// Adds what lets the hold pass a waiting room. That is either the buyer's ticket, or the fact
+    /// that a seller asks.
     func addAdmission(of hold: NewHold, to command: inout HoldSeats) {
         command.isBySeller = isExempt(seller: hold.isBySeller)
         command.ticketBits = ticketBits(of: hold)
@@ -97,21 +99,24 @@ extension NodeCore {
     }
 }
 
-/// When a leader checks for work of features.
+/// When a leader next checks for the features' work. Each leadership begins with a new value.
 struct FeatureSchedules: Sendable {
     var admission = AdmissionSchedule()
     var moves = MoveSchedule()
+    /// Whether `confirmChargedBack` has run, which it does once in each leadership.
     var hasConfirmedChargedBack = false
 }
 
 extension NodeCore {
-    /// Sellers bypass features' checks, unless a member's version can't read who sent the hold.
+    /// Whether a hold may bypass checks such as the waiting room. A seller's hold may, but only if
+    /// all members run a version that can read its `isBySeller` flag.
     func isExempt(seller isBySeller: Bool) -> Bool {
         isBySeller && members.featureLevel.hasSellerExemptions
     }
 
     /// Whether the node is too busy for commands that crowds send, such as joining a waiting room.
-    /// They are then rejected, which leaves most of the queue and of the storage thread to buyers.
+    /// They are rejected once they fill a quarter of the queue, or the storage thread's backlog is
+    /// at half its limit. That leaves the rest to holds and purchases.
     var isCrowded: Bool {
         proposals.backgroundCount >= configuration.queueDepthMax / 4
             || writeBehind.backlogRows > configuration.writeBehindRowsMax / 2

@@ -10,13 +10,13 @@ import Primitives
 /// A drawing that is well formed, but not yet compared with its venue's layout.
 package struct NewDrawing: Sendable {
     package let venue: VenueID
-    /// The drawing, already split into parts, because the node's thread has no time for that.
+    /// The drawing, already split into parts, so that the node's thread needn't do that.
     package let parts: [DrawingPart]
     /// How many positions the drawing gives each row. If `row` is nil, how many shapes it has for
     /// the section's standing area.
     private var counts: [(section: String, row: String?, count: Int)] = []
-    /// Offsets in `counts`, by a hash of the ids' bytes. Comparing 20,000 ids as texts would take
-    /// longer than a node's step may.
+    /// Offsets in `counts`, by a hash of the section's and the row's id. Comparing 20,000 ids as
+    /// texts would block the node's thread for too long.
     private var offsets: [UInt64: Int] = [:]
 
     package init(venue: VenueID, parts: [DrawingPart]) {
@@ -66,8 +66,8 @@ package struct NewDrawing: Sendable {
         return hash.value
     }
 
-    /// The first difference from the layout. A misspelt row is reported before the row that it
-    /// leaves without positions.
+    /// The first difference from the layout. Unknown ids come first. If the drawing says "AA" for
+    /// row A, the error names the unknown row "AA", not the missing positions of row A.
     fileprivate func difference(from layout: Layout) -> DrawingRefusal? {
         var isInLayout = Array(repeating: false, count: counts.count)
         func count(_ section: StableHash, _ row: String?) -> Int {
@@ -114,7 +114,8 @@ extension NodeCore {
             return .refuse(.feature(.drawing(mismatch)))
         }
         let commands = drawing.parts.map { Command.system(.drawingPart($0)) }
-        // A dry run has an outcome if the first part would be refused, or would change nothing.
+        // `dryRun` returns nil for a command that would change the state. So an outcome means that
+        // the first part would be refused, or that there is nothing to do.
         if let outcome = commands.first.flatMap({ dryRun($0) }) {
             return .answer(.outcome(outcome))
         }

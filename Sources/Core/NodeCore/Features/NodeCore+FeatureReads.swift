@@ -1,6 +1,7 @@
 // The reads of the smaller features: allotments, certificates, the door, a seat's history, the
 // shop's settings and the list of venues. `Features.swift` sends each read here. Each function
-// looks up its answer in the inventory, and turns a missing id into a refusal.
+// looks up its answer in the inventory, and `found` turns a nil result into the refusal "not
+// found".
 
 package import Inventory
 import Primitives
@@ -33,8 +34,8 @@ extension NodeCore {
 
 extension NodeCore {
     /// Reads one page of a certificate, which is the public list of who got an event's seats and
-    /// how. An unknown event gets the same answer as an unknown certificate, so that nobody can
-    /// search for unpublished events here.
+    /// how. An unknown event gets the same answer as an unknown certificate. Otherwise the answer
+    /// would reveal that an unpublished event exists.
     func read(_ id: CertificateID, of event: EventID, from offset: Int) -> Answer {
         guard isOurs(event), let page = inventory.certificate(id, of: event, from: offset) else {
             return .outcome(.refused(.feature(.certificate(.notFound))))
@@ -49,6 +50,7 @@ package enum DoorRead: Sendable {
     case attendance
     case tickets(fromSeat: Int, limit: Int)
     case search(OrderSearch, skipped: Int)
+    /// The event that a ticket's code belongs to.
     case event(ofCode: String)
 }
 
@@ -93,6 +95,7 @@ extension NodeCore {
 
     private func history(ofSeat name: String, at id: EventID) -> Answer? {
         guard inventory.event(id) != nil else { return nil }
+        // The URL's path names only one seat, so the unknown one is at position 0.
         guard let seat = seat(named: name, at: id) else { return .unknownSeats([0], .path) }
         return inventory.history(of: seat, at: id).map { .feature(.seatHistory($0)) }
     }

@@ -1,6 +1,6 @@
-// The node's part of waiting rooms, which the API calls queues. A buyer who joins one gets a place,
-// and a ticket that proves it. This file answers reads about them, passes the ticket on with a
-// hold, and lets the leader admit more buyers four times a second.
+// The node's part of waiting rooms, which the API and many names here call queues. A buyer who
+// joins one gets a place, and a ticket that proves it. This file answers reads about them, passes
+// the ticket on with a hold, and lets the leader admit more buyers four times a second.
 
 package import Inventory
 import Primitives
@@ -69,16 +69,18 @@ extension NodeCore {
 
 // The ticket that a hold is made with.
 extension NodeCore {
-    /// Whether the hold has a ticket for a waiting room that may be in the log but isn't applied
-    /// yet.
+    /// Whether it is too early to plan a hold that has a ticket. A new leader may know neither the
+    /// members' feature level nor the event's waiting room yet, and `ticketBits` would then wrongly
+    /// drop the ticket.
     func mayLackQueue(of hold: NewHold) -> Bool {
         hold.ticket != nil && !members.featureLevel.hasWaitingRooms && !knowsAllCommitted
     }
 
-    /// The hold's ticket as the command stores it. Nil if there is none, or if the members can't
-    /// read tickets. In that case no event has a waiting room that would require one, so the ticket
-    /// can be dropped. A new leader may not know the other members' feature levels yet, so an
-    /// existing waiting room also counts as proof that they can.
+    /// The hold's ticket as the command stores it, or nil if there is none.
+    ///
+    /// The ticket is dropped if a member's version can't read tickets, because then no event can
+    /// have a waiting room yet. A new leader assumes the lowest level for members that it hasn't
+    /// heard from. So if the event does have a waiting room, the ticket is kept.
     func ticketBits(of hold: NewHold) -> UInt128? {
         guard let ticket = hold.ticket else { return nil }
         let canReadTickets =
@@ -107,6 +109,8 @@ extension NodeCore {
     /// constant rate, the number of waiting requests is proportional to their latency (Little's
     /// law), so this also reacts to slow disks and networks.
     private var sparePercent: UInt32 {
+        // Admissions stop when waiting requests fill a quarter of the node's queue, or when the
+        // storage thread's backlog is at its limit. Requests to join a waiting room don't count.
         let waiting = queueDepth - proposals.backgroundCount
         let queuePercent = waiting * 100 / max(1, configuration.queueDepthMax / 4)
         let backlogPercent =

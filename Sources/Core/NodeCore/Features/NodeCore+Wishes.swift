@@ -39,9 +39,11 @@ extension NodeCore {
         }
     }
 
-    /// Turns a new wish into a command. It looks up the sections' names, which only have a meaning
-    /// in the event's layout. If the sender may hold no more seats, a wish that would get an offer
-    /// at once is refused.
+    /// Turns a new wish into a command, with section numbers in place of section names.
+    ///
+    /// The API sets `isBeyondQuota` if the sender may hold no more seats. Such a sender may still
+    /// wait for seats. But an offer is a hold, so the wish is refused if it would get an offer at
+    /// once.
     mutating func plan(_ wish: MakeWish) -> Plan {
         guard isOurs(wish.event), let layout = inventory.layout(ofEvent: wish.event) else {
             return .refuse(.notFound(.event))
@@ -54,7 +56,8 @@ extension NodeCore {
             sections.insert(UInt32(section))
         }
         (command.pick.sections, command.sectionNames) = (sections.sorted(), [])
-        // While members are older, the holder is dropped, because their versions ignore it, too.
+        // While a member runs an older version, drop the name of the ticket holder. That version
+        // would ignore it in a request, too.
         if members.featureLevel < command.featureLevel { command.holder = nil }
         // Only the leader checks the quota, below, so the flag doesn't go into the log.
         command.isBeyondQuota = false
@@ -62,7 +65,8 @@ extension NodeCore {
         let stamp = clocks.log?.stamp(at: now.monotonic) ?? now.wall
         // A planted bug, which only the simulator can switch on.
         if Mutant.offerBeyondQuota.isPlanted { return plan }
-        // The dry run returns nil for a new wish. A repeated one gets its first answer.
+        // `dryRun` returns nil only for a new wish. A repeated wish isn't refused, because it must
+        // get its first answer again.
         if wish.isBeyondQuota, case .propose(let proposed) = plan,
             dryRun(proposed, at: stamp) == nil,
             inventory.wouldServe(command, at: stamp, by: members.featureLevel)

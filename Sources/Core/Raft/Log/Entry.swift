@@ -67,11 +67,11 @@ package struct HardState: Hashable, Sendable {
     package var term: Term
     /// The candidate that this node voted for in `term`.
     ///
-    /// A node that is wiped returns as a new incarnation, but only the id is stored. That is safe,
-    /// because no two incarnations of a node can win the same term. Let entry E replace incarnation
-    /// c by d. Before d can stand for election, E is committed, and the term is later than E's. So
-    /// E is on a majority of the voters without c. To be elected, c would need votes from half of
-    /// these voters. At least one of them has E and refuses, because c's log ends before E.
+    /// A node whose data is wiped returns as a new incarnation with the same id, but only the id is
+    /// stored here. That is safe, because two incarnations can't win the same term. Suppose that
+    /// entry E removes the old one from the voters. The new one can only campaign once E is
+    /// committed, so E is on a majority of the other voters. The old one would need votes from half
+    /// of those. At least one of them has E and refuses, because the old log ends before E.
     package var vote: NodeID?
 
     package init(term: Term, vote: NodeID?) {

@@ -11,7 +11,7 @@
 //
 // A may never return, so B stops waiting after a minute. If B then votes for a log that may not be
 // the newest, that is a *forced election*. The members store it and tell each other. If A comes
-// back and the leader wants to replace its entries, A ends instead of dropping them.
+// back and the leader wants to replace its entries, A halts instead of dropping them.
 
 package import Primitives
 
@@ -22,9 +22,9 @@ struct LogDoubt: Sendable {
     /// The last entry that each member has reported.
     fileprivate var lastPositions: [NodeID: LogPosition] = [:]
 
-    /// The number of terms that a node skips when it stops waiting. The lost records may include
-    /// terms. A forced election must not reuse one of them, because its entries could then not be
-    /// told from the lost ones.
+    /// The number of terms that a node skips when it stops waiting. It may also have lost the
+    /// record of a newer term. If a forced election reused that term, two different entries could
+    /// have the same term and index, and Raft would take them for the same entry.
     fileprivate static let skippedTerms: UInt64 = 1_000
 
     init(_ configuration: RaftConfiguration) { ticksLeft = configuration.doubtTicks }
@@ -43,7 +43,7 @@ package struct ForcedElection: Hashable, Sendable {
     package static let countMax = 8
 }
 
-/// The part of this file's state that a node stores on disk, beside its log.
+/// What a node stores on disk about its doubt, beside its log.
 package struct DoubtMarks: Hashable, Sendable {
     /// Whether the log may have lost entries at its end that this node had acknowledged.
     package var isEndInDoubt: Bool
@@ -125,7 +125,7 @@ extension Raft {
     /// Nil if this node has no such entry.
     package var firstEntryMissedByElection: LogIndex? {
         // Find an election that came after this log's last term, but whose winner's log ended
-        // before this one.
+        // before this one. The missed entries begin after the last one that both logs can share.
         forcedElections.first { log.last.term < $0.term && log.last > $0.lastKept }
             .map { log.newest(atMost: $0.lastKept).index.next }
     }

@@ -4,8 +4,8 @@
 package import Primitives
 
 /// A write's sequence number. Each write of this process gets the next id, and ids are never
-/// reused. So the completion of an entry's old version can't be taken for that of the entry that
-/// replaced it (ABA).
+/// reused. An entry can be replaced while it is being written, so its index wouldn't say which of
+/// the two writes has been synced.
 package struct WriteID: Hashable, Comparable, Sendable {
     package var rawValue: UInt64
     package init(_ rawValue: UInt64) { self.rawValue = rawValue }
@@ -23,7 +23,7 @@ package struct LogWrite: Hashable, Sendable {
     package var truncateFrom: LogIndex?
     /// Consecutive. The first follows the log's last entry after the truncation.
     package var entries: [Entry]
-    /// The new marks of `LogDoubt.swift`. Nil if they are unchanged.
+    /// What the node must remember about entries that it may have lost. Nil if that is unchanged.
     package var marks: DoubtMarks?
 
     package init(
@@ -50,7 +50,8 @@ package struct RestoredLog: Sendable {
     package var terms: LogTerms
     /// The newest entries, consecutive, up to the last. Older entries are fetched when needed.
     package var tail: [Entry]
-    /// The highest index in any shard's file, which is known to be committed.
+    /// The highest index that the state machine has stored. It applies only committed entries, so
+    /// this one is committed.
     package var committed: LogIndex
     /// The members at `committed`, according to the state machine. Nil if the tail reaches back to
     /// the first entry, because the entries then name the members.

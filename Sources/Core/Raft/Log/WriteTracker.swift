@@ -24,10 +24,12 @@ struct WriteTracker: Sendable {
     }
     private var issued = WriteID.zero
     private var synced = WriteID.zero
+    /// The last write that has the term and the vote.
     private var hardStateWrite = WriteID.zero
     /// Appends that are not yet synced, in order. Each has the last of its entries that was not
     /// truncated since.
     private var appends: [Append] = []
+    /// The changes of the current call, until `issue` returns them as one write.
     private var staged: LogWrite?
     /// The current log is on disk up to here.
     private(set) var durableIndex: LogIndex

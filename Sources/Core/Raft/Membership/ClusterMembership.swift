@@ -94,9 +94,9 @@ package struct ClusterMembership: Hashable, Sendable {
     }
 
     /// The members of a cluster that is not bootstrapped yet. No node knows the others'
-    /// incarnations yet, so a node that was wiped in the meantime could vote against entries that
-    /// it had accepted. Therefore the first leader needs the vote of every member, and its first
-    /// entry names their incarnations.
+    /// incarnations yet, so nobody would notice if one were wiped and had forgotten its votes and
+    /// entries. Therefore the first leader needs the vote of every member, and its first entry
+    /// names their incarnations.
     /// - Parameter contacts: addresses from this node's own configuration. Other nodes may use
     ///   different ones.
     package static func bootstrap(
@@ -137,6 +137,7 @@ package struct ClusterMembership: Hashable, Sendable {
                 return nil
             }
             members[slot].incarnation = instance.incarnation
+            // These addresses are only this node's own configuration, so they stay out of the log.
             members[slot].contact = nil
         }
         let bootstrapNode = members.first.flatMap { first in instances.last { $0.node == first.id }
@@ -179,6 +180,7 @@ extension ClusterMembership {
     /// incarnation has another log.
     package func allows(_ message: Message, to instance: NodeInstance) -> Bool {
         switch message {
+        // A removed node may still get the entry that removes it, so that it learns of that.
         case .appendRequest(let request): hasMember(instance) || request.removes(instance.node)
         case .heartbeat, .timeoutNow, .snapshotOffer: hasMember(instance)
         case .voteRequest, .voteResponse, .appendResponse, .heartbeatResponse, .readRequest,

@@ -47,7 +47,8 @@ extension Raft {
         guard target.voterSets.hasQuorum({ isRespondingWithGoodClock($0) }) else {
             let voters = target.voterSets.voters
             let silent = voters.filter { !isResponding($0) }
-            // Distant members may not have answered this leader yet.
+            // Distant members may not have answered a new leader yet. Within its first election
+            // timeout, report an obstacle that passes, so that the caller tries again.
             guard silent.isEmpty || state.leading.ticks >= configuration.electionTicksMax
             else { throw .changeInProgress }
             throw .noQuorum(silent: silent, skewed: voters.filter(skewedMembers.contains))
@@ -146,8 +147,9 @@ extension Raft {
     }
 
     /// Whether this node was restored from a backup for a new cluster, and has no entries of that
-    /// cluster yet. Its committed entries then come from another cluster's log. If a node was
-    /// restored by mistake for a cluster that already exists, it must not count as up to date.
+    /// cluster yet. Its log position then comes from the old cluster. Suppose that only this node
+    /// was restored, by mistake, while the others kept running. Its position says nothing about
+    /// their log, so it must neither win their votes nor acknowledge their entries.
     var hasOnlyRestoredEntries: Bool {
         !membership.isBootstrapped && !membership.members.isEmpty && log.base.index > .zero
             && log.last == log.base
@@ -244,9 +246,10 @@ extension Raft {
         unknownIncarnations.first { mayReplace($0) }?.instance
     }
 
-    /// Whether the member's old incarnation has been silent for long enough to be replaced. If the
-    /// newcomer already has a log, it may be a replaced machine that is running again, so the
-    /// current member gets enough time to restart.
+    /// Whether the member's incarnation has been silent for long enough to be replaced. A newcomer
+    /// without a log was just wiped, so one election timeout is enough. A newcomer with a log may
+    /// be an old machine that was replaced and has been started again by mistake. The current
+    /// member then gets enough time for a restart before it loses its place.
     private func mayReplace(_ newcomer: UnknownIncarnation) -> Bool {
         guard let slot = state.leading.slot(of: newcomer.instance.node) else { return false }
         let timeoutCount = newcomer.hasLog ? Self.restartFactor : 1

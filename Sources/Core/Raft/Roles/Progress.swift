@@ -27,8 +27,9 @@ struct Progress: Sendable {
     enum WithoutEntries {
         /// The commit index, if the member doesn't know it yet and no append is on its way there.
         case commitIndex
-        /// An append, after a heartbeat was answered. If everything in a full window was lost,
-        /// nothing else would ever be sent (etcd-io/raft, `maybeSendAppend`).
+        /// An empty append, after a heartbeat was answered. If all appends of a full window were
+        /// lost, no answer would ever free the window. The member rejects this append, and probing
+        /// starts again (etcd-io/raft, `maybeSendAppend`).
         case probe
     }
 
@@ -54,6 +55,7 @@ struct Progress: Sendable {
     /// The first index of a `LogFetch` that the host has not answered yet.
     private(set) var fetching: LogIndex?
     private var inflights: Inflights
+    /// The commit index in the last append or notice that was sent to the member.
     private var commitSent = LogIndex.zero
     /// The newest round of heartbeats that the member has answered.
     private(set) var answeredRound = ReadRound.zero
@@ -165,6 +167,7 @@ struct Progress: Sendable {
             // be compared, so the hint is taken as it is.
             let lastCandidate =
                 hint.index < log.base.index ? hint.index : log.newest(atMost: hint).index
+            // Go back by at least one entry, but not into the part that is known to match.
             nextIndex = max(matchIndex.next, min(previous, lastCandidate.next))
         case .replicating:
             guard previous > matchIndex else { return }

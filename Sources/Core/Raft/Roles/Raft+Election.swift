@@ -52,10 +52,11 @@ extension Raft {
     }
 
     /// Whether this node may start an election. The host must allow it, and a node that may have
-    /// lost its last entries must first know that no other log is newer (`LogDoubt.swift`). A node
-    /// that is not a voter according to its own log needn't campaign. It receives the entry that
-    /// removes it only once that entry is committed, so others have everything that it has
-    /// (`Raft+Members.swift`).
+    /// lost its last entries must first know that no other log is newer (`LogDoubt.swift`).
+    ///
+    /// A node that its own log has removed never campaigns. In plain Raft it may have to, because
+    /// it can have the only copy of that entry. Here it gets the entry only once that is committed
+    /// (`notifyRemovedMembers`).
     var mayCampaign: Bool {
         eligibility == .full && isVoter && doubtAllowsVote(for: lastPositionForVoting)
     }
@@ -123,7 +124,7 @@ extension Raft {
             become(.candidate(tally, kind))
             switch tally.outcome(in: voterSets) {
             case .open: break
-            // The host may have withdrawn its consent in the meantime.
+            // The host may have changed `eligibility` since the campaign began.
             case .won where mayCampaign: becomeLeader(&effects)
             case .won, .lost: becomeFollower(of: nil, effects: &effects)
             }
@@ -139,15 +140,15 @@ extension Raft {
             return leader != nil && timer.elapsed < configuration.electionTicksMin
                 && !timer.isShortened
         case .preCandidate, .candidate: return false
-        // A leader checks at every tick that it has a quorum.
+        // A leader that had lost its quorum would have stepped down already (CheckQuorum).
         case .leader: return true
         }
     }
 
     /// Votes for at most one candidate per term, and only if its log is at least as up to date.
     /// Learners vote when asked, because their promotion may be committed without having arrived
-    /// here (etcd-io/raft, `Step`). A node that knows no members may have lost the log of an
-    /// existing cluster, so it doesn't help to start another cluster.
+    /// here (etcd-io/raft, `Step`). A node that knows no members is waiting to join an existing
+    /// cluster. It rejects candidates with an empty log, because they would start a second cluster.
     mutating func handle(
         _ request: VoteRequest, from candidate: NodeID, effects: inout RaftEffects
     ) {
@@ -211,13 +212,13 @@ struct ElectionTimer: Sendable {
 
     /// Makes the timer run out after this many more ticks, unless it would do so anyway.
     mutating func shorten(to ticks: Int) {
-        if elapsed + ticks < shorterTimeout ?? timeout { shorterTimeout = elapsed + ticks }
+        if elapsed + ticks < (shorterTimeout ?? timeout) { shorterTimeout = elapsed + ticks }
     }
 
     /// Whether the timer has run out.
     mutating func tick() -> Bool {
         elapsed += 1
-        return elapsed >= shorterTimeout ?? timeout
+        return elapsed >= (shorterTimeout ?? timeout)
     }
 }
 

@@ -35,8 +35,8 @@ extension Raft {
         let previous = request.previous
         guard isWellFormed(request) else { return }
         guard follows(sender, leaderOf: request.term, effects: &effects) else {
-            // Deposed leaders get a response, too, because it tells them the current term.
-            // Pre-votes don't (etcd #8501).
+            // The sender is a deposed leader, and the rejection tells it the current term. It might
+            // never learn that otherwise, because pre-votes don't spread terms (etcd #8501).
             reject(previous.index, hint: .zero, to: sender, effects: &effects)
             return
         }
@@ -82,7 +82,8 @@ extension Raft {
     /// newer one brought. Removes entries only from the first conflict on.
     /// - Returns: false if the leader lacks an entry that this node knows to be committed.
     private mutating func store(_ entries: [Entry], effects: inout RaftEffects) -> Bool {
-        // No copy of the log may outlive this statement, or the append below would copy all of it.
+        // Don't keep `log` in a variable here. With a second reference, the append below would copy
+        // all its entries.
         var firstNew = entries.firstIndex { !log.matches($0.position) }
         plant(.truncateOnOverlap) {
             firstNew = entries.firstIndex { !log.matches($0.position) || $0.index > commitIndex }
@@ -129,8 +130,8 @@ extension Raft {
         _ heartbeat: Heartbeat, from sender: NodeID, effects: inout RaftEffects
     ) {
         if follows(sender, leaderOf: heartbeat.term, effects: &effects) {
-            // A heartbeat never names an entry that this node has not acknowledged. If it seems to,
-            // this node has lost the entry.
+            // The leader limits a heartbeat's commit index to what this node has acknowledged
+            // (`sendHeartbeat`). So if the log ends before it, this node's disk has lost entries.
             var hasEntry = heartbeat.commit <= log.last.index
             plant(.heartbeatCommitUnbounded) { hasEntry = true }
             guard hasEntry else {

@@ -128,8 +128,8 @@ extension Raft {
         notifyRemovedMembers(&effects)
     }
 
-    /// Bytes of this term's proposals in a range of the log. These entries are still in memory,
-    /// because only committed entries are removed from it.
+    /// Bytes of this term's proposals in a range of the log that wasn't committed before. These
+    /// entries are still in memory, because `releaseEntries` removes only committed ones.
     private func proposedBytes(after: LogIndex, through: LogIndex) -> Int {
         let from = max(after, state.leading.termStartIndex).next
         guard from <= through else { return 0 }

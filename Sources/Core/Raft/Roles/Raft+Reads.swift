@@ -32,7 +32,8 @@ extension Raft {
         }
     }
 
-    /// Masking twice gives the original id.
+    /// The id as other nodes see it, or the reverse, because masking twice gives the original. The
+    /// mask is random for each process, so an answer from before a restart matches no new read.
     private func masked(_ read: ReadID) -> ReadID { ReadID(read.rawValue ^ readIDMask) }
 
     mutating func handle(
@@ -43,7 +44,8 @@ extension Raft {
         enqueue(reader, effects: &effects)
     }
 
-    /// Valid in any term, because the sender was still leader after the request was sent.
+    /// The answer is valid even if its term is over. The sender confirmed its leadership after this
+    /// read began, so its index includes every write that the read must see.
     mutating func handle(_ response: ReadResponse, effects: inout RaftEffects) {
         effects.reads.append(ReadOutcome(id: masked(response.id), index: response.index))
     }

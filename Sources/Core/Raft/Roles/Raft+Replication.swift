@@ -36,8 +36,8 @@ extension Raft {
             switch step {
             case .append(let request): send(.appendRequest(request), to: peer, effects: &effects)
             case .commitIndex(let commit):
-                // A heartbeat carries the commit index, because an empty append would need an
-                // answer.
+                // Send the commit index in a heartbeat without a round. Unlike an empty append,
+                // that needs no answer.
                 let heartbeat = Heartbeat(term: term, commit: commit, round: .zero)
                 return send(.heartbeat(heartbeat), to: peer, effects: &effects)
             case .fetch(let fetch): return effects.fetches.append(fetch)

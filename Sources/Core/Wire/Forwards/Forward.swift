@@ -83,7 +83,8 @@ extension String {
 }
 
 extension Int {
-    /// The size of this number as a varint, with seven bits in each byte. Must not be negative.
+    /// The size of this number as a varint, which is its significant bits divided by seven, rounded
+    /// up. 0 to 127 take one byte, and 128 takes two. Must not be negative.
     var varintBytes: Int {
         (bitWidth - (self | 1).leadingZeroBitCount + 6) / 7
     }

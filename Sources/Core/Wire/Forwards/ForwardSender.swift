@@ -7,7 +7,8 @@ package import Primitives
 /// Why a forward was not accepted.
 package enum ForwardSendError: Error, Hashable, Sendable {
     case tooLong(bytes: Int)
-    /// Too many long forwards are waiting. Answer 503, or 504 for a response.
+    /// Too many long forwards are waiting. If a request can't be sent, it had no effect, so answer
+    /// 503. If a response can't, the request's outcome is unknown, so answer 504.
     case busy
 }
 

@@ -53,7 +53,7 @@ package struct MemoryReport: Hashable, Sendable {
     package var headroom: Headroom
     /// How much more it can take before its memory is scarce.
     package var spareBytes: Int
-    /// Whether even the reserve for payments is used up.
+    /// Whether its memory is nearly at the limit, so that even payments are refused.
     package var isAtLimit: Bool
     package init(headroom: Headroom, spareBytes: Int, isAtLimit: Bool = false) {
         self.headroom = headroom
@@ -90,10 +90,11 @@ package enum FrameError: Error, Hashable, Sendable {
     case badMagic(UInt16)
     case unsupportedVersion(UInt8)
     case unknownKind(UInt8)
-    /// Protocol 4 has no flags.
+    /// A frame of protocol 4 has a field for flags, which must be zero.
     case unsupportedFlags(UInt32)
     case bodyTooLong(bytes: Int)
-    /// Frames of another cluster or group also fail like this.
+    /// The frame is damaged, or is from another cluster or group, whose checksums have another
+    /// seed.
     case checksumMismatch
     /// The authentication code is wrong, so this is not the next frame that the peer sent on this
     /// connection.

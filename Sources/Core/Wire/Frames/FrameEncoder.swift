@@ -11,8 +11,8 @@ package import Raft
 package struct FrameEncoder: Sendable {
     private let protection: FrameProtection
 
-    /// The encoder leaves authentication codes empty. `FrameCodes` must write them before the
-    /// frames are sent.
+    /// The encoder leaves authentication codes empty, because a code covers the frame's position on
+    /// its connection. `FrameCodes` must write them once that order is known.
     package init(_ protection: FrameProtection) { self.protection = protection }
 
     /// Whether the frames have authentication codes, as they do from protocol 5 on.
@@ -33,6 +33,8 @@ package struct FrameEncoder: Sendable {
             writer.u64(gossip.state.digest)
             writer.u8(gossip.space.rawValue)
             writer.u16(gossip.featureLevel.rawValue)
+            // Later protocols have added the parts below. `SendQueue` has set those to nil that the
+            // peer's version can't read.
             guard let list = gossip.memberList else { return }
             list.encode(into: &writer)
             gossip.settings?.encode(into: &writer)
@@ -78,6 +80,7 @@ package struct FrameEncoder: Sendable {
         writer.patch(u32: UInt32(bodyBytes), at: start + FrameHeader.bodyBytesOffset)
         if case .checksum(let seed) = protection {
             let checksum = seed.checksum(ofFrameAt: start, in: writer.bytes, bodyBytes: bodyBytes)
+            // The checksum is the last four bytes of the head.
             writer.patch(u32: checksum, at: start + protection.headBytes - 4)
         }
         buffer = writer.bytes

@@ -10,8 +10,8 @@ package enum FrameProtection: Hashable, Sendable {
     /// Protocol 4: flags u32, all zero, and a CRC-32C u32 over everything before it and the body.
     /// It detects accidents, and frames of another cluster.
     case checksum(FrameSeed)
-    /// Protocol 5: a code of 128 bits over the frame's number on its connection, everything before
-    /// the code, and the body. `FrameCodes` writes it once the order of the frames is known.
+    /// From protocol 5 on: a code of 128 bits over the frame's number on its connection, everything
+    /// before the code, and the body. `FrameCodes` writes it once the order of the frames is known.
     case code(SipHash.Key)
 
     /// The version in each frame's head.
@@ -47,6 +47,7 @@ package struct FrameSeed: Hashable, Sendable {
     func checksum(ofFrameAt start: Int, in bytes: [UInt8], bodyBytes: Int) -> UInt32 {
         let body = start + FrameProtection.checksum(self).headBytes
         var crc = CRC32C(seed: checksum)
+        // Leave out the last four bytes of the head, which are the checksum itself.
         crc.update(bytes[start..<body - 4])
         crc.update(bytes[body..<body + bodyBytes])
         return crc.value
@@ -81,10 +82,11 @@ package struct FrameCodes: Sendable {
         }
     }
 
-    /// Whether this is the next frame, as its sender made it.
+    /// Whether the frame's code is right, which proves that it is unchanged and the next in order.
     mutating func confirm(_ frame: UnsafeRawBufferPointer, _ key: SipHash.Key) -> Bool {
         let code = frame.loadUnaligned(fromByteOffset: FrameHeader.sharedBytes, as: UInt128.self)
-        // In one comparison, because it must not be measurable how much of a forged code is right.
+        // Compare all 128 bits at once. If the time depended on the first wrong byte, an attacker
+        // could guess a code byte by byte.
         return next(frame, key) ^ UInt128(littleEndian: code) == 0
     }
 

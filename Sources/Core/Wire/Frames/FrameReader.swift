@@ -7,7 +7,8 @@ import Primitives
 import Raft
 
 /// Splits a connection's byte stream into frames, however it arrives, and assembles long forwards.
-/// No bytes make it trap. They are frames, the beginning of a frame, or an error.
+/// No input can crash it. Any bytes are read as frames, as the beginning of a frame, or as an
+/// error.
 package struct FrameReader: Sendable {
     private let protection: FrameProtection
     private var codes: FrameCodes
@@ -63,7 +64,7 @@ package struct FrameReader: Sendable {
     }
 
     /// Verifies the checksum or code of the frame that ends at `end`.
-    /// - Parameter head: positioned at the checksum or code.
+    /// - Parameter head: positioned after the fields that all versions share.
     private mutating func checkFrame(to end: Int, _ head: inout ByteReader) throws(FrameError) {
         switch protection {
         case .checksum(let seed):

@@ -6,7 +6,8 @@ package import Primitives
 
 /// A problem that an operator has to act on.
 package struct Incident: Hashable, Sendable {
-    /// A text, so that a node can pass on the codes of a newer version.
+    /// The kind of incident. It is a text rather than an enum, so that a node can pass on the codes
+    /// of a newer version.
     package var code: String
     /// Nil if it concerns the whole cluster.
     package var organization: String?
@@ -27,7 +28,7 @@ package struct HealthReport: Hashable, Sendable {
     package struct Source: Hashable, Sendable {
         /// Such as `mail` or `node`.
         package var program: String
-        /// The organization of the program's key.
+        /// The organization of the API key that the program uses.
         package var organization: String?
         /// Tells apart several copies of a program.
         package var name: String

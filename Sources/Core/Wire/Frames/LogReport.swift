@@ -12,7 +12,7 @@ package struct LogReport: Hashable, Sendable {
     package var last: LogPosition
     /// Whether the node votes only for the newest log.
     package var awaitsAllLogs: Bool
-    /// Passed on until every voter is known to have the log of an election's winner.
+    /// Each election is passed on until every voter has an entry of its term or a later one.
     package var forcedElections: [ForcedElection]
 
     /// The first byte of the encoding. It differs from every `Headroom` and from the tag of

@@ -8,9 +8,9 @@ package import Primitives
 
 /// The members that a node knows, with an echo of the last list from each. An echo tells its
 /// receiver the round-trip time. If the receiver isn't in the list, it was removed. Part of the
-/// gossip in protocol 5.
+/// gossip from protocol 5 on.
 package struct MemberList: Hashable, Sendable {
-    /// The last list that a member sent.
+    /// Describes the last list that this list's sender has received from a member.
     package struct Echo: Hashable, Sendable {
         /// That list's own `sentAt`.
         package var sentAt: MonotonicTime

@@ -38,8 +38,9 @@ package struct SharedSettings: Hashable, Sendable {
     /// A hash of each setting, in an order to which later versions only append.
     package var digests: [UInt64]
 
-    /// The first byte of the encoding. It differs from every `Headroom`, with which the gossip's
-    /// report of memory begins, so a reader can tell which part comes next.
+    /// The first byte of the encoding. These settings are an optional part of the gossip, and so is
+    /// the report of memory, which begins with a byte from 0 to 2 (`Headroom`). A reader tells them
+    /// apart by this byte.
     static let tag = UInt8.max
 
     package init(times: RetentionTimes, lacksTimes: Bool, digests: [UInt64]) {

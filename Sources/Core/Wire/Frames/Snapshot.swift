@@ -5,8 +5,8 @@
 package import Primitives
 import Raft
 
-/// A request for part of a snapshot. It always asks for one piece, so that a lost connection costs
-/// only one.
+/// A request for part of a snapshot. Each request asks for one piece, so a download can continue
+/// where a lost connection has stopped it.
 package enum SnapshotPart: Hashable, Sendable {
     /// The list of files in the newest snapshot.
     case manifest
@@ -32,7 +32,8 @@ package struct SnapshotPiece: Hashable, Sendable {
         self.content = content
     }
 
-    /// The most bytes in one piece. That is half a frame, so that urgent frames don't wait longer.
+    /// The most bytes in one piece. A piece shares its connection with Raft, so it is limited to
+    /// half a frame to keep heartbeats from waiting long.
     package static let bytesMax = FrameHeader.bodyBytesMax / 2
 }
 

@@ -20,8 +20,8 @@ package struct ClusterSecret: Sendable {
 
     package init(_ bytes: [UInt8]) { self.init(SavedSecret(file: bytes)) }
 
-    /// This node's own key, then the other. Protocol 4 uses the bytes of the secret's file. Later
-    /// protocols use its normalized text (see `SavedSecret`).
+    /// This node's own key, then the other. Protocol 4 uses the secret exactly as it was saved.
+    /// Later protocols ignore invisible characters that an editor may have added (`SavedSecret`).
     func keys(ofVersion version: UInt8) -> [[UInt8]] {
         saved.map { version < ProtocolVersionRange.authenticated ? $0.bytes : $0.text }
     }
@@ -57,9 +57,9 @@ package enum HandshakeError: Error, Hashable, Sendable {
     /// Not a handshake message, or not the expected one.
     case malformed
     case unsupportedVersions(ProtocolVersionRange)
-    /// Another cluster or another group. Boxed, because Swift 6.3 misaligns enums with a 128-bit
-    /// payload when it passes them by value, which crashes debug builds.
-    /// The other end has proven nothing.
+    /// The other end claims to be of another cluster or group, but has proven nothing. The case is
+    /// `indirect` because Swift 6.3 misaligns enums with a 128-bit payload when it passes them by
+    /// value, which crashes debug builds.
     indirect case wrongCluster(ClusterID, GroupID, bootstrapNode: NodeInstance? = nil)
     /// The other end has proven that it knows the secret, but its log began differently (see
     /// `BootstrapMembers`).
@@ -296,9 +296,9 @@ package struct Handshake: Sendable {
     }
 }
 
-/// The proof that each end must present, and the protection of the frames that follow. They are
-/// codes over the same transcript with different labels. It has nonces of both ends, so no two
-/// connections share a key.
+/// The proof that each end must present, and the protection of the frames that follow. All three
+/// are HMACs of the same transcript, the hello and the challenge, under different labels. The
+/// transcript has a nonce from each end, so no two connections share a key for their frames.
 private struct Proofs {
     let acceptor: [UInt8]
     let initiator: [UInt8]

@@ -122,7 +122,8 @@ enum HandshakeMessage: Hashable, Sendable {
         case .rejection(let rejection): writer.u8(rejection.rawValue)
         }
         var bytes = writer.bytes
-        // Fill in the low byte of the body's size, which was written as 0 above.
+        // Fill in the body's size, which was written as 0 above. No body that this version writes
+        // has more than 255 bytes, so the low byte is enough.
         bytes[6] = UInt8(truncatingIfNeeded: bytes.count - Self.headBytes)
         return bytes
     }

@@ -23,8 +23,9 @@ package struct LogOrigin: Hashable, Sendable, CustomStringConvertible {
         self.bootstrapNode = bootstrapNode
     }
 
-    /// Whether nodes with these origins may belong to one cluster. The bootstrap node alone
-    /// decides. If one of them doesn't know it yet, the bootstrap members decide.
+    /// Whether nodes with these origins may belong to one cluster. They must have the same number
+    /// of shards and the same bootstrap node. If either doesn't know its bootstrap node yet, their
+    /// bootstrap members are compared instead.
     package func agrees(with other: LogOrigin) -> Bool {
         guard shardCount == other.shardCount else { return false }
         if let bootstrapNode, let other = other.bootstrapNode { return bootstrapNode == other }
@@ -75,16 +76,17 @@ package struct BootstrapState: Hashable, Sendable {
 
 /// The members with which a cluster's log began, and its initial state if it wasn't empty.
 ///
-/// A node with other members would count another majority, and could commit without these members.
-/// A node with another state would always differ from them. So each node's directory keeps both,
-/// and handshakes compare them. Only ids are kept, because addresses may change. Later entries that
-/// change the members don't change this.
+/// If two nodes began with different members, their majorities might not overlap, and each could
+/// elect its own leader. If they began with different states, they would never agree. So each
+/// node's directory keeps both, and handshakes compare them. Only ids are kept, because addresses
+/// may change. Later entries that change the members don't change this.
 package struct BootstrapMembers: Hashable, Sendable, CustomStringConvertible {
     /// Sorted.
     package let ids: [NodeID]
     /// Nil if the log began with an empty inventory.
     package let state: BootstrapState?
 
+    /// The bit in the encoded count of ids which says that a `state` follows.
     fileprivate static let stateFlag: UInt8 = 0x80
 
     /// For a node that joins a cluster, which accepts the log as it is.

@@ -10,7 +10,7 @@ package final class Requester: Sendable {
     /// The key's name and organization, as `Owner` writes them.
     package let owner: String
     package let organization: String?
-    /// Nil for a key from the configuration.
+    /// The key's id if it was issued through the API. Nil for a key from the configuration file.
     package let issuedKey: KeyID?
     /// The only event that a buyer's token or a door key may name. Nil for all.
     package let event: EventID?
@@ -44,7 +44,8 @@ package final class Requester: Sendable {
 package enum KeyRead: Sendable {
     /// A page of the keys that the requester may see.
     case list(after: (time: WallTime, id: KeyID)?, limit: Int)
-    /// Reads nothing. As a linearizable read, it waits until this node knows every issued key.
+    /// Reads nothing. A linearizable read waits until everything committed is applied, so this node
+    /// then knows every issued key.
     case catchUp
 }
 
@@ -79,7 +80,8 @@ extension NodeCore {
     mutating func plan(_ operation: WriteOperation, by requester: Requester) -> Plan {
         let traits = operation.traits
         if let refusal = refusal(of: traits, to: requester) { return .refuse(refusal) }
-        // A seller may make some writes, such as a cancellation, only for their own sales.
+        // A seller may make some writes, such as a cancellation, only for their own sales
+        // (`NodeCore+Rights.swift`).
         if !requester.mayOrganize, needsOwnSale(operation, about: traits.subject, requester),
             let refusal = refusal(of: traits.subject, toSeller: requester.owner)
         {
@@ -105,7 +107,8 @@ extension NodeCore {
 
     /// Attributes the plan's command to the requester's key, so that the event's log can say who
     /// asked for it. While a member's version can't read attributed commands, the plan stays as it
-    /// is. Requests then still work, but aren't recorded.
+    /// is, so the request works but its key isn't recorded. `command.isAttributed` means that this
+    /// kind of command records a key.
     func attributed(_ plan: Plan, by requester: Requester) -> Plan {
         // A step is a command that must be applied before the write's own. Only a seller's steps
         // are attributed.
@@ -117,7 +120,8 @@ extension NodeCore {
         guard members.featureLevel.hasAttributedCommands,
             case .propose(.shard(let shard, let command)) = plan, command.isAttributed
         else { return plan }
-        // A buyer's key is never recorded as the seller of a payment.
+        // The key on a `beginPayment` is recorded as the order's seller, so a buyer's key is left
+        // out.
         if case .beginPayment = command, !requester.maySell { return plan }
         return .propose(.attributed(by: requester.owner, shard, command))
     }

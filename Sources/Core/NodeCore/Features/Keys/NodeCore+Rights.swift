@@ -11,7 +11,8 @@ import Primitives
 extension NodeCore {
     typealias Subject = OperationTraits.Subject
 
-    /// Why the requester may not name the operation's subject. Nil if they may.
+    /// The refusal for a key that is no longer valid, or that names a subject outside its
+    /// organization or event. Nil if the requester may go on.
     func refusal(of traits: OperationTraits, to requester: Requester) -> Refusal? {
         // The request handler has checked the key, too. But a request may wait for a long time, and
         // the handler's copy of the keys may be older than the state that decides the request.
@@ -31,24 +32,24 @@ extension NodeCore {
     }
 
     /// Whether a key below the role `organizer` may make this write only for a sale that it made
-    /// itself. Keys from the configuration, unlike issued keys, may act on the payments and holds
-    /// of any sale, and the event's log names them. This is only `mutating` because Swift might
-    /// otherwise copy the core.
+    /// itself. For payments and holds, this only limits keys that were issued through the API. A
+    /// key from the configuration file may act on those of any sale. This is only `mutating`
+    /// because Swift might otherwise copy the core.
     mutating func needsOwnSale(
         _ operation: WriteOperation, about subject: Subject, _ requester: Requester
     ) -> Bool {
         switch subject {
         case .order(let id):
-            // Any till may hand over a pay-later order until that order is paid.
+            // Any seller may hand over a pay-later order until it is paid (`isReserved`).
             guard case .giveOrder = operation else { return true }
             return !(isOurs(id) && inventory.isReserved(id))
         case .refund: return true
         case .payment:
-            // Any till may report that it has received the money.
+            // Any seller may report that they have received the money.
             if case .settlePayment(let report) = operation, report.isPaid { return false }
             return requester.issuedKey != nil
-        // If the seller sets the prices of an exchange, that exchange could refund any order in
-        // full.
+        // An exchange refunds the difference in price. So a seller who prices the new seats at 0,
+        // or picks a free ticket type, could refund another seller's order in full.
         case .exchange, .hold, .changingHold:
             return requester.issuedKey != nil
                 && (operation.setsPrices || namesSellersType(operation))
@@ -94,9 +95,9 @@ extension NodeCore {
         switch subject {
         case .event(let named), .exchange(_, let named): named == event
         case .hold(let id), .changingHold(let id):
-            !isOurs(id) || inventory.hold(id)?.event.content.event.event ?? event == event
+            !isOurs(id) || (inventory.hold(id)?.event.content.event.event ?? event) == event
         case .order(let id):
-            !isOurs(id) || inventory.order(id)?.event.content.event.event ?? event == event
+            !isOurs(id) || (inventory.order(id)?.event.content.event.event ?? event) == event
         case .venue, .layout, .payment, .refund, .shop, .personalData, .key, .notice, .own: false
         }
     }
@@ -126,6 +127,7 @@ extension NodeCore {
 
 extension WriteOperation {
     fileprivate var setsPrices: Bool {
+        // `remembered` has one request in two forms, which differ only in their idempotency keys.
         if case .remembered(let first, _) = self { return first.setsPrices }
         if case .hold(let hold) = self { return hold.amounts != nil }
         if case .amendHold(let change) = self { return !change.amounts.isEmpty }

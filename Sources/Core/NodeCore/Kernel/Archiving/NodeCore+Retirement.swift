@@ -1,7 +1,7 @@
 // Lets the leader retire events that are over. Retiring has two stages. Archiving removes an
 // event's seats and holds, and purging removes the event and its orders entirely.
 //
-// With the default settings, a show is archived after 30 days and purged after 400. If one member
+// With the default settings, an event is archived after 30 days and purged after 400. If one member
 // is set to keep events for 500 days, the leader waits for 500, because nothing can be brought
 // back. Each stage takes many small commands, called steps.
 
@@ -15,7 +15,8 @@ extension NodeCore {
     /// still to be written, because archiving a large event changes tens of thousands more.
     mutating func proposeRetirement(_ effects: inout Effects) {
         let isIdle = requestsInFlight == 0
-        // Only a leader has this time. It ignores a sudden jump of the clocks for an hour.
+        // Only a leader has this time. If the clocks jump ahead, it follows only after an hour
+        // (`RetirementClock`), so that a wrong time deletes nothing.
         guard let time = clocks.retirementTime(at: now.monotonic), raft.hasCommittedInTerm,
             members.featureLevel.hasArchiving,
             writeBehind.backlogRows <= configuration.writeBehindRowsMax / 4,
@@ -27,8 +28,8 @@ extension NodeCore {
         enqueue(command, &effects)
     }
 
-    /// The longest ages that any member's settings ask for. Nil while a member's settings are
-    /// unknown.
+    /// The ages at which events are archived and purged, each the longest in any member's settings.
+    /// Nil while a member's settings are unknown.
     private var agreedRetirement: RetentionPolicy? {
         let (times, areComplete) = retentionTimes
         guard areComplete else { return nil }
@@ -48,8 +49,7 @@ struct RetirementSchedule: Sendable {
     private var isInFlight = false
     /// The index in the catalog of events where the search continues.
     private var catalogIndex = 0
-    /// Whether the last check has found a step.
-    private var hasFound = false
+    private var didLastCheckFindStep = false
 
     /// The next step that is due by `time`. Nil if a step is already in progress.
     /// - Parameter isIdle: whether no request could be delayed, so that steps need no pause.
@@ -58,13 +58,13 @@ struct RetirementSchedule: Sendable {
         now: MonotonicTime, every interval: Milliseconds, isIdle: Bool
     ) -> Command? {
         if isInFlight { return nil }
-        let maySkipPause = isIdle && hasFound
+        let maySkipPause = isIdle && didLastCheckFindStep
         if let checkedAt, now.milliseconds(since: checkedAt) < interval, !maySkipPause {
             return nil
         }
         checkedAt = now
         let command = inventory.nextRetirement(retirement, from: &catalogIndex, at: time)
-        (isInFlight, hasFound) = (command != nil, command != nil)
+        (isInFlight, didLastCheckFindStep) = (command != nil, command != nil)
         return command
     }
 
@@ -72,5 +72,7 @@ struct RetirementSchedule: Sendable {
     mutating func didApplyStep() { isInFlight = false }
 
     /// Called when the step can't be proposed. Its event has to wait for the next pass.
-    mutating func skip() { (isInFlight, hasFound, catalogIndex) = (false, false, catalogIndex + 1) }
+    mutating func skip() {
+        (isInFlight, didLastCheckFindStep, catalogIndex) = (false, false, catalogIndex + 1)
+    }
 }

@@ -11,7 +11,8 @@ package import Primitives
 /// forward. So if that clock suddenly jumps far ahead, this one follows it only after an hour. The
 /// same applies when a node starts, because the log's last time may be wrong, too.
 package struct RetirementClock: Sendable {
-    /// The last trusted time, as of `readAt`. Nil if the next time is trusted immediately.
+    /// The last trusted time, as of `readAt`. Nil if the next time that `follow` gets is trusted
+    /// immediately.
     private var time: WallTime?
     private var readAt: MonotonicTime
     private var pendingJump: Jump?
@@ -33,11 +34,12 @@ package struct RetirementClock: Sendable {
     private static let trustedAfter = Milliseconds.seconds(3_600)
 
     /// - Parameters:
-    ///   - age: the age at which things are removed. If that is shorter than the time until
-    ///     a jump is trusted, this clock continues from the log's last time after a restart.
+    ///   - age: the age at which things are removed. If it is under an hour, the clock doesn't wait
+    ///     an hour after a start, but continues from `last`.
     ///   - last: the log's last time; zero in a new cluster.
     package init(age: Milliseconds, last: WallTime, at now: MonotonicTime) {
-        // With a time in the distant past, the first reading counts as a jump and waits an hour.
+        // Start in 1970. The first real time then looks like a jump, so it is trusted only after an
+        // hour.
         if age >= Self.trustedAfter {
             time = .zero
         } else if last > .zero {
@@ -46,8 +48,8 @@ package struct RetirementClock: Sendable {
         readAt = now
     }
 
-    /// The newest trusted time, advanced by the monotonic clock. In the distant past if there is
-    /// none.
+    /// The newest trusted time, advanced by the monotonic clock. If there is none yet, this is a
+    /// time in 1970, at which nothing is old enough to be removed.
     package func time(at now: MonotonicTime) -> WallTime {
         (time ?? .zero) + now.milliseconds(since: readAt)
     }

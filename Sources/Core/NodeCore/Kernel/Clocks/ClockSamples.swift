@@ -9,11 +9,13 @@ package import Primitives
 package import Raft
 package import Wire
 
-/// Compares the peers' wall clocks with this node's own. A sample is the sender's wall clock minus
-/// this node's monotonic clock at receipt. That is the true difference minus the network delay, so
-/// the largest of a few recent samples is the most accurate. A jump of this node's wall clock
-/// doesn't falsify samples. A clock that seems to be behind may only be far away. If a round trip
-/// was measured, only the part of the difference that it can't explain counts.
+/// Compares the peers' wall clocks with this node's own.
+///
+/// Each clock is described by its *origin*, the time that it showed when this node's monotonic
+/// clock was zero. If a frame says 12:00:10 and arrives at monotonic second 10, the peer's origin
+/// is 12:00:00. Unlike a difference of wall clocks, that stays right if this node's wall clock
+/// jumps. Network delay makes an origin too early, so the latest among a few recent samples is the
+/// most accurate.
 package struct ClockSamples: Sendable {
     /// How a quorum's clocks compare with this node's.
     package enum Agreement: Hashable, Sendable {
@@ -31,6 +33,7 @@ package struct ClockSamples: Sendable {
     private struct Sample {
         /// The peer's wall clock when this node's monotonic clock was zero.
         var origin: WallTime
+        /// When the first and the last frame of this sample arrived.
         var begunAt: MonotonicTime
         var receivedAt: MonotonicTime
     }
@@ -40,7 +43,8 @@ package struct ClockSamples: Sendable {
         var heardAt: MonotonicTime?
         var samples = Ring<Sample>(capacity: ClockSamples.samplesPerPeer)
         var roundTrip = RoundTrip()
-        /// The peer's last member list: when it was sent, by the peer's clock, and when it arrived.
+        /// The last member list in the peer's status reports: when it was sent, by the peer's
+        /// clock, and when it arrived.
         var list: (sentAt: MonotonicTime, at: MonotonicTime)?
         /// An upper bound for the peer's `origin`, from a round trip. Samples are lower bounds.
         var ceiling: (origin: WallTime, measuredAt: MonotonicTime)?
@@ -51,12 +55,13 @@ package struct ClockSamples: Sendable {
     /// arrive at once, and must not replace the older samples.
     private static let sampleSpan = Milliseconds(100)
     private static let freshFor = Milliseconds.seconds(10)
-    /// Longer than `freshFor`, because there is no second round of heartbeats until a leadership's
-    /// first entry is committed, and a follower may have to catch up first.
+    /// Longer than `freshFor`, because round trips can be rare. `RoundTrip` times only the first
+    /// heartbeat of each round, and a new leader starts no second round until its first entry is
+    /// committed. A follower may have to catch up before that.
     private static let roundTripFreshFor = Milliseconds.seconds(60)
 
     private let own: NodeID
-    /// Learners' clocks are sampled, too. They begin to count when the learners vote.
+    /// Learners' clocks are sampled, too, but only count once the learners have become voters.
     package var voterSets: VoterSets {
         didSet {
             peers = voterSets.members.filter { $0 != own }
@@ -160,6 +165,7 @@ package struct ClockSamples: Sendable {
         }
         let (median, all) = spread(of: known)
         if hasMajority(near: .zero) { return .agreed(offset: median) }
+        // No majority is near this node's clock. Check whether one is near any peer's clock.
         var isOutvoted = peers.indices.contains { known[$0].map(hasMajority) ?? false }
         // A planted bug, which only the simulator can switch on.
         plant(.twoClocksStopSales) { isOutvoted = true }
@@ -210,27 +216,27 @@ package struct ClockSamples: Sendable {
     /// How far a peer's clock is ahead of this node's. Nil if the peer was not heard recently.
     private func offset(of slot: Int, at now: Instant) -> Milliseconds? {
         let origin = WallTime(now.wall.rawValue - now.monotonic.milliseconds(since: .zero).rawValue)
-        guard let floor = best(of: slot, at: now.monotonic).map({ $0 - origin }) else {
+        guard let floor = latestOrigin(of: slot, at: now.monotonic).map({ $0 - origin }) else {
             return nil
         }
         // A peer that seems to be behind may only be far away. If a recent round trip gives an
-        // upper bound, take the offset between the two bounds that is nearest to zero.
+        // upper bound, take the offset between the bounds that is nearest to zero. For example,
+        // bounds of -300 ms and -20 ms give -20 ms, and bounds of -300 ms and +50 ms give 0.
         guard floor < .zero, let ceiling = peers[slot].ceiling,
             now.monotonic.milliseconds(since: ceiling.measuredAt) <= Self.roundTripFreshFor
         else { return floor }
         return max(floor, min(.zero, ceiling.origin - origin))
     }
 
-    /// The largest `origin` among the peer's fresh samples, which has the least network delay in
-    /// it.
-    private func best(of slot: Int, at now: MonotonicTime) -> WallTime? {
-        var best: WallTime?
+    /// The latest `origin` among the peer's fresh samples, which has the least network delay in it.
+    private func latestOrigin(of slot: Int, at now: MonotonicTime) -> WallTime? {
+        var latest: WallTime?
         for index in peers[slot].samples.indices {
             let sample = peers[slot].samples[index]
             guard now.milliseconds(since: sample.receivedAt) <= Self.freshFor else { continue }
-            best = max(best ?? sample.origin, sample.origin)
+            latest = max(latest ?? sample.origin, sample.origin)
         }
-        return best
+        return latest
     }
 }
 
@@ -246,8 +252,9 @@ private struct RoundTrip: Sendable {
     /// would only measure the outage.
     private static let timeout = Milliseconds.seconds(5)
 
-    /// Starts to time the heartbeat, if it is the first of its round. A round's heartbeats are
-    /// repeated, and only the first is known to have been sent before every response.
+    /// Starts to time the heartbeat, if it is the first of its round. A leader repeats a round's
+    /// heartbeat, and a response doesn't say which copy it answers. Only the first copy was
+    /// certainly sent before the response.
     mutating func begin(_ heartbeat: Heartbeat, at now: MonotonicTime) {
         let round: Round = (heartbeat.term, heartbeat.round)
         guard round > newest else { return }

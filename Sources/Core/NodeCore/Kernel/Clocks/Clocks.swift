@@ -25,10 +25,13 @@ struct Clocks: Sendable {
     private var majorityTime: (time: WallTime, at: MonotonicTime)?
     /// Measures this node's monotonic clock against the earliest clock that it hears.
     private var rate = ClockRate()
-    /// Whether the log's time may be a guess, made while no majority agreed.
+    /// Whether the log's clock has followed a guess since a majority last agreed on the time.
     private var hasGuessed = false
+    /// When the agreement last became `undecided`.
     private var undecidedSince = MonotonicTime.zero
+    /// When the last pause of this process, or jump of its monotonic clock, ended.
     private var gapEndedAt: MonotonicTime?
+    /// Clocks that distrust sudden jumps, for deleting old events and old changes of the feed.
     private var retirement: RetirementClock
     private var feed: RetirementClock
 
@@ -124,8 +127,9 @@ struct Clocks: Sendable {
     /// The best estimate of the true time. Nil if too few clocks are heard.
     ///
     /// Suppose that two nodes are left, and their clocks say 12:00 and 13:00. If a majority agreed
-    /// on 12:50 ten minutes ago, it is 13:00. Without such a memory it is 12:00, because a late log
-    /// ends no hold early. But if the log has already reached 12:30, that clock must be wrong.
+    /// on 12:50 ten minutes ago, it is 13:00. Without such a memory it is 12:00, because a log that
+    /// is behind ends no hold early. But if the log has already reached 12:30, the earlier clock
+    /// must be wrong, so it is 13:00.
     private func clusterTime(
         by agreement: ClockSamples.Agreement, at now: Instant, logTime: WallTime
     ) -> WallTime? {
@@ -135,6 +139,7 @@ struct Clocks: Sendable {
         case .undecided(let offset, let all):
             let (earliest, latest) = (now.wall + all.lowerBound, now.wall + all.upperBound)
             if Mutant.laterClockFollowed.isPlanted { return latest }
+            // Continue from the majority's last time, but stay within the range of the clocks.
             if let (time, at) = majorityTime {
                 return min(max(earliest, time + now.monotonic.milliseconds(since: at)), latest)
             }
@@ -154,7 +159,8 @@ struct Clocks: Sendable {
         }
     }
 
-    /// Members that can't lead because of their clocks.
+    /// Members that can't lead because of their clocks. While no majority agrees, there are none,
+    /// because this node's own clock may be the wrong one.
     func skewedMembers(at now: Instant) -> [NodeID] {
         if case .undecided = agreement { [] } else { peers.skewedMembers(at: now) }
     }
@@ -187,8 +193,9 @@ struct Clocks: Sendable {
         log.map { min($0.stamp(at: now), retirement.time(at: now)) }
     }
 
-    /// How much longer the feed of changes must keep them, because the log's clock may be ahead by
-    /// that much. Mail and webhooks can't deliver a change that is forgotten.
+    /// How much longer than usual the feed must keep its changes. After a sudden jump, the log's
+    /// clock may be ahead by this much, and changes would seem older than they are. Mail and
+    /// webhooks can't deliver a change that was removed too early.
     mutating func feedDelay(at now: MonotonicTime) -> Milliseconds {
         log.map { max(.zero, $0.stamp(at: now) - feed.time(at: now)) } ?? .zero
     }

@@ -20,8 +20,10 @@ package import Primitives
 
 /// The log's time during one leadership.
 package struct LogClock: Sendable {
+    /// This clock's time since 1970, as of `readAt`.
     private var nanoseconds: Int64
     private var readAt: MonotonicTime
+    /// How much faster than the monotonic clock it runs, in thousandths: -10, 0 or 10.
     private var slewPerMille: Int64 = 0
     /// Time by which the monotonic clock has jumped, and which the quorum's clocks have not
     /// confirmed yet.
@@ -29,8 +31,8 @@ package struct LogClock: Sendable {
     /// Measures this machine's monotonic clock against its wall clock.
     private var rate = ClockRate()
 
-    /// A log that is further ahead of the wall clock than this has had a wrong time. Slewing takes
-    /// a hundred times as long as the lead.
+    /// A log that is further ahead of the wall clock than this has had a wrong time. At 1 %,
+    /// slewing needs 1,000 s to make up for these 10 s.
     package static let leadMax = Milliseconds.seconds(10)
     private static let slewPerMilleMax: Int64 = 10
     /// Smaller differences are network delays, not drift.
@@ -75,7 +77,9 @@ package struct LogClock: Sendable {
         gap = gap + now.milliseconds(since: before)
     }
 
-    /// Counts as much of the gap as brings this clock to the quorum's time.
+    /// Advances this clock toward the quorum's time, by at most the gap. Suppose that the gap is 60
+    /// s. If the quorum is 60 s ahead, the process was paused, and all of it counts. If the quorum
+    /// isn't ahead, the monotonic clock has jumped, and none of it counts.
     package mutating func closeGap(toward time: WallTime) {
         guard hasGap else { return }
         let lag = time - WallTime(nanoseconds / 1_000_000)
@@ -133,12 +137,13 @@ struct ClockRate: Sendable {
 
     /// What the monotonic clock has gained since the last call that returned more than zero.
     mutating func gain(on wall: WallTime, at now: MonotonicTime) -> Milliseconds {
-        let present = WallTime(wall.rawValue - now.milliseconds(since: .zero).rawValue)
-        let gain = origin - present
+        // If the monotonic clock runs faster than the wall clock, the origin moves back in time.
+        let newOrigin = WallTime(wall.rawValue - now.milliseconds(since: .zero).rawValue)
+        let gain = origin - newOrigin
         // A small gain is left to add up. A loss only moves the origin.
         guard gain < .zero || gain > Self.gainMin else { return .zero }
-        origin = present
-        // A larger gain means that the wall clock was set back.
+        origin = newOrigin
+        // A gain above `gapMax` is no drift. It means that the wall clock was set back.
         return gain > .zero && gain <= Clocks.gapMax ? gain : .zero
     }
 }

@@ -23,6 +23,8 @@ extension NodeCore {
         clocks.compare(at: now, logTime: inventory.clock, &effects)
         let commands = dueCommands(by: time)
         // Propose more only when the last commands are applied and the node has nothing else to do.
+        // `catchUpIndex` is the end of the log before they were proposed, so their entry is after
+        // it.
         let areLastApplied = proposals.entriesInFlight == 0 || appliedIndex > expiry.catchUpIndex
         if areLastApplied, proposals.isEmpty, coldOrders.count == 0, !isCrowded {
             expiry.catchUpIndex = raft.lastPosition.index
@@ -37,9 +39,10 @@ extension NodeCore {
         var commands: [Command] = []
         for shard in inventory.shards {
             let next = inventory.nextDue(shard, for: step, by: members.featureLevel)
-            // Reads know only the time of the last entry, so an entry must carry the new time.
-            guard next.map({ $0 <= time }) == true || shard.isSystem && inventory.clock < time
-            else { continue }
+            // A shard needs a command if it has due work. The system shard also gets one just to
+            // put the new time into the log, because reads use the time of the last entry.
+            let hasDueWork = next.map { $0 <= time } == true
+            guard hasDueWork || (shard.isSystem && inventory.clock < time) else { continue }
             commands.append(
                 shard.isSystem ? .system(.expireDue(step)) : .shard(shard, .expireDue(step)))
         }
@@ -68,9 +71,10 @@ extension NodeCore {
 
     /// How far the clock may jump from `start` toward `end` without skipping an admission.
     ///
-    /// A waiting room saves only one second's admissions. So if it admits two buyers a second, a
-    /// minute must pass in sixty jumps to admit 120. The search doubles its stride while nobody
-    /// would be admitted, so it crosses years in a few hundred probes.
+    /// A waiting room admits at most one second's worth of buyers at once, however much time has
+    /// passed. So if it admits two buyers a second, a minute must pass in sixty jumps to admit 120.
+    /// The search doubles its stride while nobody would be admitted, so it crosses years in a few
+    /// hundred probes.
     package mutating func nextClockStop(from start: WallTime, to end: WallTime) -> WallTime {
         guard inventory.queueCounts.waiting > 0 else { return end }
         let second = Milliseconds.seconds(1)

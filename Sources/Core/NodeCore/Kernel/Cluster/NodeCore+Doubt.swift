@@ -4,10 +4,11 @@
 // between Raft and the gossip, the nodes' regular status reports: where each member's log ends, and
 // which elections were forced.
 //
-// A node may have the only copy of a sale without knowing it, because it learns late what is
-// committed, and only its SQLite files record that. So the node drops no entries until it has
-// gossip from the leader's own term, which tells it of a forced election. The leader knows of that
-// election, because a node gossips before its forced vote is on the disk.
+// Suppose that A has the only copy of a sale, and B wins a forced election without A. B will tell A
+// to replace that entry. A's commit index doesn't protect it, because a node learns late what is
+// committed, and can forget that in a restart. So A drops no entries until it has gossip from B's
+// own term, which lists the forced election. A then halts instead. B knows of that election,
+// because a voter gossips before its forced vote is on the disk (`announceForcedElection`).
 
 import Primitives
 import Raft
@@ -61,7 +62,8 @@ extension NodeCore {
         deliver(message, from: peer, &effects)
     }
 
-    /// Whether this node must keep the entries that the leader of `term` wants to replace.
+    /// Whether this node must keep the entries that the leader of `term` wants to replace. Halts
+    /// the node if a forced election has missed them.
     private mutating func keepsEntries(
         from leader: NodeID, _ term: Term, _ effects: inout Effects
     ) -> Bool {
@@ -77,12 +79,14 @@ extension NodeCore {
         return report.map { $0.last.term < term } ?? false
     }
 
-    /// Whether a member may have entries that the cluster lacks.
+    /// Whether a member may have entries that the cluster lacks, because its log ends before the
+    /// term of a forced election.
     func mayHaveOnlyCopy(_ member: NodeID) -> Bool {
         raft.forcedElections.contains { lastTerm(of: member) < $0.term }
     }
 
-    /// Whether any voter has no entry yet from the election's term or a later one.
+    /// Whether the election still matters, because a voter has no entry yet from its term or a
+    /// later one. That voter may have entries that the winner lacked.
     private func concernsAnyVoter(_ election: ForcedElection) -> Bool {
         ([raft.id] + raft.otherVoters).contains { lastTerm(of: $0) < election.term }
     }
@@ -91,7 +95,8 @@ extension NodeCore {
         member == raft.id ? raft.lastPosition.term : doubt.reports[member]??.last.term ?? .zero
     }
 
-    /// Whether a member in doubt would vote for this node's log, but not for its own.
+    /// Whether a voter in doubt is up and has an older log than this node. It votes only for the
+    /// newest log, so it may be waiting for this node to campaign.
     var isLogAwaited: Bool {
         raft.otherVoters.contains { voter in
             guard let report = doubt.reports[voter] ?? nil, report.awaitsAllLogs else {
@@ -124,8 +129,8 @@ extension NodeCore {
             doubt.wasWaiting.toggle()
             effects.events.append(.logInDoubt(doubt.wasWaiting ? .waiting : .waitingEnded))
         }
-        // A read index has been applied, so the log has everything that was committed before
-        // startup.
+        // `freshAsOf` is set once this node has applied a commit index that a leader has confirmed
+        // since startup. The log then has every committed entry that it may have lost.
         guard reads.freshAsOf != nil else { return }
         raft.endDoubt(effects: &raftEffects)
         effects.events.append(.logInDoubt(.resolved))

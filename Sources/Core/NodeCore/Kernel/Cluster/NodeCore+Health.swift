@@ -59,8 +59,8 @@ extension NodeCore {
         if !areDisksFull { return raft.stepDown(effects: &raftEffects) }
         health.commits = CommitWatch()
         proposals.abandonProposed(at: now.monotonic)
-        // Retries of those requests must wait until these entries are applied, or they could take
-        // effect twice.
+        // These entries may still be committed, so a retry of their requests could take effect
+        // twice. `admit` rejects new calls until this index is applied.
         calls.unknownThrough = raft.lastPosition.index
     }
 
@@ -77,9 +77,9 @@ extension NodeCore {
         }
     }
 
-    /// Tells Raft whether this node may lead. A node that has not heard from a quorum's clocks may
-    /// not campaign. But if it already leads, it needn't step down for this reason. It then hasn't
-    /// heard from a quorum at all, which ends a leadership anyway.
+    /// Tells Raft whether this node may lead. A node that has not heard a quorum's clocks may not
+    /// campaign. If it already leads, nothing is done here. Every message carries its sender's
+    /// clock, so that leader hears no quorum at all, and Raft deposes it anyway (CheckQuorum).
     mutating func updateEligibility() {
         var mustStepDown = health.isLogStalled || health.isStateDisputed
         var knowsTime = clocks.mayBeginLeadership(at: now.monotonic)
@@ -129,7 +129,7 @@ struct LogWatch: Sendable {
 /// every request would wait for it. As long as any follower is catching up, another leader could do
 /// no better.
 struct CommitWatch: Sendable {
-    private var reached: UInt64 = 0
+    private var progress: UInt64 = 0
     private var since: MonotonicTime?
     /// The result of the last measurement.
     private(set) var lastStall = Milliseconds.zero
@@ -148,11 +148,11 @@ struct CommitWatch: Sendable {
             return .zero
         }
         // This sum grows whenever the commit index rises or a voter catches up with it.
-        let reached = raft.peers.reduce(commit.rawValue) { sum, peer in
+        let progress = raft.peers.reduce(commit.rawValue) { sum, peer in
             raft.voterSets.isVoter(peer.id) ? sum + min(peer.matchIndex, commit).rawValue : sum
         }
-        if since == nil || self.reached != reached { since = now }
-        self.reached = reached
+        if since == nil || self.progress != progress { since = now }
+        self.progress = progress
         return since.map { now.milliseconds(since: $0) } ?? .zero
     }
 }

@@ -44,13 +44,14 @@ struct MembersState: Sendable {
     /// Remembers the level of an entry that was just proposed. The entry may not be applied for a
     /// while, and no later one may have a lower level.
     mutating func didPropose() {
-        // Older levels aren't recorded in the files, so a cluster may still go back from them.
+        // The files don't record levels below 9, so a cluster at such a level may still return to a
+        // lower one.
         if featureLevel.isStored { levelInLog = featureLevel }
     }
 
-    /// Sets `featureLevel` to the lowest level in the members' last reports. A member that is down
-    /// still counts, because it may return with its old version, unless that version can't read the
-    /// log.
+    /// Sets `featureLevel` to the lowest level in the members' last reports, but not below
+    /// `appliedLevel`. A member that is down still counts, because it may return with its old
+    /// version. A member that has never reported counts as level 1.
     /// - Parameter appliedLevel: the highest level of any applied entry, which every member could
     ///   read.
     fileprivate mutating func agreeOnFeatureLevel(
@@ -119,12 +120,13 @@ extension Inventory {
     }
 
     /// Whether the state was restored, directly or not, from the cluster that `founder` began.
+    /// Every former history of the state shares at least index zero with it.
     package func continuesCluster(foundedBy founder: NodeInstance) -> Bool {
         shares(.zero, with: HistoryID(founder: founder))
     }
 
-    /// Applies a configuration entry. If a cluster begins with a backup, its first membership ends
-    /// the backup's history.
+    /// Applies a configuration entry. A cluster that begins with a backup has a new founder. Its
+    /// first entry thus changes the history id, and the backup's history is recorded as ended.
     mutating func applyMembership(_ entry: Entry) {
         let former = membership.flatMap { HistoryID($0) }
         let present = ClusterMembership(decoding: entry.data).flatMap { HistoryID($0) }
@@ -212,16 +214,17 @@ extension NodeCore {
             })
     }
 
-    /// If a node was down when it was removed, it can only learn this from the others, because it
-    /// is sent no more entries.
+    /// Records whether a peer's list of members has this node. A removed node is sent no more
+    /// entries. So if it was down at the time, only these lists tell it of its removal.
     private mutating func checkOwnMembership(in list: MemberList) {
         guard !list.members.isEmpty, list.index >= members.reportedMembership.index else { return }
         let instance = configuration.raft.instance
         members.reportedMembership = (list.index, list.members.contains { $0.instance == instance })
     }
 
-    /// How long a node that is being added may take to hear from its leader. It started from a
-    /// snapshot, which can be older than the entry that adds it.
+    /// A node that is being added starts from a snapshot, which can be older than the entry that
+    /// adds it. So it first seems to be outside the membership. It has this long to hear from its
+    /// leader before it counts as removed.
     private static let joiningTimeMax = Milliseconds.seconds(5)
 
     /// Whether this node used to be a member and no longer is, as far as it knows.
@@ -291,14 +294,14 @@ extension NodeCore {
         members.requestedChanges = changes.filter { !begin($0, &effects) }
     }
 
-    /// Starts the change, or answers why it can't be made. A leader that would be removed transfers
-    /// leadership first. The request is then sent on to the successor, which has yet to hear from
-    /// the others.
+    /// Starts the change, or answers why it can't be made. If the change removes this leader, Raft
+    /// transfers leadership instead, and the request is redirected to the successor.
     /// - Returns: false if the change has to wait.
     private mutating func begin(_ requested: RequestedChange, _ effects: inout Effects) -> Bool {
         guard requested.dueAt <= now.monotonic else { return false }
         let mayWait = now.monotonic < requested.dueAt + configuration.outcomeTimeout
         let request = requested.request
+        // A request that was accepted in an earlier leadership of this node is redirected, too.
         guard isLeading, !hasOutlastedLeadership(request) else {
             // Wait for the election, so that the answer can name the new leader.
             if mayWait, raft.leader == nil { return false }

@@ -36,14 +36,15 @@ extension NodeCore {
             return
         }
         if leader != raft.id { effects.events.append(.follows(leader, raft.term)) }
-        // Asks the new leader for the read indexes, because the previous leader may never answer.
+        // Linearizable reads wait for a commit index from the leader. Ask the new leader again,
+        // because the previous one may never answer.
         for read in reads.unanswered { raft.requestRead(read, effects: &raftEffects) }
         reads.measureSoon()
     }
 
     private mutating func beginLeadership(_ effects: inout Effects) {
         effects.events.append(.becameLeader(raft.term))
-        let last = lastHeadInLog
+        let last = lastLevelAndStamp
         clocks.beginLeadership(logTime: last.stamp, at: now)
         adoptLevelOfLog(last.level)
         health.beginLeadership()
@@ -53,17 +54,18 @@ extension NodeCore {
         features = FeatureSchedules()
     }
 
-    /// Keeps this leader from writing entries of a lower level than the log's last entry has.
+    /// Keeps this leader from writing entries of a lower feature level, and so by an older
+    /// version's rules, than the log's last entry.
     private mutating func adoptLevelOfLog(_ level: FeatureLevel) {
         // A planted bug, which only the simulator can switch on.
         if Mutant.levelGoesBack.isPlanted { return }
         agreeOnFeatureLevel(inLog: level)
     }
 
-    /// The feature level and stamp of the log's last entry with commands. The log may have entries
-    /// from earlier leaderships that are not applied yet. Stamps and levels never fall from one
-    /// entry to the next, so the last entry has the highest.
-    private var lastHeadInLog: (level: FeatureLevel, stamp: WallTime) {
+    /// The feature level and time stamp of the log's last entry with commands. The log may have
+    /// entries from earlier leaderships that are not applied yet. Stamps and levels never fall from
+    /// one entry to the next, so the last entry has the highest.
+    private var lastLevelAndStamp: (level: FeatureLevel, stamp: WallTime) {
         let last = raft.lastPosition.index
         let applied = (level: inventory.appliedLevel, stamp: inventory.clock)
         guard appliedIndex < last else { return applied }
@@ -76,8 +78,8 @@ extension NodeCore {
         return applied
     }
 
-    /// Requests whose commands were proposed keep waiting for a while, because the next leader may
-    /// commit them. Commands that were still waiting for an entry were never appended.
+    /// Requests whose commands are in the log keep waiting for a while, because the next leader may
+    /// commit them. The others are told at once that this node no longer leads.
     private mutating func endLeadership(_ effects: inout Effects) {
         effects.events.append(.lostLeadership(seenRole.term))
         clocks.endLeadership()

@@ -15,9 +15,10 @@ package struct MemberNews: Hashable, Sendable {
     package let id: NodeID
     /// Nil if the member has been silent since this node started.
     package let heardAt: MonotonicTime?
-    /// Nil also if the member runs an earlier version.
+    /// Nil if the member has been silent, or runs an earlier version.
     package let settings: SharedSettings?
-    /// Whether a leader was elected without the member, although it may have newer entries.
+    /// Whether a leader was elected without the member, although the member may have committed
+    /// entries that no other has (`LogDoubt.swift`).
     package var mayHaveOnlyCopy = false
     /// How long ago any other member last heard from this member. Nil if none is known to have.
     package var silenceAtOthers: Milliseconds?
@@ -71,8 +72,9 @@ extension NodeCore {
             endedHoldSeconds: configuration.expiryStep.replayWindowSeconds)
     }
 
-    /// The command with which this leader expires holds, and forgets those that ended long ago. It
-    /// doesn't wait for a silent member's settings, because the holds would fill the memory.
+    /// The command with which this leader expires holds, and forgets those that ended long ago.
+    /// Unlike events and changes, ended holds are forgotten even while a member's settings are
+    /// unknown, because they would otherwise fill the memory.
     var expiryStep: ExpireDue {
         var step = configuration.expiryStep
         step.replayWindowSeconds = retentionTimes.longest.endedHoldSeconds

@@ -6,7 +6,7 @@ package import Primitives
 import Raft
 
 extension NodeCore {
-    /// This node's role, in the terms of the HTTP contract.
+    /// This node's role, as the API names it.
     package var roleName: RoleName {
         switch raft.role {
         case .leader: .leader
@@ -37,7 +37,8 @@ extension NodeCore {
         let peers = raft.peers
         return raft.membership.members.map { member in
             let isOwn = member.id == raft.id
-            // Only a leader has `peers`. Other nodes judge a member's health by its last message.
+            // Only a leader has `peers`, Raft's view of the others. On other nodes `peer` is nil,
+            // and a member is healthy if it was heard recently.
             let peer = peers.first { $0.id == member.id }
             return MemberStatus(
                 id: member.id, role: isOwn ? roleName : role(of: member.id),
@@ -52,13 +53,13 @@ extension NodeCore {
         return raft.voterSets.isVoter(id) ? .follower : .learner
     }
 
-    /// Whether a follower has recently heard from another member.
+    /// Whether this node has heard from the member within the last second.
     func wasHeard(_ id: NodeID) -> Bool {
         clocks.peers.silence(of: id, at: now.monotonic).map { $0 <= .seconds(1) } ?? false
     }
 
     /// The due refunds that the provider has refused to this leader, or lacks the money for.
-    /// Refunds that wait for a dispute are left out.
+    /// Refunds that wait for the result of a dispute are left out.
     package var blockedRefunds: Set<RefundID> {
         guard isLeading else { return [] }
         return payments.blockedRefunds.filter {
@@ -101,13 +102,14 @@ extension NodeCore {
 package enum Impairment: CaseIterable, Sendable {
     // Impairments of the cluster, as far as this node knows.
 
-    /// Too many members are short of disk space, so new business is refused.
+    /// Too many members are short of disk space, so new holds, events and venues are refused.
     case storageFull
     /// A member is short of memory, with the same effect.
     case memoryFull
     /// This leader can't commit anything.
     case writesStalled
-    /// This leader's files are too far behind for more writes.
+    /// Too many changed rows wait to be written to this leader's SQLite files, so it rejects
+    /// writes.
     case overloaded
     /// Members' states differ, so there is no leader.
     case stateDisputed

@@ -30,7 +30,7 @@ package struct StateDigests: Sendable {
         var id: NodeID
         var verdict = Verdict.unheard
         /// The peer's last digest, until this node has applied the same index.
-        var claim: StateDigest?
+        var pendingDigest: StateDigest?
         var appliedIndex = LogIndex.zero
     }
 
@@ -60,7 +60,7 @@ package struct StateDigests: Sendable {
     /// compared, the older one is kept.
     package mutating func claim(_ digest: StateDigest, by peer: NodeID) {
         guard let slot = peers.firstIndex(where: { $0.id == peer }) else { return }
-        peers[slot].claim = peers[slot].claim ?? digest
+        peers[slot].pendingDigest = peers[slot].pendingDigest ?? digest
         peers[slot].appliedIndex = digest.index
     }
 
@@ -72,12 +72,12 @@ package struct StateDigests: Sendable {
     /// Compares the peers' digests that can be compared now.
     package mutating func compare() -> Finding {
         for slot in peers.indices {
-            guard let claim = peers[slot].claim else { continue }
-            switch ownDigest(at: claim.index) {
+            guard let theirs = peers[slot].pendingDigest else { continue }
+            switch ownDigest(at: theirs.index) {
             case .known(let digest):
-                peers[slot].verdict = digest == claim.digest ? .agrees : .differs(claim)
-                peers[slot].claim = nil
-            case .forgotten: peers[slot].claim = nil
+                peers[slot].verdict = digest == theirs.digest ? .agrees : .differs(theirs)
+                peers[slot].pendingDigest = nil
+            case .forgotten: peers[slot].pendingDigest = nil
             case .ahead: break
             }
         }
@@ -92,13 +92,15 @@ package struct StateDigests: Sendable {
             switch peer.verdict {
             case .unheard: break
             case .agrees: agreeing += 1
-            case .differs(let claim):
-                // An old difference says nothing about the peer's current state.
-                if case .known = ownDigest(at: claim.index) { differing.append(claim) }
+            case .differs(let theirs):
+                // A difference counts only while its index is among the remembered ones. An older
+                // one says nothing about the peer's current state.
+                if case .known = ownDigest(at: theirs.index) { differing.append(theirs) }
             }
         }
         guard let first = differing.first else { return .nothing }
-        let majority = (peers.count + 1) / 2 + 1
+        let voterCount = peers.count + 1
+        let majority = voterCount / 2 + 1
         if differing.count >= majority, case .known(let digest) = ownDigest(at: first.index) {
             return .diverged(first.index, own: digest, others: first.digest)
         }
@@ -115,6 +117,7 @@ package struct StateDigests: Sendable {
         guard let first = own.first, let last = own.last else { return .forgotten }
         if index > last.index { return .ahead }
         guard index >= first.index else { return .forgotten }
+        // A binary search for the first digest at or after the index.
         var low = 0
         var high = own.count - 1
         while low < high {

@@ -25,14 +25,15 @@ extension NodeCore {
     ) -> [ColdOrderQuery] {
         switch operation {
         case .by(let requester, let inner):
-            // An event's owner is known without its orders, so a requester who will be refused
-            // can't make the node load them.
+            // Check the requester's rights first, which needs only the event and not its orders.
+            // Otherwise any API key could make the node load the orders of another organization.
             if case .eventOrders = inner, refusal(of: inner.traits, to: requester) != nil {
                 return []
             }
             return queries(for: inner, in: requester.organization)
         case .hold(let id): return inventory.queries(for: id)
         case .order(let id): return inventory.queries(forReading: id)
+        // One order more than the limit shows whether there is a next page.
         case .orders(let query):
             return inventory.queries(
                 forOrdersOf: query.user, in: organization, after: query.after,
@@ -71,9 +72,9 @@ extension NodeCore {
         }
     }
 
-    /// The queries for a command that the leader is about to propose. An `ExpireDue` command may
-    /// join the same entry, so its orders are loaded, too. Otherwise the leader would have to wait
-    /// for its file when it applies the entry, and the sale with it.
+    /// The queries for a command that the leader is about to propose. For a purge or an erasure,
+    /// they include those of an `ExpireDue` command, which may join the same entry. If an entry's
+    /// orders aren't in memory, applying it waits for the file, and so do all sales behind it.
     mutating func queries(forProposing command: Command) -> [ColdOrderQuery] {
         switch command.unattributed {
         case .shard(let shard, .purgeEvent), .shard(let shard, .erasePersonalData):

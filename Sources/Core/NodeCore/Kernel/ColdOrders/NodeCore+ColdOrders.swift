@@ -33,8 +33,8 @@ enum ColdOrderWork: Sendable {
 }
 
 /// The work that waits for cold orders. The node queries its files in rounds, one at a time, and
-/// evicts only between two rounds. So no answer from a file can be older than an order that has
-/// left memory.
+/// evicts only between two rounds. Otherwise an order could change and be evicted during a query,
+/// and the query's answer would bring the old version back.
 struct ColdOrderLoader: Sendable {
     fileprivate struct Waiting: Sendable {
         var number: Int
@@ -50,13 +50,14 @@ struct ColdOrderLoader: Sendable {
     fileprivate var isReading = false
     /// Whether the end of this iteration has something to do.
     fileprivate var isDue = false
-    /// The entry and the oldest work that the last round was for.
-    fileprivate var served: (entry: LogIndex?, work: Int?)
+    /// What the last round was for: the index of an entry, and the `number` of the oldest work.
+    fileprivate var lastRound: (entry: LogIndex?, work: Int?)
+    /// When cold orders were last loaded or written.
     fileprivate var usedAt = MonotonicTime.zero
     /// Queries that have just failed, and when they may be repeated.
     fileprivate var failed: (queries: Set<ColdOrderQuery>, until: MonotonicTime) = ([], .zero)
-    /// The next shard whose orders become cold, the steps that it has taken, and the applied index
-    /// at the last tick.
+    /// The progress of `makeOrdersCold`: the current shard, the steps taken in it so far, and the
+    /// applied index at the last tick.
     fileprivate var cooling = (shard: 0, steps: 0, index: LogIndex.zero)
 
     var count: Int { waiting.count }
@@ -67,7 +68,8 @@ extension NodeCore {
     /// The most waiting requests that one round is for.
     private static let worksPerRound = 64
 
-    /// Puts the work aside if it needs the files. Nothing else waits for it.
+    /// Puts the work aside if it needs orders from the files, and returns whether it did. Other
+    /// work goes on meanwhile.
     @inline(__always) mutating func awaitsColdOrders(_ work: @autoclosure () -> ColdOrderWork)
         -> Bool
     {
@@ -83,7 +85,8 @@ extension NodeCore {
         return true
     }
 
-    /// Whether the next entry, which has these commands, needs the files.
+    /// Whether the next entry, which has these commands, needs orders from the files. If so, the
+    /// next round loads them.
     mutating func entryAwaitsColdOrders(_ commands: [Command]) -> Bool {
         coldOrders.entryQueries = inventory.queries(for: commands, at: appliedIndex.next)
         guard !coldOrders.entryQueries.isEmpty else { return false }
@@ -136,9 +139,9 @@ extension NodeCore {
         }
     }
 
-    /// Makes one step's worth of orders cold. This only uses what the sale leaves of the storage
-    /// thread. Each order changes random pages of an index, so an idle node writes several steps at
-    /// once, and each page less often.
+    /// Makes up to `stepMax` orders cold, unless the storage thread is busy with the sale. Writing
+    /// an order changes random pages of a SQLite index. So an idle node collects several steps of
+    /// one shard before it writes them, and each page is written less often.
     private mutating func makeOrdersCold() {
         let step = configuration.coldOrders.stepMax
         let isIdle = coldOrders.cooling.index == appliedIndex
@@ -192,16 +195,16 @@ extension NodeCore {
             !coldOrders.failed.queries.contains($0)
         }
         let entry = entryQueries.isEmpty ? nil : appliedIndex.next
-        // Whatever is first in line may need several rounds. If its orders were evicted in between,
-        // it would never end.
+        // The next entry or the oldest work may need several rounds to load all its orders. Evict
+        // nothing in between, or it might never have them all at once.
         let continuesLastRound =
-            entry != nil && entry == coldOrders.served.entry
-            || oldest != nil && oldest == coldOrders.served.work
+            (entry != nil && entry == coldOrders.lastRound.entry)
+            || (oldest != nil && oldest == coldOrders.lastRound.work)
         if !continuesLastRound, evict() { return }
         var seen: Set<ColdOrderQuery> = []
         effects.coldOrderQueries = (entryQueries + queries).filter { seen.insert($0).inserted }
         coldOrders.isReading = !seen.isEmpty
-        coldOrders.served = (entry, oldest)
+        coldOrders.lastRound = (entry, oldest)
     }
 
     /// Resumes the work whose orders are now in memory.
@@ -256,7 +259,8 @@ extension NodeCore {
         case .read(let request, let operation): perform(.read(request, operation), &effects)
         case .write(let request, let operation): submitConfirmed(operation, from: request, &effects)
         case .command(let command, let waiter):
-            // A step of an exchange between events may be replaced, now that its order is known.
+            // A step of an exchange between events was planned without its cold order. Now that the
+            // order is loaded, `moveStep` may return the step to propose in its place.
             enqueue(inventory.moveStep(afterLoadingFor: command) ?? command, waiter, &effects)
         }
     }
@@ -267,7 +271,8 @@ extension NodeCore {
         let limits = configuration.coldOrders
         let isIdle = now.monotonic.milliseconds(since: coldOrders.usedAt) >= limits.idleTime
         let bytes = inventory.evictableBytes
-        guard bytes > limits.cachedBytesMax || bytes > 0 && (isIdle || buggify.takes(.evictEarly))
+        // `buggify` makes rare but legal choices in simulations. In a server it never takes one.
+        guard bytes > limits.cachedBytesMax || (bytes > 0 && (isIdle || buggify.takes(.evictEarly)))
         else { return false }
         inventory.evict(atMost: limits.stepMax)
         let isFull = inventory.evictableBytes > limits.cachedBytesMax

@@ -24,8 +24,8 @@ extension NodeCore {
     mutating func repairColdOrders(_ effects: inout Effects) {
         if isLeading, isStuckOnColdOrders {
             // Transfer leadership, preferably to a voter that has got past this entry. Just
-            // stepping down could leave no leader, because this node may be the only one that can
-            // be elected.
+            // stepping down could leave no leader, because this node may have the longest log, and
+            // then only it can be elected.
             let ahead = raft.otherVoters.first {
                 health.digests.appliedIndex(of: $0) > appliedIndex
             }
@@ -35,6 +35,7 @@ extension NodeCore {
         let others = raft.otherVoters.filter { wasHeard($0) }
         guard !others.isEmpty else { return }
         (repair.askedAt, repair.askCount) = (now.monotonic, repair.askCount + 1)
+        // Ask one member `asksPerMember` times, then the next, and so on in a circle.
         effects.snapshotSource = others[repair.askCount / Self.asksPerMember % others.count]
     }
 
@@ -44,9 +45,10 @@ extension NodeCore {
         repair.isDamaged && raft.term(at: snapshot.index) == snapshot.term
     }
 
-    /// Whether this node should make a snapshot for the peer. A damaged node's snapshot would fail.
-    /// If the peer needs it to catch up, a leader tries anyway, because the failure makes it
-    /// transfer leadership.
+    /// Whether this node should make a snapshot for the peer. A damaged node usually doesn't,
+    /// because its snapshot would fail. The exception is a leader whose log no longer has the
+    /// entries that the peer lacks. It tries anyway, because a failed snapshot makes it transfer
+    /// leadership to a member that can help.
     package func givesSnapshot(to peer: NodeID) -> Bool {
         guard repair.isDamaged else { return true }
         guard isLeading else { return false }

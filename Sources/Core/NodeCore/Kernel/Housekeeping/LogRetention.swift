@@ -19,25 +19,26 @@ package struct LogRetention: Sendable {
     /// The age of entries is measured in sixteenths of the retention time.
     private static let momentsPerSpan = 16
 
-    private let span: Milliseconds
-    /// Oldest first. They cover the retention time and a little more.
+    private let retentionTime: Milliseconds
+    /// Oldest first. There are two more than the retention time needs, so that one is always old
+    /// enough to give `targetIndex`.
     private var moments = Ring<Moment>(capacity: momentsPerSpan + 2)
     private var safeIndex = LogIndex.zero
 
-    /// - Parameter span: how long entries are kept after they were applied.
-    package init(keepingFor span: Milliseconds) { self.span = span }
+    /// - Parameter retentionTime: how long entries are kept after they were applied.
+    package init(keepingFor retentionTime: Milliseconds) { self.retentionTime = retentionTime }
 
     /// Records, from time to time, how far the log is applied.
     package mutating func record(_ appliedIndex: LogIndex, at now: MonotonicTime) {
-        let interval = Milliseconds(span.rawValue / Int64(Self.momentsPerSpan))
+        let interval = Milliseconds(retentionTime.rawValue / Int64(Self.momentsPerSpan))
         if let last = moments.last, now.milliseconds(since: last.time) < interval { return }
         if moments.isFull { _ = moments.popFirst() }
         _ = moments.offer(Moment(time: now, appliedIndex: appliedIndex))
     }
 
     /// Called when everything up to `index` is durable in every shard's file.
-    /// - Parameter snapshot: the index of a snapshot that a member may be taking. That member needs
-    ///   the log from there on.
+    /// - Parameter snapshot: the index of a snapshot that a member may be downloading. That member
+    ///   needs the log from there on.
     /// - Returns: nil if nothing more may be removed.
     package mutating func compaction(
         safeThrough index: LogIndex, snapshot: LogIndex?, at now: MonotonicTime
@@ -45,7 +46,7 @@ package struct LogRetention: Sendable {
         let safe = min(index, snapshot ?? index)
         guard safe > safeIndex else { return nil }
         safeIndex = safe
-        let old = moments.last { now.milliseconds(since: $0.time) >= span }
+        let old = moments.last { now.milliseconds(since: $0.time) >= retentionTime }
         return LogCompaction(safeIndex: safe, targetIndex: min(safe, old?.appliedIndex ?? .zero))
     }
 }

@@ -18,8 +18,8 @@ extension NodeCore {
         var step = expiryStep
         if members.featureLevel.keepsFeed {
             let (times, areComplete) = retentionTimes
-            // The log's clock may be ahead by this many seconds, so changes are kept that much
-            // longer.
+            // After a sudden jump, the log's clock may be wrong by this many seconds. So the feed's
+            // changes are kept that much longer.
             let delay = clocks.feedDelay(at: now.monotonic).rawValue / 1_000
             // While a member's settings are unknown, no change is forgotten for its age. The limit
             // on the number of changes still applies.
@@ -29,8 +29,8 @@ extension NodeCore {
         let due = expiry.due(
             in: &inventory, for: step, by: clock.stamp(at: now.monotonic), members.featureLevel,
             now: now.monotonic)
-        // The shards share the limit, because all these steps are in one entry, and buyers have to
-        // wait for it.
+        // `limit` bounds the work of one step. Divide it among the shards, because all these steps
+        // go into one entry, and buyers wait while it is applied.
         step.limit = max(1, step.limit / UInt32(max(1, due.count)))
         for shard in due {
             let command: Command =
@@ -39,9 +39,9 @@ extension NodeCore {
         }
     }
 
-    /// Proposes an entry without an effect if all members support a newer feature level than the
-    /// log has. The level is stored with the first entry that uses it, and an idle cluster would
-    /// have no such entry.
+    /// Proposes an entry if all members support a newer feature level than the log has. A level
+    /// takes effect with the first entry that uses it, and an idle cluster would never write that
+    /// entry. An `ExpireDue` for the system shard is always harmless, so it serves as that entry.
     mutating func proposeLevel(_ effects: inout Effects) {
         guard members.featureLevel > inventory.appliedLevel, members.featureLevel.isStored,
             raft.hasCommittedInTerm, proposals.count == 0

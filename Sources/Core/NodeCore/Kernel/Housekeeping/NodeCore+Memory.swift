@@ -21,18 +21,21 @@ struct MemoryState: Sendable {
     fileprivate(set) var ofCluster = MemoryReport(headroom: .ample, spareBytes: .max)
     /// Whether there is space to remember more ended holds, as of the last tick.
     fileprivate var canRememberHolds = true
-    /// Bytes for the events and venues that this leader has accepted lately. The members' reports
-    /// may not include them yet.
+    /// Memory that is set aside for the events and venues that this leader has just accepted, until
+    /// the members' reports include them.
     fileprivate var promised = (bytes: 0, until: MonotonicTime.zero)
 
     /// Updates this node's report. To count as recovered, a node must be below the threshold by a
-    /// sixteenth of its limit. Otherwise, its state would change with every buffer that is freed.
+    /// sixteenth of its limit. With 8 GB, memory is scarce from 6 GB, and ample again only below
+    /// 5.5 GB. Otherwise, its state would change with every buffer that is freed.
     fileprivate mutating func record(_ use: MemoryUse, neededBytes: Int) {
         let (before, margin) = (own?.headroom ?? .ample, use.bytesMax / 16)
+        let exhaustedMargin = before == .exhausted ? margin : 0
+        let scarceMargin = before == .ample ? 0 : margin
         let headroom: Headroom =
-            if neededBytes >= use.exhaustedBytes - (before == .exhausted ? margin : 0) {
+            if neededBytes >= use.exhaustedBytes - exhaustedMargin {
                 .exhausted
-            } else if neededBytes >= use.scarceBytes - (before == .ample ? 0 : margin) {
+            } else if neededBytes >= use.scarceBytes - scarceMargin {
                 .scarce
             } else {
                 .ample
@@ -61,6 +64,7 @@ extension NodeCore {
 
     mutating func recordMemoryUse(_ use: MemoryUse, _ effects: inout Effects) {
         let before = memory.own?.headroom ?? .ample
+        // Also count memory that isn't in use yet, such as that for the orders of open holds.
         let neededBytes = use.usedBytes + inventory.reservedBytes
         memory.record(use, neededBytes: neededBytes)
         guard let headroom = memory.own?.headroom, headroom != before else { return }
@@ -79,6 +83,7 @@ extension NodeCore {
                 let age = clocks.peers.silence(of: member.id, at: now.monotonic),
                 age <= Self.reportAgeMax
             else { continue }
+            // A larger raw value means less space.
             if report.headroom.rawValue > fullest.headroom.rawValue {
                 fullest.headroom = report.headroom
             }
@@ -94,7 +99,8 @@ extension NodeCore {
 
     /// Why the cluster has no space for a client's command. Nil if it has, and then the space is
     /// promised to the command.
-    /// - Parameter importedBytes: the size of the parts that come before the command.
+    /// - Parameter importedBytes: if the command completes a venue or a drawing, the size of all
+    ///   its parts.
     mutating func shortage(for command: Command, importedBytes: Int = 0) -> Unavailability? {
         if space.ofCluster != .ample || isMemoryFull,
             let shortage = shortage(of: command.spaceNeed(in: inventory))
@@ -115,8 +121,8 @@ extension NodeCore {
         guard memory.promised.bytes + bytes <= memory.ofCluster.spareBytes else {
             return .memoryFull
         }
-        // A small promise doesn't extend the deadline of earlier ones, or a stream of promises
-        // would add up for ever.
+        // All promises share one deadline. A small promise doesn't extend it, or a steady stream of
+        // them would never expire, and their sum would grow for ever.
         if memory.promised.bytes == 0 || bytes >= memory.ofCluster.spareBytes / 64 {
             memory.promised.until = now.monotonic + Self.reportDelayMax
         }
@@ -124,11 +130,12 @@ extension NodeCore {
         return nil
     }
 
-    /// Why a command with this need is refused. As memory fills up, commands that begin something
-    /// (`ample`) are refused first, then changes (`little`), and then those that end something but
-    /// take more memory (`belowLimit`).
+    /// Why a command with this need is refused. Each need names the headroom that the command
+    /// requires. A new hold requires `ample` memory, so it is refused first. A change to a hold
+    /// requires only a `little`. A payment is accepted while memory is `belowLimit`. The memory for
+    /// a release is `reserved`, so only a full disk stops it.
     private func shortage(of need: SpaceNeed) -> Unavailability? {
-        if space.ofCluster == .exhausted || space.ofCluster == .scarce && need == .ample {
+        if space.ofCluster == .exhausted || (space.ofCluster == .scarce && need == .ample) {
             return .storageFull
         }
         let isExhausted = memory.ofCluster.headroom == .exhausted

@@ -16,7 +16,7 @@ struct SpaceState: Sendable {
     /// The space that the leader can count on, as of the last tick.
     fileprivate(set) var ofCluster = Headroom.ample
     /// The earliest time at which a leader that is short of space may transfer leadership.
-    fileprivate var mayHandOverAt = MonotonicTime.zero
+    fileprivate var mayTransferAt = MonotonicTime.zero
 
     /// - Parameter freeBytesMin: below this, space is scarce; below a quarter of it, exhausted. 0:
     ///   only a full disk is short of space.
@@ -26,28 +26,30 @@ struct SpaceState: Sendable {
     /// than the limit. Otherwise, a disk near its limit would change its state with every file that
     /// is written or deleted.
     fileprivate mutating func record(freeBytes: Int) {
-        let enough = freeBytesMin + freeBytesMin / 8
-        if freeBytes == 0 || freeBytes < (own == .exhausted ? enough : freeBytesMin) / 4 {
+        let recoveredBytes = freeBytesMin + freeBytesMin / 8
+        let exhaustedBelow = (own == .exhausted ? recoveredBytes : freeBytesMin) / 4
+        let scarceBelow = own == .ample ? freeBytesMin : recoveredBytes
+        if freeBytes == 0 || freeBytes < exhaustedBelow {
             own = .exhausted
         } else {
-            own = freeBytes < (own == .ample ? freeBytesMin : enough) ? .scarce : .ample
+            own = freeBytes < scarceBelow ? .scarce : .ample
         }
     }
 
     /// Disks may fill up at the same time, so a new leader first waits for the others to report
     /// their space.
     mutating func beginLeadership(at now: MonotonicTime) {
-        mayHandOverAt = now + Milliseconds(500)
+        mayTransferAt = now + Milliseconds(500)
     }
 }
 
 extension NodeCore {
-    /// While a follower can't apply entries, it may keep this many times `tailBytesMax` of them in
-    /// memory.
+    /// Entries stay in memory until they are applied. While a follower can't apply them, they may
+    /// take this many times Raft's usual limit, `tailBytesMax`.
     private static let unappliedTailsMax = 8
 
-    /// How long a leader that could not hand over waits before it tries again.
-    private static let handOverInterval = Milliseconds.seconds(5)
+    /// How long a leader that could not transfer leadership waits before it tries again.
+    private static let transferInterval = Milliseconds.seconds(5)
 
     mutating func recordFreeSpace(bytes: Int, _ effects: inout Effects) {
         let before = space.own
@@ -57,8 +59,8 @@ extension NodeCore {
         effects.events.append(.diskSpace(space.own, freeBytes: bytes))
     }
 
-    /// Whether a message needs more space than there is. The message then counts as lost. Every
-    /// peer must tolerate lost messages, and sends them again.
+    /// Whether a message needs more space than there is. The message then counts as lost. That is
+    /// safe, because Raft sends lost messages again.
     @inline(__always) func lacksSpace(for message: Message) -> Bool {
         switch message {
         case .appendRequest(let request):
@@ -84,18 +86,20 @@ extension NodeCore {
         guard isLeading else { return }
         space.ofCluster = headroomOfCluster
         if space.ofCluster == .exhausted {
-            // It is unknown when an entry could be written for these requests.
+            // Reject the requests that wait for an entry, because nobody knows when there will be
+            // space for one.
             for waiter in proposals.withdraw() {
                 answer(waiter, .unavailable(.storageFull), &effects)
             }
         }
-        guard space.own != .ample, now.monotonic >= space.mayHandOverAt,
+        guard space.own != .ample, now.monotonic >= space.mayTransferAt,
             let successor = raft.bestSuccessor(where: {
+                // A smaller raw value means more space.
                 let hasMoreSpace = members.reports.space(of: $0).rawValue < space.own.rawValue
                 return hasMoreSpace
             })
         else { return }
-        space.mayHandOverAt = now.monotonic + Self.handOverInterval
+        space.mayTransferAt = now.monotonic + Self.transferInterval
         // Fails if another transfer is already in progress, which is fine, too.
         try? raft.transferLeadership(to: successor, effects: &raftEffects)
     }

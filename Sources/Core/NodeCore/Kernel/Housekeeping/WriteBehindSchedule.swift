@@ -11,8 +11,9 @@
 // A file must never be ahead of this node's log, or a restart after a power failure would find rows
 // without their entries. Yet a node can apply an entry before its own disk has it, because other
 // members may form the majority. So rows are taken from the inventory when they are due, and handed
-// over later, once their entries are on this node's disk. Waiting for both conditions at once would
-// never end on a busy leader whose disk is slower than its followers'.
+// over later, once their entries are on this node's disk. Taking rows only when the disk has every
+// applied entry wouldn't work. On a busy leader whose disk is slower than its followers', that
+// moment never comes.
 
 package import Inventory
 package import Primitives
@@ -24,6 +25,7 @@ package struct WriteBehindSchedule: Sendable {
         var appliedIndex: LogIndex
         var deltas: [ShardDelta]
         var rows: Int
+        /// Requests that are answered once this batch is in the files.
         var flushes: [RequestID]
         var snapshot: Snapshot
     }
@@ -45,20 +47,22 @@ package struct WriteBehindSchedule: Sendable {
     package var rowsBeingWritten = 0
     private var flushes: [RequestID] = []
     private var snapshot = Snapshot.none
-    /// The index of a shard whose rows are taken ahead of the others'.
+    /// The position of a shard whose rows are taken ahead of the others'.
     private var hurried: Int?
+    /// Batches that were taken from the inventory, and wait for their entries to be on disk.
     private var staged = Ring<Batch>()
     private var rowsStaged = 0
-    /// The index of each shard's last delta, in the order of the inventory's shards.
+    /// The log index up to which each shard's rows were taken, in the order of `Inventory.shards`.
     private var takenIndexes: [LogIndex]
     private var takenAt: MonotonicTime
     private let pace: Pace
     /// The number of rows waiting in the inventory, and the applied index at which they were
     /// counted. Only new entries add rows.
-    private var waiting: (rows: Int, index: LogIndex)?
+    private var changedRows: (rows: Int, index: LogIndex)?
 
-    /// Begins with the inventory as it is after startup. If a shard's file was behind the others,
-    /// the shard may already have changed rows. If it has none, its file is still at its old index.
+    /// Begins with the inventory as it is after startup. Each shard starts at the log index of its
+    /// own file. If that file was behind the others, the shard has replayed entries since, and may
+    /// already have changed rows.
     package init(
         _ inventory: Inventory, _ configuration: NodeCoreConfiguration, at now: MonotonicTime
     ) {
@@ -89,11 +93,11 @@ package struct WriteBehindSchedule: Sendable {
     package mutating func take(
         from inventory: inout Inventory, appliedIndex: LogIndex, at now: MonotonicTime
     ) {
-        if waiting?.index != appliedIndex {
-            waiting = (inventory.pendingChangeCount, appliedIndex)
+        if changedRows?.index != appliedIndex {
+            changedRows = (inventory.pendingChangeCount, appliedIndex)
         }
         guard let due = due(appliedIndex, now) else { return }
-        waiting = nil
+        changedRows = nil
         // A hurried shard doesn't restart the interval, or the other shards would never be written.
         if hurried.take() == nil { takenAt = now }
         var batch = Batch(
@@ -115,13 +119,15 @@ package struct WriteBehindSchedule: Sendable {
         staged.append(batch)
     }
 
-    /// The indexes of the shards whose rows are due now. Nil if none are.
+    /// The positions of the shards whose rows are due now, or nil. A flush or a snapshot needs all
+    /// shards. Otherwise it is a hurried shard, or the one furthest behind once the interval has
+    /// passed or enough rows have changed.
     private func due(_ appliedIndex: LogIndex, _ now: MonotonicTime) -> Range<Int>? {
         if !flushes.isEmpty || snapshot == .begins { return takenIndexes.indices }
         if let hurried { return hurried..<hurried + 1 }
         guard
             now.milliseconds(since: takenAt) >= pace.interval
-                || waiting.map({ $0.rows >= pace.rowsEarly }) ?? false,
+                || changedRows.map({ $0.rows >= pace.rowsEarly }) ?? false,
             let furthestBehind = takenIndexes.indices.min(by: {
                 takenIndexes[$0] < takenIndexes[$1]
             }),

@@ -31,7 +31,7 @@ package enum Answer: Sendable {
     indirect case paymentPending(OrderView)
     /// The payment is still in progress, and the buyer or the seller has to act first.
     indirect case paymentAwaits(OrderView, PaymentStep)
-    /// The purchase has no token, but the provider needs one.
+    /// The purchase has no card token, but the payment provider needs one.
     case tokenMissing
     indirect case events(EventPage)
     case layout(Layout)
@@ -39,34 +39,37 @@ package enum Answer: Sendable {
     indirect case orders(OrderPage)
     indirect case eventOrders(EventOrderPage)
     indirect case changes(FeedPage)
-    /// The read would take longer than an iteration may. Continue it with this operation.
+    /// The read has stopped early, so that it doesn't block the node's thread. Send this operation
+    /// to continue it.
     indirect case unfinished(ReadOperation)
-    /// Some of the requested changes are no longer kept.
+    /// The feed no longer has some of the requested changes.
     case changesForgotten
     indirect case status(StatusView)
-    /// A user's live holds for one event.
+    /// Live holds for one event. `next` is where the next page begins, if there is one.
     case holds([HoldView], next: UInt64? = nil)
     indirect case feature(FeatureAnswer)
     /// Positions in one of the request's seat lists that name no seat in the event's layout.
     case unknownSeats([Int], SeatList = .main)
     /// A write reached a node that is not the leader. Nothing was appended.
     indirect case notLeader(LeaderHint)
-    /// Nothing was appended, so it is safe to retry immediately on another node.
+    /// Nothing was appended to the log, so it is safe to retry immediately on another node.
     case unavailable(Unavailability)
     /// The leader can't hand over to that member now.
     case transferFailed(TransferError)
     /// The change failed, and the members stay as they are.
     case membershipChangeFailed(MembershipChangeError)
     /// The command is in a log, but this node doesn't know what will happen to it. Retry with the
-    /// same key.
+    /// same idempotency key.
     case outcomeUnknown
 }
 
 /// The parts of a request that can name seats.
 package enum SeatList: Sendable {
-    /// The request's usual list.
+    /// The request's usual list of seats.
     case main
+    /// The seats to add to a hold.
     case added
+    /// The old order's seats in an exchange.
     case exchanged
     /// A key of one of the request's objects, such as `tickets.STALLS-A-1`.
     case key(String)
@@ -106,8 +109,8 @@ package enum Unavailability: Hashable, Sendable {
 package enum PaymentStep: Sendable {
     /// The buyer has to act at the provider, and keeps their seats until then.
     case buyer(PaymentAction, until: WallTime)
-    /// The seller collects the money. If nil, the seats are kept until the seller reports the
-    /// result.
+    /// The seller collects the money. If `until` is nil, the seats are kept until the seller
+    /// reports the result.
     case seller(PaymentID, until: WallTime?)
 }
 

@@ -13,10 +13,12 @@ package import Wire
 
 /// Everything that can happen to a node.
 package enum Input: Sendable {
-    /// `clock` is the sender's wall clock when it wrote the frame. Every frame gives a sample.
+    /// `clock` is the sender's wall clock when it wrote the frame. The core compares it with its
+    /// own clock.
     case message(Message, from: NodeInstance, clock: WallTime)
     case gossip(Gossip, from: NodeInstance, clock: WallTime)
-    /// This incarnation of a peer is connected. `bootstrapNode` is what the peer reported.
+    /// This incarnation of a peer is connected. `bootstrapNode` is the founder of the peer's
+    /// cluster, or nil if the peer's log is empty.
     case connected(NodeInstance, bootstrapNode: NodeInstance?)
     /// This node can send to the peer again.
     case linkOpened(NodeID)
@@ -39,10 +41,10 @@ package enum Input: Sendable {
     case memory(MemoryUse)
     /// The impairments that the host currently detects.
     case impaired([Impairment])
-    /// The storage thread has written everything before this request's mark.
+    /// The rows that a request in `Effects.flushMarks` waited for are written.
     case flushed(RequestID)
     /// Everything up to here is durable in every shard's file. `snapshot` is the oldest snapshot
-    /// that a member may still be taking from this node.
+    /// that a member may still be downloading from this node.
     case checkpointed(LogIndex, snapshot: LogIndex?)
     /// The log was compacted, and its files now begin after this entry.
     case logCompacted(LogPosition)
@@ -69,7 +71,7 @@ package struct Effects: Sendable {
     package var deltas: [ShardDelta] = []
     /// Requests to report with `Input.flushed` once `deltas` and all earlier rows are written.
     package var flushMarks: [RequestID] = []
-    /// The host must read these from the files, and answer with one `Input.coldOrdersLoaded`.
+    /// The host must run these on the files, and answer with one `Input.coldOrdersLoaded`.
     package var coldOrderQueries: [ColdOrderQuery] = []
     /// Once `deltas` are written, every shard's file is at this entry, and a snapshot begins there.
     package var snapshot: LogPosition?
@@ -140,9 +142,9 @@ package enum NodeEvent: Hashable, Sendable {
     case clockStepped(Milliseconds)
     case webhookUnmatched(provider: String)
     case paymentSettled(PaymentID, PaymentStatus)
-    /// The provider has a payment for another amount or currency under the payment's id. Reported
-    /// by the leader that finds it, once per leadership. If that payment took money, every node
-    /// reports it.
+    /// The provider has a payment under our payment's id, but for another amount or currency. The
+    /// leader that finds it reports this once per leadership. If the provider has taken money, the
+    /// log records that, and every node reports it.
     case paymentMismatched(PaymentID, found: ProviderPayment)
     case refundDue(RefundID)
     case refundConfirmed(RefundID)

@@ -72,22 +72,23 @@ package indirect enum WriteOperation: Sendable {
     case payOutRefund(
         RefundID, reference: String, method: String? = nil, expectedAmount: Int64? = nil)
     case webhook(ProviderNotice)
-    /// One request in two forms, with different idempotency keys. If applied state remembers the
-    /// first operation's key, that operation is used, otherwise the second.
+    /// One request with two spellings of its idempotency key. Version 0.1 stored the key `"abc"`
+    /// with its quotes, and later versions store `abc`. The first operation has the old spelling,
+    /// and is used only if the state remembers that key.
     case remembered(WriteOperation, otherwise: WriteOperation)
     case keys(KeyCommand)
     case setShop(Shop)
-    /// A write whose requester is checked, and recorded.
+    /// A write on behalf of an API key. The key's rights are checked, and the event's log names it.
     case by(Requester, WriteOperation)
 }
 
 /// A venue whose layout has already been validated and encoded.
 package struct NewVenue: Sendable {
     package var content: PublishVenue
-    /// The encoded layout, already split into the pieces that its parts will have, because the
-    /// node's thread has no time to split a large layout.
+    /// The encoded layout, already split into pieces that each fit into one command. Splitting a
+    /// large layout would block the node's thread.
     package let layout: [[UInt8]]
-    /// Whether the layout can only be read at feature level 8 or above.
+    /// Whether the layout's encoding can only be read at feature level 8 or above.
     package let hasMarks: Bool
     package init(
         venue: VenueID, owner: String, name: String, layout: [UInt8], layoutHash: UInt128,
@@ -105,6 +106,7 @@ package struct NewVenue: Sendable {
 package struct NewHold: Sendable {
     package var event: EventID
     @SharedText package var user: String
+    /// The idempotency key. `SharedText`, `InlineTexts` and `Rare` only save allocations.
     @SharedText package var key: String
     @InlineTexts package var seats: [String]
     package var ttlSeconds: UInt32?
@@ -177,8 +179,8 @@ package enum PurchaseForm: Hashable, Sendable {
     case token(String)
     /// The seller already has the money.
     case paid(method: String, reference: String, amount: Int64, currency: String)
-    /// The seller is collecting the money now. If nil, the seats are kept until the seller reports
-    /// the result.
+    /// The seller is collecting the money now. If `seconds` is nil, the seats are kept until the
+    /// seller reports the result.
     case paying(seconds: UInt32?, isPayLater: Bool = false)
 
     /// Ten years.
@@ -196,8 +198,8 @@ package struct NewPayment: Sendable {
     package var paymentBits: UInt128
     package var orderBits: UInt128
     @Rare package var annotations: Annotations?
-    /// Whether the request's email address was ignored. If the holder's name is unchanged, the
-    /// order then keeps the hold's address.
+    /// Whether the request had an invalid email address, which was dropped. The order then keeps
+    /// the hold's address, unless the request names another holder.
     package var keepsAddress = false
     /// The price that the buyer was shown.
     package var expectedAmount: Int64?
@@ -216,21 +218,23 @@ package struct NewPayment: Sendable {
 
 /// A payment provider's report by webhook. Its signature has been verified.
 package struct ProviderNotice: Sendable {
-    /// The subject of the notice.
+    /// What the notice is about.
     package enum Subject: Sendable {
         case payment(PaymentID, ProviderPayment)
-        /// In minor units.
+        /// `amount` is in minor units.
         case refund(RefundID, reference: String, amount: Int64, hasFailed: Bool = false)
         case dispute(PaymentID, ProviderDispute)
-        /// Not about anything of ours that we can read. Such notices are kept, and operators are
-        /// alerted.
+        /// The notice can't be read, or names none of our payments or refunds. It is stored, and
+        /// operators are alerted.
         case unmatched
     }
-    /// The provider's name, the content of its notice, and the original text.
+    /// The provider's name.
     package var provider: String
     package var subject: Subject
+    /// The webhook as it was sent.
     package var body: [UInt8]
-    /// Identifies a notice that is kept. Few are, so the hash is computed only when it is needed.
+    /// Identifies a notice that is stored for operators. Few are, so the hash is computed only when
+    /// it is needed.
     package var bodyHash: UInt128 { givenHash ?? SHA256.first128(body) }
     private var givenHash: UInt128?
     /// Whether a refund has failed because its payment is disputed.
@@ -252,10 +256,10 @@ package struct ProviderNotice: Sendable {
 /// The history in which an organizer saw the event that they are changing. A history is all states
 /// since a cluster was founded or restored, so a revision means something else in another one.
 package enum SeenHistory: Hashable, Sendable {
-    /// They don't say what they have seen.
+    /// The request doesn't say which revision the organizer saw.
     case any
     case named(HistoryID)
-    /// An earlier version didn't tell them the history.
+    /// The organizer saw the event through an earlier version, whose tags name no history.
     case unnamed
 }
 
@@ -279,7 +283,7 @@ package enum ReadOperation: Sendable {
     case eventOrders(EventOrderQuery)
     case changes(FeedQuery)
     case feature(FeatureRead)
-    /// A read whose requester is checked.
+    /// A read on behalf of an API key, whose rights are checked.
     indirect case by(Requester, ReadOperation)
 }
 
@@ -291,7 +295,7 @@ package struct EventOrderQuery: Sendable {
     package var status: OrderStatus?
     /// 1…1,000.
     package var limit: Int
-    /// Whether each seat and each payment needs a row of its own.
+    /// Whether the orders are exported as a table, with a line for each seat and each payment.
     package var isTable = false
     package var hasMovements = false
     package var search: OrderSearch?
@@ -322,7 +326,8 @@ package struct FeedQuery: Sendable {
         /// At the next change.
         case latest
         case after(FeedReaderPosition)
-        /// Where a restore left the reader's history. The page is empty, and only carries the
+        /// At the last change that survived a restore from a backup. A reader whose cursor is
+        /// beyond that point can continue from there. The page is empty, and only carries the new
         /// cursor.
         case restored(from: FeedReaderPosition?)
     }
@@ -350,7 +355,8 @@ package struct EventQuery: Sendable {
     /// Set if the requester's key is limited to one event. The list is then that event, whatever
     /// else is asked.
     package var only: EventID?
-    /// Events already found for this page, if `after` is a position within it.
+    /// If a long search was interrupted, the events that it has already found for this page.
+    /// `after` is then where it continues.
     var found: [EventView] = []
     package init(
         from: WallTime?, to: WallTime?, words: [String], after: EventPosition?, limit: Int

@@ -15,7 +15,8 @@ struct OperationTraits {
         /// A new hold that replaces seats of the order.
         case exchange(OrderID, at: EventID)
         case hold(HoldID)
-        /// A hold, and the order that it takes seats from.
+        /// A hold that is changed or paid for. If it is an exchange, its old order is affected,
+        /// too.
         case changingHold(HoldID)
         case order(OrderID)
         case payment(PaymentID)
@@ -25,8 +26,8 @@ struct OperationTraits {
         indirect case personalData(ErasePersonalData)
         indirect case key(KeyCommand)
         indirect case notice(ProviderNotice.Subject)
-        /// Something new that the requester will own, or a list that `read` limits to the
-        /// requester's organization.
+        /// No check is needed. The operation creates something that the requester will own, or
+        /// lists only what belongs to their organization.
         case own
     }
 
@@ -46,7 +47,8 @@ extension WriteOperation {
         case .setDrawing(let drawing): .init(.venue(drawing.venue), .backOffice)
         case .setShop(let shop): .init(.shop(of: shop.organization), .backOffice)
         case .createEvent(let event): .init(.venue(event.venue), .backOffice)
-        // It must be possible to stop a sale even during its greatest rush.
+        // `payment` is the highest priority. It must be possible to stop a sale even under
+        // overload.
         case .amendEvent(let change, _): .init(.event(change.event), .payment)
         case .setBlocked(let event, _, _, _): .init(.event(event), .backOffice)
         case .feature(let command):
@@ -66,9 +68,10 @@ extension WriteOperation {
         case .payOutRefund(let refund, _, _, _): .init(.refund(refund), .payment)
         case .webhook(let notice): .init(.notice(notice.subject), .payment)
         case .keys(.issue(let key)): .init(.key(.issue(key)), .backOffice)
-        // A stolen key may be the cause of the rush.
+        // A stolen API key may be the cause of the overload, so revoking it has the highest
+        // priority.
         case .keys(.revoke(let key)): .init(.key(.revoke(key)), .payment)
-        // Both operations of `remembered` name the same things.
+        // `remembered` has one request in two forms, which differ only in their idempotency keys.
         case .remembered(let operation, _), .by(_, let operation): operation.traits
         }
     }
@@ -103,21 +106,25 @@ extension ReadOperation {
     }
 }
 
-/// How much space on the disks and in memory a client's command needs.
+/// How much free space a client's command requires on the disks and in memory. As they fill up, the
+/// cases are refused in this order (`NodeCore.shortage`).
 enum SpaceNeed {
-    /// The command begins something, so it is the first to be refused.
+    /// The command begins something, such as a hold, so it requires ample space.
     case ample
-    /// The command changes something, and could be repeated until the memory is full.
+    /// The command changes something, such as an order's holder. It takes little space, but could
+    /// be repeated until the memory is full.
     case little
-    /// The command ends something, but may take more memory than was reserved for that.
+    /// The command completes something, as a payment does, and may take more memory than was
+    /// reserved for that. It is accepted until memory reaches its limit.
     case belowLimit
-    /// The command ends something. Only a full disk stops it.
+    /// The command ends something, as a release does, and its memory is reserved. Only a full disk
+    /// stops it.
     case reserved
 }
 
 extension Command {
     /// This many attempts to pay for one hold are accepted even when memory is exhausted.
-    private static let lastAttemptsMax = 2
+    private static let earlyAttemptsMax = 2
 
     /// How much space the command needs. This belongs to the command rather than the operation,
     /// because an operation's commands depend on the state. For example, a webhook either ends a
@@ -133,16 +140,18 @@ extension Command {
             return .little
         case .shard(_, .cancelOrder), .shard(_, .cancelSeats): return .belowLimit
         case .shard(_, .beginPayment(let payment)):
-            // A hold's first attempts end its sale. Further attempts, and metadata, could fill the
-            // memory.
-            let isEarlyAttempt = inventory.paymentCount(ofHold: payment.hold) < Self.lastAttemptsMax
+            // A buyer who has a hold should be able to pay for it. But endless attempts, or large
+            // metadata, could fill the memory.
+            let isEarlyAttempt =
+                inventory.paymentCount(ofHold: payment.hold) < Self.earlyAttemptsMax
             return isEarlyAttempt && payment.annotations?.metadata == nil ? .belowLimit : .little
         case .shard(_, .bookPaid(let payment)):
             return payment.annotations?.metadata == nil ? .belowLimit : .little
         case .shard(_, .amendEvent(let change)):
             // Stopping a sale must always be possible.
             if let status = change.status, status != .onSale { return .reserved }
-            // So must changing the time of a cancellation, for example to take it back.
+            // So must changing the time at which the event is to be cancelled, for example to call
+            // that off.
             guard let time = change.cancelAt else { return .little }
             return time == inventory.event(change.event)?.content.cancelAt ? .little : .reserved
         case .shard(_, .feature(let command)):
@@ -169,7 +178,7 @@ package enum RequestPriority: Sendable {
     /// New holds, and what buyers look at.
     case sale
     /// Everything that ends a hold: its payment, its release, or news from the provider. Also
-    /// requests that can end a rush.
+    /// requests that can end an overload, such as pausing the sale.
     case payment
 
     /// The queue depth from which requests of this priority are rejected. With a `limit` of 1,000,

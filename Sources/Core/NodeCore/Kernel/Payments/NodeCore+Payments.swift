@@ -22,7 +22,7 @@ extension NodeCore {
     mutating func follow(
         _ command: Command, _ outcome: Outcome, isOwn: Bool, _ effects: inout Effects
     ) {
-        // Commands that arrive by the thousand are not unpacked here.
+        // These commands have no consequences here. Listing them first keeps holds fast.
         switch command {
         case .shard(_, .hold), .shard(_, .createEvent), .shard(_, .amendEvent),
             .shard(_, .setBlocked), .shard(_, .giveOrder), .shard(_, .amendHold),
@@ -30,16 +30,17 @@ extension NodeCore {
             break
         case .shard(let shard, .moveStep):
             features.moves.didApplyStep()
-            handleFurtherRefunds(of: shard, &effects)
+            handleUnnamedRefunds(of: shard, &effects)
         // An attributed command wraps another one with the API key that has sent it.
         case .attributed: follow(command.unattributed, outcome, isOwn: isOwn, &effects)
         case .shard(let shard, .beginPayment):
             if case .payment(let payment, .first) = outcome { drive(payment, isNew: isOwn) }
-            handleFurtherRefunds(of: shard, &effects)
+            handleUnnamedRefunds(of: shard, &effects)
         case .shard(let shard, .bookPaid), .shard(let shard, .settlePayment),
             .shard(let shard, .correctOrder), .shard(let shard, .observeDispute):
-            handleFurtherRefunds(of: shard, &effects)
-        // The log now has the provider's id for the payment, so the buyer may be told what to do.
+            handleUnnamedRefunds(of: shard, &effects)
+        // The log now has the provider's id for the payment, so the waiting buyer may be told how
+        // to pay (`waitForBuyer`).
         case .shard(_, .trackPayment(let tracked)):
             guard case .payment = outcome else { break }
             for purchase in paymentWaiters.removeAll(for: tracked.payment) {
@@ -47,19 +48,20 @@ extension NodeCore {
             }
         case .shard(let shard, .observePayment(let observation)):
             follow(observation, outcome, &effects)
-            handleFurtherRefunds(of: shard, &effects)
+            handleUnnamedRefunds(of: shard, &effects)
         case .shard(let shard, .cancelOrder(let cancellation)):
             if case .order(_, .first) = outcome { handleDueRefund(cancellation.refund, &effects) }
-            handleFurtherRefunds(of: shard, &effects)
+            handleUnnamedRefunds(of: shard, &effects)
         case .shard(let shard, .cancelSeats(let cancellation)):
             if case .order(_, .first) = outcome { handleDueRefund(cancellation.refund, &effects) }
-            handleFurtherRefunds(of: shard, &effects)
+            handleUnnamedRefunds(of: shard, &effects)
         case .shard(_, .observeRefund(let report)):
             if case .refused(.amountChanged) = outcome { break }
             follow(report, &effects)
         case .shard(let shard, .expireDue):
             expiry.didApplyStep(shard)
-            // A cancelled event can have thousands of refunds due. They are found in the inventory.
+            // This command also cancels the orders of a cancelled event, which can make thousands
+            // of refunds due. They aren't passed to the driver, which finds them in the inventory.
             if case .refundsDue(let refunds) = outcome {
                 effects.events += (refunds + inventory.takeDerivedRefunds(of: shard)).map {
                     .refundDue($0)
@@ -87,8 +89,9 @@ extension NodeCore {
     /// Handles an applied report about a refund: ends its calls, and tells the operator.
     private mutating func follow(_ report: ObserveRefund, _ effects: inout Effects) {
         guard report.status != .delayed else { return }
-        // After an exchange between events, a payment of the old event makes this refund. The
-        // report is then only a step of that exchange, and no provider was called.
+        // After an exchange between events (a move), the money is still in a payment of the old
+        // event. The refund is then passed on to that payment. This report only copies the result
+        // back, so it is a step of the move, and answers no call to the provider.
         if inventory.refund(report.refund)?.isPassedOn == true {
             return features.moves.didApplyStep()
         }
@@ -102,9 +105,9 @@ extension NodeCore {
         }
     }
 
-    /// Handles the other refunds that a command has made due. If seats were exchanged, there may be
-    /// more than the one that the command names.
-    private mutating func handleFurtherRefunds(of shard: ShardID, _ effects: inout Effects) {
+    /// Handles the refunds that a command has made due without naming them. For example, after an
+    /// exchange an order's money may be in two payments, and each needs its own refund.
+    private mutating func handleUnnamedRefunds(of shard: ShardID, _ effects: inout Effects) {
         for refund in inventory.takeDerivedRefunds(of: shard) { handleDueRefund(refund, &effects) }
     }
 
@@ -113,7 +116,8 @@ extension NodeCore {
     private mutating func follow(
         _ observation: ObservePayment, _ outcome: Outcome, _ effects: inout Effects
     ) {
-        // Such a report is also a step of an exchange between events (a move).
+        // `isPledged` means that the payment is for a move, an exchange between events. The report
+        // is then also one of that move's steps.
         if observation.isPledged { features.moves.didApplyStep() }
         guard case .payment(let payment, let replay) = outcome else { return }
         guard !payment.status.isOpen else { return drive(payment) }
@@ -155,8 +159,8 @@ extension NodeCore {
         } else {
             conclude(purchase.request, outcome, &effects)
         }
-        // Record in the reply how long the provider took. There may be no reply yet, because an
-        // exchange can have further steps.
+        // Record how long the provider took in the reply that was just appended. There may be none,
+        // because `conclude` first applies the remaining steps of an exchange.
         let last = effects.replies.count - 1
         if last >= 0, effects.replies[last].id == purchase.request {
             let waited = now.monotonic.milliseconds(since: purchase.since)
@@ -164,7 +168,8 @@ extension NodeCore {
         }
     }
 
-    /// The step that an open payment waits for. Nil if it waits for the provider.
+    /// What the buyer or the seller must do before an open payment can go on. Nil if it only waits
+    /// for the provider. The provider `external` means that a seller collects the money.
     private func step(of payment: PaymentDetails) -> PaymentStep? {
         if payment.provider == PaymentRow.external {
             let freesSeatsAtDeadline = payment.deadlineRule == .free
@@ -198,8 +203,9 @@ extension NodeCore {
     /// the buyer has repeated their purchase, or the provider has sent a webhook.
     mutating func pollProviderIfNeeded(_ operation: WriteOperation) {
         if case .webhook(let notice) = operation {
-            // A restored cluster doesn't rely on a notice that a refund has succeeded, because that
-            // refund may have paid only a part. It asks the provider instead.
+            // A cluster that was restored from a backup has forgotten later refunds, so the refund
+            // in a notice of success may have paid only part of what is due. It asks the provider
+            // instead. `false` is the notice's `hasFailed`.
             if isRestored, case .refund(let id, _, _, false) = notice.subject, isOurs(id),
                 let refund = inventory.refund(id), refund.awaitsProvider, !refund.isPassedOn
             {
@@ -234,7 +240,8 @@ extension NodeCore {
             enqueue(.shard(report.payment.shard, .observePayment(report)), &effects)
         case .refunded(let report):
             let observation = report.readable(at: members.featureLevel)
-            // Older members don't know that refunds can fail, so the provider is asked again later.
+            // Members with older versions can't record a failed refund, so the provider is asked
+            // again later.
             guard observation.status == .succeeded || members.featureLevel.hasFailedRefunds else {
                 payments.postpone(observation.refund)
                 break
@@ -245,7 +252,8 @@ extension NodeCore {
         }
     }
 
-    /// Records in the log why a refund is delayed, because any node may be asked for the reason.
+    /// Records in the log why a refund is delayed. Only the leader hears the provider's answer, but
+    /// any node may be asked for the reason.
     private mutating func recordDelay(
         of id: RefundID, _ result: ProviderResult, _ effects: inout Effects
     ) {
@@ -275,7 +283,8 @@ extension NodeCore {
                 TrackPayment(
                     payment: id, reference: reference,
                     actionTimeout: configuration.paymentActionTimeout)))
-        // Propose the id unless the log has it already, in which case the dry run has an outcome.
+        // A dry run returns nil if the command would change the state, so the log lacks the id.
+        // `follow` answers the buyer once the command is applied.
         if members.featureLevel.hasTrackedPayments,
             inventory.dryRun(track, at: .zero, by: .v5) == nil
         {

@@ -11,20 +11,23 @@ import Primitives
 extension NodeCore {
     mutating func plan(_ payment: NewPayment) -> Plan {
         let command = command(of: payment)
-        // The purchase has a field that older members would ignore, so the caller has to be told.
+        // A member's version can't read one of the purchase's fields. After this answer, the API
+        // repeats the request without that field, and warns the client.
         if members.featureLevel.ignoresField(of: command) {
             return .answer(.unavailable(.membersAreOlder))
         }
         let shard = payment.hold.shard
-        // Only new payments can exceed the limit. A dry run returns nil for them, because they
-        // would change the state. Repeated requests are answered as usual.
+        // Here and below, `dryRun(…) == nil` means that the command would change the state. So
+        // these checks refuse only new payments, and a repeated request gets its first answer
+        // again.
         if isOurs(payment.hold), inventory.paymentCount(ofHold: payment.hold) >= Self.paymentsMax,
             dryRun(.shard(shard, command)) == nil
         {
             return .refuse(.limitExceeded(.payments(max: UInt32(Self.paymentsMax))))
         }
-        // After a restore, a hold that was offered to somebody on the waiting list can't be bought
-        // while the sale is paused.
+        // A restore from a backup keeps the holds that were offered to people on the waiting list.
+        // Their seats may have been sold after the backup, so they can't be bought until the
+        // organizer resumes the sale.
         if isRestored, isOurs(payment.hold), inventory.isUncheckedOffer(payment.hold),
             dryRun(.shard(shard, command)) == nil
         {
@@ -39,18 +42,21 @@ extension NodeCore {
             return .refuse(.optionRefused(.exchangeReserved))
         }
         // If the hold replaces seats of another event, those must be locked (pledged) first.
+        // `pledge` returns the plan for that, or nil if there is nothing to lock.
         let plan =
             pledge(before: .shard(shard, command), of: payment.hold)
             ?? proposal(command, of: payment.hold, .hold)
+        // `takesOwnPayments` means that the shop collects all money itself, so there is no provider
+        // to charge a token.
         switch payment.form {
         case .token(let token) where !token.isEmpty && !takesOwnPayments: return plan
         // The buyer pays in the provider's own window, so no token is needed. `requiringLevel`
         // rejects the purchase while a member's version is too old for that.
         case .token where configuration.paysInWindow: return requiringLevel(plan)
         case .token:
-            // Without a token, only a free hold can be bought.
+            // Without a token that can be charged, only a free hold can be bought.
             let hold = isOurs(payment.hold) ? inventory.hold(payment.hold) : nil
-            let costsMoney = hold?.amount ?? 0 > 0
+            let costsMoney = (hold?.amount ?? 0) > 0
             if costsMoney, dryRun(.shard(shard, command)) == nil {
                 return takesOwnPayments ? .refuse(.noProvider) : .answer(.tokenMissing)
             }
@@ -68,8 +74,9 @@ extension NodeCore {
             deadline: configuration.paymentDeadline)
         command.annotations = readable(payment.annotations)
         command.expectedAmount = payment.expectedAmount
-        // The request's email address was ignored. Keep the hold's address instead, unless the
-        // request names another person.
+        // The request's email address was invalid, and was dropped. Keep the hold's address
+        // instead, unless the request names another person. If at most one of them has a name,
+        // `first` and `last` are the same, too.
         if payment.keepsAddress, isOurs(payment.hold) {
             let holder = inventory.hold(payment.hold)?.terms?.annotations.holder
             let names = [holder, command.annotations?.holder].compactMap { $0?.name?.lowercased() }

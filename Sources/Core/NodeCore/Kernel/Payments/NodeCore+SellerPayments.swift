@@ -11,8 +11,9 @@ import Primitives
 import Raft
 
 extension NodeCore {
-    /// Confirms the refunds that a lost dispute has already paid for, once in each leadership.
-    /// Below feature level 11, such a refund stayed due.
+    /// Marks due refunds as paid if the buyer already has the money, because their bank took it
+    /// back in a dispute (a chargeback). Below feature level 11, such refunds stayed due, so each
+    /// leadership looks for leftovers once.
     mutating func confirmChargedBack(_ effects: inout Effects) {
         guard !features.hasConfirmedChargedBack, members.featureLevel.keepsLedger,
             raft.hasCommittedInTerm, appliedIndex >= raft.commitIndex
@@ -25,7 +26,8 @@ extension NodeCore {
 
     /// Plans a seller's report that they have collected a payment, or have failed to.
     mutating func plan(_ report: SettlePayment) -> Plan {
-        // The report has a field that older members would ignore, so the caller has to be told.
+        // A member's version can't read one of the report's fields. After this answer, the API
+        // repeats the request without that field, and warns the client.
         if members.featureLevel.ignoresField(of: .settlePayment(report)) {
             return .answer(.unavailable(.membersAreOlder))
         }
@@ -47,7 +49,7 @@ extension NodeCore {
 
     /// Plans the report that a person has paid out a refund. That is only allowed if no provider
     /// can return the money. The same report may arrive twice.
-    /// - Parameter owner: the key that reports it.
+    /// - Parameter owner: the name and organization of the API key that reports it.
     mutating func planPayout(
         of id: RefundID, _ reference: String, method: String?, expecting amount: Int64?,
         by owner: String? = nil
@@ -57,13 +59,14 @@ extension NodeCore {
         if members.featureLevel.ignoresField(of: .observeRefund(payout)) {
             return .answer(.unavailable(.membersAreOlder))
         }
-        // A refund that is passed on is made by another event's payment, so nobody pays it out
-        // here.
+        // After an exchange between events, a refund may be passed on to the old event, which has
+        // the money. It is then paid out there, under another id.
         guard isOurs(id), let refund = inventory.refund(id), !refund.isPassedOn else {
             return .refuse(.notFound(.refund))
         }
-        // The leader checks by the newest rules, so this works at every feature level. Only two
-        // simultaneous reports need the rule in the log.
+        // Check the report by the newest rules (`.current`), even if the cluster still applies
+        // entries by older ones. Older rules could accept a second payout of the same refund. This
+        // check catches that, unless both reports arrive at the same time.
         let report = ShardCommand.observeRefund(payout)
         let command =
             owner.map { Command.attributed(by: $0, id.shard, report) } ?? .shard(id.shard, report)
@@ -71,6 +74,7 @@ extension NodeCore {
             return .refuse(refusal)
         }
         let isRepeatedReport = refund.status == .confirmed && refund.reference == reference
+        // A person may pay if no provider can, or if the provider refused the last call for it.
         guard refund.isByHand || payments.isRefused(id) || isRepeatedReport else {
             return .refuse(.notFound(.refund))
         }
@@ -86,7 +90,7 @@ extension NodeCore {
 extension NodeCore {
     package var takesOwnPayments: Bool { configuration.paymentProvider == PaymentRow.own }
 
-    /// Ends a call that no payment program can take.
+    /// Ends a call to the provider with a refusal if no payment program can take it.
     /// - Returns: false if the call is for the payment program.
     mutating func answersItself(_ call: ProviderCall, _ effects: inout Effects) -> Bool {
         switch call.request {
@@ -103,9 +107,10 @@ extension NodeCore {
         }
     }
 
-    /// Whether the payment was begun without any provider, so that nobody was charged. Below level
-    /// 12, a change can give a free hold a price after its commit was planned. And a shop may have
-    /// sold with `none` before it had `own`.
+    /// Whether the payment was begun without any provider, so that nobody was charged. That happens
+    /// in two ways. With the provider `own`, a free hold may get a price between the planning and
+    /// the applying of its purchase, which level 12 prevents. Or the shop had the provider `none`
+    /// before it changed to `own`.
     private func isUnpayable(_ payment: PaymentDetails) -> Bool {
         if Mutant.ownPaymentDriven.isPlanted { return false }
         if payment.provider == PaymentRow.own { return true }

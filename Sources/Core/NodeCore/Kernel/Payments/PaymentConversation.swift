@@ -10,8 +10,9 @@ extension PaymentDriver {
     enum State {
         /// The next call is made at this time, when the state becomes `due`.
         case resting(until: MonotonicTime, next: Step)
-        /// The call waits until leadership is confirmed, and the state becomes `calling`. If that
-        /// fails, it returns to `resting`.
+        /// The call waits until a quorum has confirmed that this node still leads, because a
+        /// deposed leader must not move money. The state then becomes `calling`, or else `resting`
+        /// again.
         case due(Step)
         /// Waits for the provider's answer. A final answer leads to `reported`, any other to
         /// `resting`.
@@ -39,7 +40,8 @@ extension PaymentDriver {
         case nothing
         /// The provider refused to create the payment, and has not shown one since.
         case refusal(DeclineCause)
-        /// The payment that we asked for, with the provider's own id.
+        /// The provider has the payment as we asked for it. `reference` is the provider's own id
+        /// for it.
         case asked(reference: String)
         /// A payment for another amount or currency.
         indirect case mismatch(ProviderPayment)
@@ -58,14 +60,15 @@ extension PaymentDriver {
         var finding = Finding.nothing
         /// Consecutive calls without a usable answer.
         var failures = 0
-        /// The step that the buyer has to take, according to the provider's last answer.
+        /// What the buyer has to do, such as confirming the payment with their bank, according to
+        /// the provider's last answer.
         var action: PaymentAction?
-        /// How many times in a row the provider has given this answer.
+        /// How many times in a row the provider has said that the buyer has to act.
         var actionPolls = 0
         /// The proof that the buyer has brought from the provider's window since the last call.
         @Rare var proof: PaymentProof?
         /// Whether it is certain that no call about the payment has reached the provider, under any
-        /// leader.
+        /// leader. If so, nothing can have been charged.
         var isUnknownToProvider = false
     }
 }
@@ -73,7 +76,8 @@ extension PaymentDriver {
 extension ProviderCall.Request {
     var isCancellation: Bool { if case .cancel = self { true } else { false } }
 
-    /// The step that repeats the same request, if the payment has not changed.
+    /// The step that repeats this request. For `cancel` that is `confirm`, which cancels a payment
+    /// that is past its deadline. Refunds have no conversation, so their step is never used.
     var retryStep: PaymentDriver.Step {
         switch self {
         case .create, .refund: .create
@@ -82,7 +86,8 @@ extension ProviderCall.Request {
         }
     }
 
-    /// The step that checks what has happened to the payment.
+    /// The step that checks what has happened to the payment. After `cancel` it is `fetch`, because
+    /// `poll` would only cancel again.
     var checkStep: PaymentDriver.Step {
         switch self {
         case .create, .confirm, .fetch, .refund: .poll

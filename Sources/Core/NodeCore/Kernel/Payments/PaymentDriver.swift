@@ -16,9 +16,10 @@ package import Inventory
 package import PaymentProtocol
 package import Primitives
 
-/// Remembers how far the conversation about each payment has come, but not the payment itself. Its
-/// state right before a call decides what is asked. The driver remembers less about refunds
-/// (`RefundRounds`), because there may be very many.
+/// The series of calls for one payment is a *conversation* (`PaymentConversation.swift`). This type
+/// remembers how far each has come, but reads the payment itself from the inventory right before
+/// each call. The driver remembers less about refunds (`RefundRounds`), because there may be very
+/// many.
 package struct PaymentDriver: Sendable {
     /// The subject of a conversation with the provider.
     package enum Subject: Hashable, Sendable {
@@ -49,17 +50,17 @@ package struct PaymentDriver: Sendable {
     }
 
     private static let pollInterval = Milliseconds(1_000)
-    /// The first interval between polls while the buyer has to act. It doubles twice.
+    /// The interval between polls while the buyer has to act. It grows from 10 s to 20 s and 40 s.
     private static let actionPollInterval = Milliseconds(10_000)
     private static let backoffMin = Milliseconds(250)
-    /// The backoff grows to 2 s at most, so a lost call's result is known 10 s after the provider
-    /// answers again.
+    /// The backoff doubles up to 2 s, so the driver soon notices when the provider answers again.
     private static let backoffDoublingsMax = 3
 
     private var conversations: [PaymentID: Conversation] = [:]
     private var retries = RetryLimit()
     private var refunds = RefundRounds()
     private(set) var calls: [ProviderCallID: Subject] = [:]
+    /// When each resting conversation is due. Outdated alarms stay, and `dueCalls` skips them.
     private var alarms = BinaryHeap<Alarm>()
     /// Goes through the payments that the last leader has left open.
     private var resumption = ShardWalk()
@@ -73,7 +74,7 @@ package struct PaymentDriver: Sendable {
     /// Payments whose end is still awaited.
     package var count: Int { conversations.count }
 
-    /// Leadership is lost. Answers to this leadership's calls will be ignored.
+    /// Called when leadership is lost. Answers to this leadership's calls will be ignored.
     package mutating func reset() {
         conversations = [:]
         retries = RetryLimit()
@@ -141,8 +142,8 @@ package struct PaymentDriver: Sendable {
 
     var blockedRefunds: Set<RefundID> { refunds.refused.union(refunds.unfunded) }
 
-    /// There is news about the payment: the buyer is back, or the provider has sent a notice. The
-    /// provider is asked immediately, but not too often.
+    /// Called when the buyer is back, or the provider has sent a webhook. Brings the next call
+    /// forward to 250 ms from now.
     package mutating func wake(
         _ id: PaymentID, proof: PaymentProof? = nil, at now: MonotonicTime
     ) {
@@ -183,7 +184,8 @@ package struct PaymentDriver: Sendable {
 
     // MARK: calls
 
-    /// Calls for payments that are due. They are made once leadership is confirmed.
+    /// The calls for payments that are due. `NodeCore` first confirms that it still leads, and then
+    /// gets each call's content from `request(of:)`.
     package mutating func dueCalls(at now: MonotonicTime) -> [ProviderCallID] {
         var due: [ProviderCallID] = []
         while let alarm = alarms.min, alarm.at <= now {
@@ -261,8 +263,9 @@ package struct PaymentDriver: Sendable {
         conversation.state = .calling(request)
         conversations[id] = conversation
         if case .create(let payment) = request {
-            // Only the first call may confirm at once. After a lost answer or another leader's
-            // call, we first want to see what exists.
+            // Creating and confirming in one call saves a round trip, but only the first call may
+            // do that. After a lost answer or another leader's call, the driver first looks at what
+            // exists.
             asked.confirmsAtOnce = conversation.isUnknownToProvider && payment.status != .cancelling
         }
         return asked
@@ -276,8 +279,8 @@ package struct PaymentDriver: Sendable {
             return nil
         }
         payment.reference = finding.reference
-        // Leave out the token if the buyer was asked to act, which has moved the deadline. The
-        // provider has had the token since then.
+        // `cancelOnceMoved` means that the deadline was extended because the provider asked the
+        // buyer to act. So the provider already has the card token, and it isn't sent again.
         if payment.deadlineRule == .cancelOnceMoved, step == .confirm { payment.token = "" }
         let isOverdue = payment.status == .cancelling
         return switch step {
@@ -367,9 +370,10 @@ package struct PaymentDriver: Sendable {
         let previousFinding = conversations[id]?.finding
         conversations[id]?.finding =
             matchesOurs ? .asked(reference: found.reference) : .mismatch(found)
-        // A payment with another amount or currency is recorded in only two cases. If it has
-        // succeeded, the provider must have reported it twice. Otherwise it must answer our own
-        // cancellation, because it can't take money any more, and our key creates no other payment.
+        // A payment with another amount or currency is recorded in only two cases. One is that it
+        // has succeeded, and the provider has now said so twice. The other is that it is the answer
+        // to our cancellation. It then can't take money any more, and our idempotency key can
+        // create no second payment.
         let mayRecord =
             matchesOurs
             || (found.status == .succeeded
@@ -416,7 +420,8 @@ package struct PaymentDriver: Sendable {
         let step: Step
         switch (conversations[id]?.finding, request) {
         case (.refusal(let cause), _):
-            // There is no such payment, and there will be none.
+            // The provider has refused to create the payment, and doesn't have it. So nothing was
+            // charged.
             return report(.nothingPaid(for: id, cause), request)
         case (.asked, .fetch):
             // Go on with the provider's own id, because it may know the payment by that id and
@@ -447,6 +452,7 @@ package struct PaymentDriver: Sendable {
         conversations[id]?.failures = failures + 1
         let doublings = min(failures, Self.backoffDoublingsMax)
         let span = Self.backoffMin.rawValue << Int64(doublings)
+        // Six bits of the payment's random id shorten the delay by up to half.
         let jitter = span * Int64(id.bits & 63) / 128
         rest(id, for: Milliseconds(span - jitter), then: step, at: now)
         return failures == 0 ? .unreachable(.payment(id), reason: reason) : .goesOn

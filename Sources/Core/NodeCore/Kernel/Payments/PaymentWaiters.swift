@@ -4,7 +4,7 @@
 package import Inventory
 package import Primitives
 
-/// Purchases that wait for their payment to settle, until their timeout.
+/// The requests that wait for a payment to end.
 package struct PaymentWaiters: Sendable {
     private struct Waiting {
         var request: RequestID
@@ -15,8 +15,8 @@ package struct PaymentWaiters: Sendable {
     /// A request, whether it repeats an earlier one, and when it began to wait.
     package typealias Purchase = (request: RequestID, replay: Replay, since: MonotonicTime)
 
-    /// In order of arrival, which is also the order of their timeouts. Includes requests whose
-    /// payments have settled.
+    /// In order of arrival, which is also the order of their timeouts. A request stays here after
+    /// it was answered, and `expire` skips it because `requests` no longer has it.
     private var queue = Ring<Waiting>()
     private var requests: [PaymentID: [Purchase]] = [:]
     package private(set) var count = 0
@@ -33,14 +33,14 @@ package struct PaymentWaiters: Sendable {
     package mutating func append(
         _ purchase: Purchase, payment: PaymentID, until: MonotonicTime
     ) -> Bool {
-        guard requests[payment]?.count ?? 0 < Self.perPaymentMax else { return false }
+        guard (requests[payment]?.count ?? 0) < Self.perPaymentMax else { return false }
         queue.append(Waiting(request: purchase.request, payment: payment, until: until))
         requests[payment, default: []].append(purchase)
         count += 1
         return true
     }
 
-    /// The payment has ended. Returns the requests that must be answered.
+    /// Removes and returns the requests that wait for the payment. The caller must answer them.
     package mutating func removeAll(for payment: PaymentID) -> [Purchase] {
         guard count > 0, let waiting = requests.removeValue(forKey: payment) else { return [] }
         count -= waiting.count

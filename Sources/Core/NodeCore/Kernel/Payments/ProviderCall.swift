@@ -33,14 +33,14 @@ package struct ProviderCall: Sendable {
     /// The answer has the same id.
     package var id: ProviderCallID
     /// The history and term in which the call is made. Together with the id, they are unique to
-    /// this call. The history is needed because a cluster that begins with a backup continues the
-    /// backup's terms.
+    /// this call. A cluster that is restored from a backup uses the terms after that backup a
+    /// second time, but under a new history id.
     package var history = HistoryID.none
     package var term: Term
     package var request: Request
     /// For a `confirm`, the proof that the buyer has brought from the provider's window.
     package var proof: PaymentProof?
-    /// For a `create`, whether the program may also confirm the payment.
+    /// For a `create`, whether the same call may also confirm the payment.
     package var confirmsAtOnce = false
     /// For a `refund` of a restored cluster, the payment's refunds that the provider has confirmed.
     package var settledRefunds: [SettledRefund]?
@@ -121,7 +121,7 @@ extension ObservePayment {
             cause: status == .declined ? DeclineCause(found.reason) : .declined)
     }
 
-    /// The command that ends a payment that the provider doesn't have.
+    /// The command that declines a payment because the provider doesn't have it.
     static func nothingPaid(
         for payment: PaymentID, _ cause: DeclineCause = .declined
     ) -> ObservePayment {
@@ -130,7 +130,8 @@ extension ObservePayment {
             refund: payment.refund, cause: cause)
     }
 
-    /// The same command with a cause that members of this level can read.
+    /// The same command, with the general cause `declined` if members of this feature level can't
+    /// read the detailed one.
     func withReadableCause(at level: FeatureLevel) -> ObservePayment {
         guard cause != .declined, level < featureLevel else { return self }
         var observation = self
@@ -148,8 +149,8 @@ extension ObservePayment {
 }
 
 extension DeclineCause {
-    /// Both enumerations have the same raw values. There are two of them because the state machine
-    /// knows no protocol.
+    /// `DeclineCause` and `DeclineReason` have the same raw values. There are two types because
+    /// `Inventory` doesn't import `PaymentProtocol`.
     package init(_ reason: DeclineReason?) {
         self = reason.flatMap { DeclineCause(rawValue: $0.rawValue) } ?? .declined
     }
@@ -182,9 +183,9 @@ extension ProviderCall {
     ///
     /// Suppose that 20 EUR of a payment were refunded after the backup was made. The restored
     /// cluster doesn't know that. So it sends the refunds that it does know with each call, and the
-    /// payment program can tell that 20 EUR have already gone back. It asks for a payment's refunds
-    /// one after the other. Otherwise two of them could count the same forgotten money, or one
-    /// could mistake the other for such money.
+    /// payment program, which talks to the provider, can tell that another 20 EUR have already gone
+    /// back. Only a payment's first open refund gets a call. If two ran at once, both could count
+    /// the same 20 EUR as their own, or one could take the other for a forgotten refund.
     init?(_ call: ProviderCallID, for id: RefundID, in inventory: Inventory, isRestored: Bool) {
         guard let refund = inventory.refund(id), refund.awaitsProvider else { return nil }
         self.init(id: call, request: .refund(refund))

@@ -26,7 +26,7 @@ struct RefundRounds: Sendable {
     private static let doublingsMax = 10
     private static let urgentMax = 1_024
 
-    /// Refunds in progress, and when each was requested.
+    /// Refunds whose calls are in flight, and when each call began.
     private var inFlight: [RefundID: MonotonicTime] = [:]
     /// Refunds that the provider refused when it was last asked. It may change its mind, or a
     /// person may return the money.
@@ -34,12 +34,14 @@ struct RefundRounds: Sendable {
     /// Refunds that the provider has accepted, but keeps until the shop tops up its balance.
     private(set) var unfunded: Set<RefundID> = []
     private static let refusedMax = 100_000
-    /// Thousands of refunds may wait for the same balance. Only the first ones are reported.
+    /// The provider may refuse thousands of refunds for the same reason, so the operator is told
+    /// only about the first ones.
     private static let refusalsReportedMax = 16
     /// Refunds that became due one at a time, because somebody cancelled an order or paid too late.
     /// They go ahead of the round.
     private var urgent = Ring<RefundID>()
 
+    /// The position in the current round through the inventory's due refunds.
     private var round = ShardWalk()
     private var nextRoundAt = MonotonicTime.zero
     private var hasRoundSettledAny = false
@@ -52,13 +54,14 @@ struct RefundRounds: Sendable {
     private var failures = 0
     private var failedAt = MonotonicTime.zero
     private var pausedUntil = MonotonicTime.zero
-    /// When the next call would be due if no call had been made early.
-    private var dueAt = MonotonicTime.zero
+    /// The rate limit's clock. Each call moves it ahead by `interval`, and no call begins while it
+    /// is more than `callsMax` intervals ahead of the present.
+    private var rateLimitTime = MonotonicTime.zero
 
     /// Whether a call may begin. The rate limit allows a burst of `callsMax` calls.
     private func mayCall(at now: MonotonicTime) -> Bool {
-        inFlight.count < concurrency && pausedUntil <= now
-            && dueAt <= now + Milliseconds(Self.interval.rawValue * Int64(RefundShare.callsMax))
+        let burst = Milliseconds(Self.interval.rawValue * Int64(RefundShare.callsMax))
+        return inFlight.count < concurrency && pausedUntil <= now && rateLimitTime <= now + burst
     }
 
     func isDue(at now: MonotonicTime) -> Bool {
@@ -92,7 +95,7 @@ struct RefundRounds: Sendable {
         while let refund = urgent.popFirst() ?? inventory.nextDueRefund(&round) {
             guard inFlight[refund] == nil else { continue }
             inFlight[refund] = now
-            dueAt = max(dueAt, now) + Self.interval
+            rateLimitTime = max(rateLimitTime, now) + Self.interval
             return refund
         }
         // The round has just ended, so schedule the next one.
@@ -114,7 +117,8 @@ struct RefundRounds: Sendable {
         guard inFlight[refund] != nil else { return .goesOn }
         let reason: String
         switch result {
-        // The refund counts as in progress until the log has the result.
+        // In these two cases, the refund stays in `inFlight` until the log has the result
+        // (`settled`).
         case .refunded(let reference):
             return .refunded(ObserveRefund(refund: refund, reference: reference))
         case .refundFailed(let reference, let isDisputed):
@@ -134,7 +138,8 @@ struct RefundRounds: Sendable {
         return isFirstFailure ? .unreachable(.refund(refund), reason: reason) : .goesOn
     }
 
-    /// A refusal says nothing about other refunds, so their rounds continue as before.
+    /// Records that the provider has refused this refund. Unlike a missing answer, that doesn't
+    /// slow down the calls for other refunds.
     private mutating func refuse(_ refund: RefundID, _ reason: String) -> PaymentDriver.Verdict {
         let wasRefusedBefore = refused.contains(refund)
         answered(refund)
@@ -174,7 +179,8 @@ struct RefundRounds: Sendable {
     /// - Returns: whether it is the first of several failures in a row.
     private mutating func failed(_ refund: RefundID, at now: MonotonicTime) -> Bool {
         refused.remove(refund)
-        // Calls that began before the first failure say nothing new.
+        // If 16 calls are in flight when the provider goes down, all fail. Only the first of them
+        // lengthens the pause, because the others began before that failure.
         guard let askedAt = inFlight.removeValue(forKey: refund), askedAt >= failedAt else {
             return false
         }

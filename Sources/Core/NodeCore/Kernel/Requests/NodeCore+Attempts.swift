@@ -37,7 +37,8 @@ package struct CallID: Hashable, Sendable {
     }
 }
 
-/// A moment in a leadership, which the leader can compare with its own heartbeats.
+/// A moment in a leadership: its term, and the number of the leader's latest round of heartbeats.
+/// Rounds only rise, so the leader can tell which of two moments came first.
 package struct LeadershipStamp: Hashable, Sendable {
     package var term: Term
     package var round: ReadRound
@@ -68,9 +69,11 @@ struct RecentCalls: Sendable {
     fileprivate var running: [RequestID: (attempt: Attempt, isPurchase: Bool)] = [:]
     /// The answered calls, oldest first.
     fileprivate var answered = Ring<(call: CallID, at: MonotonicTime, round: ReadRound)>()
-    /// The round in which the last answer was given that is now forgotten.
+    /// The round of the newest answer that was forgotten. An attempt whose stamp isn't newer may
+    /// belong to that call, so it is rejected.
     fileprivate var forgottenRound: ReadRound?
-    /// Attempts in entries up to here were told that their outcome is unknown.
+    /// If full disks have stalled the commits, the last entry whose requests were told that their
+    /// outcome is unknown. Those entries may still be committed.
     var unknownThrough = LogIndex.zero
     /// The newest heartbeat that this node has received.
     fileprivate var heard = LeadershipStamp.none
@@ -121,9 +124,10 @@ extension NodeCore {
             calls.states[attempt.call] = .open(waiting: waiting + [request])
         case .open?:
             answer(request.id, .unavailable(.overloaded), &effects)
-        // Confirm the leadership first, and then admit the attempt again. A deposed leader must not
-        // answer, because its successor may be carrying out an attempt. A new write needs no
-        // confirmation here, because its entry or its refusal is confirmed later.
+        // `reads.append` waits until a quorum has confirmed this leadership, and then admits the
+        // attempt again. A deposed leader must not answer, because its successor may be carrying
+        // out an attempt. A new write skips this, because a quorum confirms its entry or its
+        // refusal anyway.
         case .answered? where !isConfirmed,
             nil where !isConfirmed && request.operation.isAdministrative:
             reads.append(.attempt(request))
@@ -170,8 +174,8 @@ extension NodeCore {
             case .open(let waiting)? = calls.states.removeValue(forKey: attempt.call)
         else { return }
         for other in waiting { reads.append(.attempt(other)) }
-        // An accepted purchase needn't be remembered, because its idempotency key makes any other
-        // attempt harmless.
+        // Remember final answers, except that of a purchase which has created an order. Its
+        // idempotency key already makes any other attempt harmless.
         guard answer.isFinal, !isPurchase || !answer.isAccepted, let round = raft.readRound
         else { return }
         calls.states[attempt.call] = .answered(answer)
@@ -192,14 +196,15 @@ extension NodeCore {
 }
 
 extension Answer {
-    /// Whether it answers the call. The other answers make a caller try again with the same id.
+    /// Whether this answer ends the call. The other answers make a caller try again with the same
+    /// id.
     package var isFinal: Bool {
         if case .notLeader = self { return false }
         if case .unavailable = self { return false }
         if case .outcomeUnknown = self { return false }
         if case .transferFailed(.notLeader) = self { return false }
         if case .membershipChangeFailed(.notLeader) = self { return false }
-        // These become a 503 and a 429.
+        // These two refusals are temporary. The client gets a 503 or a 429, and tries again.
         if case .outcome(.refused(.feature(.wishes(.searchRuns)))) = self { return false }
         if case .outcome(.refused(.feature(.wishes(.beyondQuota)))) = self { return false }
         return true

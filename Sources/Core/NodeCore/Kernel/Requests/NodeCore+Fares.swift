@@ -14,6 +14,7 @@ extension NodeCore {
         for name in Set(tickets.keys).union(amounts.keys).sorted() {
             guard let seat = layout.index(ofSeat: name) ?? layout.seat(lookingLike: name) else {
                 let field = "\(tickets[name] == nil ? "amounts" : "tickets").\(name)"
+                // The error names the request's field, such as `tickets.A-99`.
                 throw Unresolved(answer: .unknownSeats([], .key(field)))
             }
             // Two spellings may name the same seat, so keep what an earlier name has set.
@@ -25,7 +26,8 @@ extension NodeCore {
     }
 
     /// Refuses a buyer's request for a type that only sellers may give, as if that type didn't
-    /// exist. The rules can't check that, because commands don't always say who has sent them.
+    /// exist. The leader has to check this before it proposes, because a command in the log doesn't
+    /// always say whether a seller has sent it.
     mutating func refusal(ofBuyers choices: [FareChoice], in command: ShardCommand, at id: EventID)
         -> Refusal?
     {
@@ -41,8 +43,9 @@ extension NodeCore {
             .unknownType(seat: content.layout.seatName(choice.seat), known: offered))
     }
 
-    /// Whether a hold asks for a type that only sellers may give. Such a type may be free, so an
-    /// exchange for it could refund any order in full, as one with a seller's own prices could.
+    /// Whether a seller's exchange or amendment asks for a type that only sellers may give. Such a
+    /// type may be free, and an exchange refunds the difference in price. So `needsOwnSale` uses
+    /// this to keep sellers from refunding each other's orders in full.
     func namesSellersType(_ operation: WriteOperation) -> Bool {
         func hasSellersType(_ tickets: [String: String], _ content: EventContent?) -> Bool {
             // A planted bug, which only the simulator can switch on.
@@ -63,8 +66,9 @@ extension NodeCore {
         return hasSellersType(change.tickets, inventory.hold(change.hold)?.event.content)
     }
 
-    /// Adds an amendment's fares and annotations to its command. Earlier versions ignored them
-    /// beside other changes, so such a request still works while members are older.
+    /// Adds an amendment's fares and annotations to its command. While a member's version has no
+    /// fares, they are left out of a request that also extends the hold or changes its seats. That
+    /// version ignores them in such a request, too.
     func resolveDetails(
         of amendment: HoldAmendment, in layout: Layout, for command: inout AmendHold
     ) throws(Unresolved) {

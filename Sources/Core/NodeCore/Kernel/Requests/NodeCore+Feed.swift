@@ -10,16 +10,15 @@ import Primitives
 import Raft
 
 extension NodeCore {
-    /// Reads one page. A cursor from another history is valid if our history shares that one up to
-    /// the cursor.
+    /// Reads one page. A cursor from an earlier history is valid if the restore has kept its entry.
     func changes(_ query: FeedQuery, in organization: String?) -> Answer {
         let position: FeedPosition?
         switch query.start {
         case .oldest: position = nil
         case .latest: position = .end(of: appliedIndex)
         case .restored(let reader):
-            // Return only a cursor at the point of the restore. The empty read checks that the
-            // changes after that point are still kept.
+            // The reader asks where to continue after a restore, so return only that cursor. A read
+            // with the limit 0 returns nil if the feed no longer has the changes after that point.
             guard let index = restoredIndex(for: reader),
                 inventory.changes(after: .end(of: index), limit: 0) != nil
             else { return .changesForgotten }
@@ -51,13 +50,15 @@ extension NodeCore {
         guard let reader, reader.history == inventory.history else {
             return inventory.restoredIndex(of: reader?.history)
         }
-        // The history is the same, so entries are lost only if the disk was rolled back. The reader
-        // then shares the log as it was when this node started.
+        // The history is the same, so entries are lost only if the disk was rolled back, for
+        // example to a virtual machine's snapshot. The entries that survived are those that the log
+        // had when this node started.
         return isRolledBack(before: reader) ? indexAtStart : nil
     }
 
-    /// Whether the cursor is ahead of a single node's log. Such a node has every entry that a
-    /// reader can have seen, unless its disk was rolled back.
+    /// Whether the disk of a cluster's only node was rolled back to before the cursor. Such a node
+    /// has every entry that a reader can have seen, so nothing else explains a cursor beyond its
+    /// log.
     private func isRolledBack(before cursor: FeedReaderPosition) -> Bool {
         isLeading && raft.voterSets.members.count == 1
             && cursor.position.index > raft.lastPosition.index

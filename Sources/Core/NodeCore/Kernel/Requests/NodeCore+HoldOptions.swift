@@ -28,8 +28,9 @@ extension NodeCore {
         _ options: NewHoldOptions, of hold: NewHold, in layout: Layout
     ) throws(Unresolved) -> HoldOptions {
         var resolved = HoldOptions(pick: options.pick, allotment: options.allotment)
-        // If the event has ticket types, a seller's prices go into the fares, too. The rules need
-        // to tell them from the other prices, which depend on each seat's type.
+        // A fare is one seat's ticket type and price. If the event has ticket types, a seat's price
+        // usually follows from its type. So a seller's own prices go into the fares, too, which
+        // tells the rules to keep them.
         let pricesGoInFares =
             hold.amounts != nil && inventory.event(hold.event)?.content.ticketTypes.isEmpty == false
         if members.featureLevel.hasFares {
@@ -45,13 +46,14 @@ extension NodeCore {
         guard let exchange = options.exchange else { return resolved }
         let oldEvent = isOurs(exchange.order) ? inventory.order(exchange.order)?.event.content : nil
         let isMove = oldEvent.map { $0.event.event != hold.event } ?? false
-        guard isMove || isOurs(exchange.order) && exchange.order.shard == hold.event.shard else {
+        // An order that wasn't found is left for the rules to refuse, if it is of the hold's shard.
+        guard isMove || (isOurs(exchange.order) && exchange.order.shard == hold.event.shard) else {
             throw Unresolved(.optionRefused(.orderNotExchangeable))
         }
         switch seats(exchange.seats, in: oldEvent?.layout ?? layout) {
         case .success(let seats):
-            // `changesHands` is left out while members are older, because they don't check who has
-            // the seats, and could not read the field.
+            // Older versions can't read `changesHands`, and don't need it, because they never check
+            // whose seats are exchanged. Every version that has moves can read it.
             let wanted = SeatExchange(
                 order: exchange.order, seats: seats,
                 changesHands: options.mayChangeHands
@@ -82,16 +84,18 @@ extension NodeCore {
     /// The change with its names spelled as in the venue's layout, and in a form that older members
     /// can read if it has one.
     func resolve(_ change: AmendEvent) -> AmendEvent {
-        // Leave out requests to remove fields that no event can have at this feature level. The
-        // level is only certain once everything committed is applied.
+        // A client that sends back a whole event asks to remove the fields that it lacks, and older
+        // members can't read such a removal. No event can have those fields at their level, so the
+        // removals are dropped. A new leader knows the level only once everything committed is
+        // applied.
         let change =
             knowsAllCommitted ? change.withoutIdleRemovals(at: members.featureLevel) : change
         return inventory.event(change.event).map { change.spelled(as: $0.content.layout) } ?? change
     }
 
-    /// The price of each seat: the seller's price, or else the event's. If the request is repeated,
-    /// these are the event's prices when the hold was made. Nil if the seller gave no prices, and
-    /// if the seats are still to be chosen.
+    /// The price of each seat: the seller's price, or else the event's. A repeated request gets the
+    /// event's prices from when its hold was first made, so that it becomes the same command. Nil
+    /// if the seller gave no prices, or if the cluster is still to pick the seats.
     func amounts(of details: HoldDetails, in hold: NewHold) -> [Int64]? {
         guard let amounts = hold.amounts, !amounts.isEmpty, hold.$seats.count > 0 else {
             return nil
@@ -104,7 +108,7 @@ extension NodeCore {
 }
 
 extension NewHold {
-    /// The user, the key, and the seats that the names stand for.
+    /// The user, the idempotency key, and the seats that the names stand for.
     func details(in layout: Layout) -> Result<HoldDetails, UnknownSeats> {
         let names = $seats
         return withUnsafeTemporaryAllocation(of: SeatIndex.self, capacity: names.count) { buffer in
@@ -123,7 +127,7 @@ extension NewHold {
     }
 }
 
-/// Something that the request names doesn't exist.
+/// Something that the request names doesn't exist. `answer` tells the client what.
 struct Unresolved: Error {
     var answer: Answer
     init(answer: Answer) { self.answer = answer }

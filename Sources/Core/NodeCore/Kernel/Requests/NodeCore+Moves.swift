@@ -46,8 +46,9 @@ extension NodeCore {
     }
 
     /// The plan that must come before the report of a payment that has succeeded after its hold
-    /// ended. The hold has lost its pledge, so the payment needs a new one, whose settlement then
-    /// books the payment. Nil if the report can be proposed.
+    /// ended. The old seats were unlocked when the hold ended, so they are pledged again, this time
+    /// to the payment. Settling that pledge then books the payment. Nil if the report can be
+    /// proposed as it is.
     mutating func pledge(forLate payment: PaymentID, _ reference: String) -> Plan? {
         guard isOurs(payment), let order = inventory.payment(payment)?.order,
             let source = inventory.order(order)?.terms?.move?.order
@@ -75,7 +76,8 @@ extension NodeCore {
         guard order.terms != nil, canMove, let step = inventory.moveStep(after: order) else {
             return nil
         }
-        // A dry run can't judge a step whose orders must first be loaded from the files.
+        // A dry run returns nil if the step would change the state. It can't judge a step about
+        // archived orders that must first be loaded from the files (`queries`).
         let mayHaveEffect = dryRun(step) == nil || !queries(forProposing: step).isEmpty
         return mayHaveEffect ? step : nil
     }
@@ -87,6 +89,7 @@ extension NodeCore {
         else { return }
         let steps = inventory.moveSteps(&features.moves.search, lookingAt: MoveSchedule.examinedMax)
         features.moves.stepsInFlight = steps.count
+        // `follow` calls `didApplyStep` as each of them is applied.
         for step in steps { enqueue(step, &effects) }
     }
 }
@@ -117,9 +120,9 @@ struct MoveSchedule: Sendable {
 }
 
 extension NodeCore {
-    /// The annotations (reference, metadata and holder) that every member can read. Older members
-    /// would halt at the others. Their versions have always ignored them in requests, so they are
-    /// left out until all members are upgraded.
+    /// The annotations (reference, metadata and holder) that every member can read. An older
+    /// version ignores newer annotations in a request, but would halt if it found them in the log.
+    /// So they are left out until all members are upgraded.
     func readable(_ annotations: Annotations?) -> Annotations? {
         members.featureLevel.hasAnnotations ? annotations?.readable(at: members.featureLevel) : nil
     }
@@ -127,7 +130,8 @@ extension NodeCore {
     /// The annotations that a move's new order inherits from the old one, including corrections
     /// that are proposed but not applied. Nil unless the command pays for a move.
     @inline(__always) mutating func inheritance(of command: Command) -> Annotations? {
-        // Two cheap checks rule out almost every command before the proposals are searched.
+        // Two cheap checks rule out almost every command. The second ignores the proposed
+        // corrections, and only shows whether the command pays for a move.
         if case .shard(_, .hold) = command { return nil }
         guard inventory.inheritance(of: command, after: []) != nil else { return nil }
         return inheritanceAfterProposals(of: command)
@@ -141,10 +145,11 @@ extension NodeCore {
         inventory.inheritance(of: command, after: proposals.changesOfInheritance)
     }
 
-    /// The next command of an erasure of the user's personal data, if one is in progress. A move's
-    /// command has a copy of the name on the old order. The erasure could end before that copy is
-    /// applied, so its next step has to come first.
+    /// The next command of an erasure of the user's personal data, if one is in progress. A move
+    /// copies the holder's name from the old order into its command. If the erasure ended before
+    /// that command was applied, the name would be back. So the move waits for the erasure's steps.
     func stepOfErasure(of user: String) -> Command? {
+        // An erasure names its user by a digest. `continuations` has the requests between steps.
         let digest = ErasePersonalData(user: user).user
         return continuations.sorted { $0.key.rawValue < $1.key.rawValue }.lazy.compactMap {
             guard case .plan(let operation) = $0.value, let erasure = operation.erasure,

@@ -77,7 +77,8 @@ extension NodeCore {
         case .settlePayment(let settlement): plan(settlement)
         case .payOutRefund(let refund, let reference, let method, let amount):
             planPayout(of: refund, reference, method: method, expecting: amount)
-        // `settlement` is a step that first unlocks seats from an exchange that has ended.
+        // If an exchange that has ended still locks the order's seats, `settlement` returns a step
+        // that unlocks them first. The same goes for `giveOrder` and `correctOrder` above.
         case .cancelOrder(let order, let seats?, let amount, _):
             settlement(of: order) ?? planPartialCancellation(of: order, seats, for: amount)
         case .cancelOrder(let order, nil, let amount, let bits):
@@ -90,6 +91,7 @@ extension NodeCore {
                             amount: amount)),
                     of: order, .order)
         case .webhook(let notice): plan(notice)
+        // One request with two spellings of its idempotency key. Version 0.1 used the former.
         case .remembered(let former, let present):
             plan(remembers(former) ? former : present)
         case .keys(let command): plan(command)
@@ -104,8 +106,9 @@ extension NodeCore {
     }
 
     private mutating func plan(_ hold: NewHold) -> Plan {
-        // A new leader may not have applied the waiting room of the hold's ticket yet. The caller
-        // doesn't send this answer at once, but plans again when everything committed is applied.
+        // A new leader may not know yet that the event has a waiting room. `submit` never sends a
+        // plan's answer at once, but plans again when everything committed is applied. So this
+        // answer only postpones the hold.
         if mayLackState(for: hold) { return .answer(.unavailable(.membersAreOlder)) }
         guard isOurs(hold.event), let layout = inventory.layout(ofEvent: hold.event) else {
             return .refuse(.notFound(.event))
@@ -139,8 +142,8 @@ extension NodeCore {
                 return .refuse(refusal)
             }
             if members.featureLevel == .current { return plan }
-            // The ticket doesn't count toward the command's level, because its waiting room proves
-            // that the members can read tickets.
+            // Work out the command's level without its ticket, which stays in `plan`.
+            // `addAdmission` has already dropped the ticket if a member can't read it.
             command.ticketBits = nil
             return requiringLevel(plan, command.featureLevel)
         case .failure(let unknown): return .answer(.unknownSeats(unknown.positions))
@@ -168,15 +171,17 @@ extension NodeCore {
         case .any: true
         case .named(let history): history == inventory.history
         case .unnamed:
-            // Versions that name no history still create such revision tags during an upgrade.
+            // A tag without a history may be from before a restore, so a restored cluster rejects
+            // it. A node that can't rule out a restore accepts it only while older members still
+            // make such tags.
             !inventory.continuesBackup
                 && (configuration.beganEmpty || !members.featureLevel.hasHistoriesInTags)
         }
     }
 
-    /// The id for a refund of the order's last successful payment. It is derived from the payment,
-    /// so the provider may know it already, if this cluster was restored from another cluster's
-    /// backup.
+    /// The id for a refund of the order's last successful payment that has none yet. It is derived
+    /// from the payment's id. So if a restore has lost the refund, asking again gives the same id,
+    /// and the provider doesn't pay twice.
     private func refund(of order: OrderID) -> RefundID? {
         inventory.order(order)?.payments.last { payment in
             payment.status == .succeeded && inventory.refund(payment.id.refund) == nil
@@ -198,7 +203,8 @@ extension NodeCore {
         if members.featureLevel < command.featureLevel, let outcome = dryRun(command) {
             switch outcome {
             case .order(_, .replayed), .event(_, .replayed): return .answer(.outcome(outcome))
-            // Refuse a cancellation in the past now, or the request might go on without that field.
+            // Report a `cancel_at` in the past as such. After `membersAreOlder`, the API could
+            // repeat the request without that field, and the client would get the wrong reason.
             case .refused(.eventInvalid(.cancellationInThePast)): return .answer(.outcome(outcome))
             case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .payment, .order,
                 .paidOut, .feature, .refused:
@@ -252,7 +258,7 @@ extension NodeCore {
                 hold: amendment.hold, extendSeconds: amendment.extendSeconds,
                 releaseSeats: dropped, addSeats: added, seatsMax: amendment.seatsMax,
                 key: amendment.key)
-            // Older members know a seller's exemptions only for added seats.
+            // Below level 12, the command may say that a seller has sent it only if it adds seats.
             let mayNameSeller = !added.isEmpty || members.featureLevel.managesPayLaterOrders
             command.isBySeller = mayNameSeller && isExempt(seller: amendment.isBySeller)
             do throws(Unresolved) {
@@ -294,9 +300,8 @@ extension NodeCore {
 
     /// Plans a provider's webhook. If it is about one of our payments, it becomes a command that
     /// records the result. If it says nothing new, or the payment is still in progress, it is only
-    /// acknowledged. All others are stored for operators. If the notice is about another amount,
-    /// the provider itself is asked as long as the payment is open, because it may still take our
-    /// payment.
+    /// acknowledged. All others are stored for operators. A notice about another amount doesn't end
+    /// an open payment, because the provider may still take the right amount.
     private mutating func plan(_ notice: ProviderNotice) -> Plan {
         switch notice.subject {
         case .payment(let id, let found):
@@ -331,10 +336,10 @@ extension NodeCore {
             ).readable(at: members.featureLevel)
             let command = Command.shard(refund.shard, .observeRefund(observation))
             let wouldChangeState = inventory.dryRun(command, at: .zero, by: .current) == nil
-            // After a restore, only acknowledge a success, because a refund with this id may have
-            // paid just a part. The leader asks the provider instead (`pollProviderIfNeeded`). It
-            // doesn't ask about a refund that a person or a bank has settled, so news about such a
-            // refund is handled below.
+            // A restored cluster has forgotten later refunds, so the one in the notice may have
+            // paid only part of what is due. So it only acknowledges a notice of success, and
+            // `pollProviderIfNeeded` asks the provider. That function skips refunds that are no
+            // longer due, so news about those goes on below.
             if isRestored, !hasFailed, due.status == .due || !wouldChangeState {
                 return .answer(.outcome(.done))
             }
@@ -390,7 +395,7 @@ extension NodeCore {
     }
 }
 
-// Further requests from sellers.
+// Feature levels, and requests from sellers.
 extension NodeCore {
     /// The plan, if every member has this feature level. Otherwise the answer that members are
     /// older.
@@ -402,6 +407,8 @@ extension NodeCore {
     private mutating func plan(_ change: GiveOrder) -> Plan {
         var change = change
         change.annotations = change.annotations?.readable(at: members.featureLevel)
+        // If the order goes to another user, drop annotations that older members can't read instead
+        // of rejecting the request.
         if change.user != nil { change.annotations = readable(change.annotations) }
         return proposal(.giveOrder(change), of: change.order, .order)
     }
@@ -413,7 +420,8 @@ extension NodeCore {
         switch seats(names, in: order.event.content.layout) {
         case .success(let seats):
             // The refund's id is derived from the payment and the seats, so a repeated request
-            // names the same refund. A surplus payment never paid for the order.
+            // names the same refund. Surplus payments, such as a second charge, are skipped because
+            // they never paid for the order.
             let paid = order.payments.last { $0.status == .succeeded && !$0.isSurplus }
             let cancelledSeats = order.seats.filter { seats.contains($0) }
             let refund = paid.map { $0.id.refund(of: cancelledSeats) }
@@ -433,7 +441,7 @@ extension Plan {
 }
 
 extension Outcome {
-    /// Whether this answers a request whose key was used before.
+    /// Whether this answers a request whose idempotency key was used before.
     var isKeyReplay: Bool {
         switch self {
         case .venue(_, .replayed), .event(_, .replayed), .hold(_, .replayed),

@@ -53,8 +53,9 @@ extension NodeCore {
             buildIndexIfNeeded(operation)
             answer(request, read(operation), &effects)
         case .answer(let waiter, let outcome, let term):
-            // The refusal only counts in the term in which it was found. In a later term, another
-            // leader may have confirmed the read.
+            // A write's refusal was found in this node's state while it led. It counts only if the
+            // node still leads that term. Otherwise another leader may have changed the state, for
+            // example by freeing the seat.
             var leadsSameTerm = isLeading && raft.term == term
             // A planted bug, which only the simulator can switch on.
             plant(.refusalOutlivesTerm) { leadsSameTerm = true }
@@ -68,7 +69,7 @@ extension NodeCore {
         case .attempt(let request):
             submit(request, isConfirmed: true, &effects)
         case .providerCall(let id):
-            // `answersItself` ends the calls that no payment program could take.
+            // If the node has no payment provider for this call, `answersItself` ends it here.
             if var call = payments.request(of: id, in: inventory, isRestored: isRestored),
                 !answersItself(call, &effects)
             {
@@ -79,7 +80,8 @@ extension NodeCore {
         }
     }
 
-    /// Answers work whose confirmation failed or never arrived. Nothing was appended for any of it.
+    /// Answers work for which no read index could be had. Nothing was appended to the log for any
+    /// of it.
     mutating func giveUp(_ work: [ConfirmedWork], _ effects: inout Effects) {
         for piece in work {
             switch piece {
@@ -99,8 +101,8 @@ extension NodeCore {
         giveUp(reads.expire(askedBefore: oldest), &effects)
     }
 
-    /// Builds the index of an event's holds by user, if the read needs it. Users' holds are
-    /// requested for only a few events, so only those events keep such an index.
+    /// Builds the index of an event's holds by user, if the read needs it. Few events are ever
+    /// asked for a user's holds, so the index is built on first use.
     private mutating func buildIndexIfNeeded(_ operation: ReadOperation) {
         if case .userHolds(_, let event) = operation, isOurs(event) {
             inventory.indexHoldsByUser(ofEvent: event)
@@ -139,8 +141,8 @@ extension NodeCore {
                 inventory.liveHolds(at: id, after: last, limit: limit).map(Answer.holds)
             }
         case .hold(let id):
-            // This uses the log's time, because by its own clock this node could consider a hold
-            // expired too early.
+            // The time `.zero` selects the log's time, because by its own clock this node could
+            // consider a hold expired too early.
             found(id, .hold) {
                 inventory.hold(id, at: .zero).map { .outcome(.hold($0, .first)) }
                     ?? .outcome(.refused(inventory.refusal(ofMissing: id)))
@@ -209,6 +211,7 @@ extension NodeCore {
             query.after = resumeAt
             return .unfinished(.events(query))
         }
+        // An event's parts are its prices, its ticket types, and each type's own prices.
         let events = firstPage(of: query.found, query.limit) {
             $0.content.ticketTypes.reduce($0.content.event.prices.count) {
                 $0 + 1 + $1.prices.count
@@ -228,8 +231,8 @@ extension NodeCore {
     /// milliseconds.
     private static let eventsScannedMax = 1_000
 
-    /// The first elements, at most `limit`. There are fewer if they have many parts, because all
-    /// parts must be written to the response.
+    /// The first elements, at most `limit`. The page also ends once it has 10,000 parts, such as
+    /// orders' seats or events' prices, so that the response stays small.
     private func firstPage<Element>(
         of elements: [Element], _ limit: Int, _ parts: (Element) -> Int
     ) -> [Element] {

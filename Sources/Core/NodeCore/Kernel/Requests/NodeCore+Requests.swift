@@ -7,10 +7,10 @@
 //
 // If the command would be refused, it needs no entry. That matters when thousands of buyers want
 // the same seats. But a refusal must be as reliable as a success, and a leader that was deposed
-// without knowing it could refuse a seat that is free by now. So the node refuses only after a read
-// index that began after the request arrived, and only if it still leads the same term. A command
-// that fails only because of the time, such as the purchase of a hold that is due to expire, goes
-// into the log anyway, because only the log says what time it is.
+// without knowing it could refuse a seat that is free by now. So the node refuses only after a
+// quorum has confirmed that it still leads the same term (a read index, as for a linearizable
+// read). A command that fails only because of the time, such as the purchase of a hold that is due
+// to expire, goes into the log anyway, because only the log says what time it is.
 //
 // Batches need no timer. While four entries are in flight, new commands gather for the next one. So
 // batches grow with the load, and a hold that arrives alone leaves at once.
@@ -33,7 +33,8 @@ extension NodeCore {
         _ request: ClientRequest, isConfirmed: Bool = false, _ effects: inout Effects
     ) {
         let depth = queueDepth
-        // Below the smallest share, nothing is rejected, so the request's priority isn't needed.
+        // Each priority may fill its share of the queue. `backOffice` has the smallest, so the
+        // first comparison usually saves working out the request's priority.
         let isQueueFull =
             depth >= RequestPriority.backOffice.share(of: configuration.queueDepthMax)
             && depth >= request.operation.priority.share(of: configuration.queueDepthMax)
@@ -212,7 +213,8 @@ extension NodeCore {
         if waiter != .nobody, let shortage = shortage(for: command) {
             return answer(waiter, .unavailable(shortage), &effects)
         }
-        // If money arrives for a hold that was released, cancel its order first to get a refund.
+        // If money arrives for a hold that the buyer has released, cancel its order first. The
+        // rules then refund the money instead of booking the seats.
         if let cancellation = cancellation(before: command) { enqueue(cancellation, &effects) }
         // Commands that crowds send, which have `traits.user`, wait behind holds and purchases.
         if case .shard(_, .feature(let feature)) = command, feature.traits.user != nil {
@@ -241,8 +243,9 @@ extension NodeCore {
     /// The limit for all commands in one entry.
     private static let batchBytesMax = Entry.dataBytesMax - CommandBatch.overheadBytesMax
 
-    /// Whether commands are waiting and an entry may be proposed now. Only a leader has the log's
-    /// clock, and that clock has a gap after a pause, until the peers have confirmed the time.
+    /// Whether commands are waiting and an entry may be proposed now. An entry needs a time stamp
+    /// from `clocks.log`, which only a leader has. After the process was paused, that clock
+    /// `hasGap` until the peers have confirmed the time.
     @inline(__always) var mayPropose: Bool {
         !proposals.isEmpty && clocks.log?.hasGap == false && space.ofCluster != .exhausted
             && proposals.entriesInFlight < configuration.proposalsInFlightMax
@@ -255,8 +258,8 @@ extension NodeCore {
         while mayPropose {
             proposals.takeNextImports()
             proposals.takeNextBackground()
-            // A batch has at least one command, so the simulator's rare limit of 0 gives exactly
-            // one.
+            // Only in simulations, `buggify` sometimes sets the limit to 0. A batch always has at
+            // least one command, so it then has exactly one.
             let bytesMax = buggify.takes(.batchOfOne) ? 0 : Self.batchBytesMax
             let batch = CommandBatch(
                 stamp: stamp, level: members.featureLevel,
@@ -323,9 +326,13 @@ extension AdministrativeOperation {
 }
 
 extension WriteOperation {
-    /// Whether a new leader must first apply what former leaders have committed. They may have
-    /// stored a request under its first idempotency key, revoked the requester's API key, erased a
-    /// name that an exchange would copy, or freed seats that a wish would get at once.
+    /// Whether a new leader must apply everything that former leaders have committed before it
+    /// plans this write. Usually it needn't, because the rules decide again when the entry is
+    /// applied. But only the leader checks these things:
+    /// - whether the holder's name that an exchange copies was erased
+    /// - whether a wish that is beyond its quota would get seats at once
+    /// - whether the old spelling of an idempotency key was used
+    /// - whether an issued API key was revoked
     fileprivate var needsAllCommitted: Bool {
         if case .hold(let hold) = self { return hold.options?.exchange != nil }
         if case .feature(.wishes(.make(let wish))) = self { return wish.isBeyondQuota }

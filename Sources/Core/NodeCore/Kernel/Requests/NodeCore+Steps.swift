@@ -8,9 +8,11 @@ import Inventory
 
 /// How a request continues once a command that it waits for is applied.
 enum Continuation: Sendable {
-    /// The command has prepared the write, which is planned again.
+    /// The command has prepared the write, for example by locking the old seats of an exchange. The
+    /// write is now planned again.
     case plan(WriteOperation)
-    /// The write is done, and the command was one of its consequences.
+    /// The write is done, and the command was one of its consequences, such as freeing those old
+    /// seats. The request is now answered with this outcome.
     case conclude(Outcome)
 }
 
@@ -25,13 +27,16 @@ extension NodeCore {
 
     mutating func continueSteps(of request: RequestID, _ effects: inout Effects) {
         switch continuations.removeValue(forKey: request) {
+        // Plan the write again once this leadership is confirmed.
         case .plan(let operation)?: reads.append(.plan(request, operation))
         case .conclude(let outcome)?: conclude(request, outcome, &effects)
         case nil: break
         }
     }
 
-    /// Called when a step can't be applied here. A write that is done keeps its answer.
+    /// Called when a step can't be applied here, for example because leadership is lost. If the
+    /// write itself is done, its client still gets the outcome, and the leader's regular search
+    /// finds the remaining steps (`proposeMoveSteps`).
     mutating func giveUpSteps(of request: RequestID, _ reply: Answer, _ effects: inout Effects) {
         switch continuations.removeValue(forKey: request) {
         case .plan?: answer(request, reply, &effects)
@@ -49,7 +54,7 @@ extension NodeCore {
             return answer(request, .outcome(outcome), &effects)
         }
         // After an exchange between events, the old order's shard may still have to free its seats.
-        // `withLinks` adds what the order shows about the orders of its exchanges.
+        // `withLinks` adds the ids of the orders that this one was exchanged from or for.
         if let step = moveStep(after: order) {
             return enqueue(step, for: request, then: .conclude(outcome), &effects)
         }

@@ -29,7 +29,8 @@ package struct ProposalQueue: Sendable {
         var changesOfInheritance: [Command] = []
     }
 
-    /// A proposal from a leadership that has ended.
+    /// A proposal that may or may not be committed, usually because its leadership has ended. Its
+    /// waiters are told after `until` that the outcome is unknown.
     private struct Orphan: Sendable {
         var proposal: Proposal
         var until: MonotonicTime
@@ -63,14 +64,15 @@ package struct ProposalQueue: Sendable {
     /// Parts of venues and the commands that publish them, in order. Only a few go into each entry,
     /// so that no request has to wait for a whole venue.
     private var imports = Ring<(command: Command, waiter: Waiter, bytes: Int)>()
+    /// Nil once that part is applied. No further parts are taken before then.
     private var importInFlight: ImportStage?
     /// Commands that only use the capacity that the sale leaves, such as those for places in a
     /// waiting room.
     private var background = Ring<(command: Command, waiter: Waiter, bytes: Int)>()
-    /// Whether commands from `background` were already moved to the next entry.
+    /// Whether the next entry already has its share of the `background` commands.
     private var hasGatheredBackground = false
     private var proposals = Ring<Proposal>()
-    /// Sorted by the end of their leadership.
+    /// Sorted by their deadlines.
     private var orphans: [Orphan] = []
     private var waitersInFlight = 0
 
@@ -133,8 +135,8 @@ package struct ProposalQueue: Sendable {
     private static let backgroundAloneMax = 128
     private static let backgroundBesideSaleMax = 32
 
-    /// Once the previous imports are applied, moves the next ones to the next entry: one, or
-    /// several small ones if they take no more space.
+    /// Once the previous imports are applied, moves more to the next entry: one of any size, or
+    /// several that fit into `importBytesMax` together.
     package mutating func takeNextImports() {
         guard importInFlight == nil else { return }
         var bytesLeft = Self.importBytesMax
@@ -151,7 +153,8 @@ package struct ProposalQueue: Sendable {
     private static let importBytesMax = 40 * 1_024
 
     /// The commands for the next entry: as many as fit into `bytesMax`, but at least one. They stay
-    /// in the queue until `proposed(at:count:)`. Release the array before that call.
+    /// in the queue until `proposed(at:count:)`. Release the array before that call, which would
+    /// otherwise have to copy it.
     package func nextBatch(bytesMax: Int) -> [Command] {
         if bytesGathered <= bytesMax { return commands }
         var (count, size) = (0, 0)
@@ -205,7 +208,8 @@ package struct ProposalQueue: Sendable {
         return withdrawn
     }
 
-    /// Called when an entry went into the log for one waiter, without passing through the queue.
+    /// Called when an entry went into the log without passing through the queue, as a membership
+    /// change does.
     package mutating func proposed(at position: LogPosition, for waiter: Waiter) {
         proposals.append(Proposal(position: position, waiters: [waiter]))
         waitersInFlight += 1

@@ -10,14 +10,14 @@ package import Raft
 /// arrived, and everything committed by then is applied.
 package enum ConfirmedWork: Sendable {
     case read(RequestID, ReadOperation)
-    /// A write's refusal. It is valid if this node still leads in the same term, because applied
-    /// state then had everything that was committed.
+    /// A write's refusal, which this node found as the leader of that term. It is sent only if the
+    /// node still leads the same term, because otherwise another leader may have changed the state.
     case answer(Waiter, Outcome, Term)
     /// A write that applied state could not decide yet, so it is planned again.
     case plan(RequestID, WriteOperation)
     /// An attempt of a call that may have been answered already (`NodeCore+Attempts.swift`).
     indirect case attempt(ClientRequest)
-    /// A call that only a leader may make.
+    /// A call to the payment provider, which only a leader may make.
     case providerCall(ProviderCallID)
 }
 
@@ -32,6 +32,7 @@ package struct ReadBatches: Sendable {
         var index = LogIndex.zero
     }
 
+    /// Work for which no read index was requested yet.
     private var gathered: [ConfirmedWork] = []
     /// Batches whose read index was requested, oldest first.
     private var asked: [Batch] = []
@@ -39,7 +40,7 @@ package struct ReadBatches: Sendable {
     private var confirmed: [Batch] = []
     private var lastID = ReadID(0)
     private var lastAskedAt: MonotonicTime?
-    private var waiting = 0
+    private var batchedWorkCount = 0
     /// This node's state is at least as new as the leader's was at this time. Nil if they have
     /// never been compared.
     package private(set) var freshAsOf: MonotonicTime?
@@ -47,7 +48,7 @@ package struct ReadBatches: Sendable {
     package init() {}
 
     /// All work that is not done yet.
-    package var count: Int { gathered.count + waiting }
+    package var count: Int { gathered.count + batchedWorkCount }
 
     /// Adds work to the next read.
     package mutating func append(_ work: ConfirmedWork) { gathered.append(work) }
@@ -58,7 +59,7 @@ package struct ReadBatches: Sendable {
         guard isDue(at: now, every: interval) else { return nil }
         lastAskedAt = now
         lastID = ReadID(lastID.rawValue + 1)
-        waiting += gathered.count
+        batchedWorkCount += gathered.count
         asked.append(Batch(id: lastID, askedAt: now, work: gathered))
         gathered.removeAll(keepingCapacity: true)
         return lastID
@@ -76,15 +77,15 @@ package struct ReadBatches: Sendable {
     /// Reads that have no index yet. If the leader changes, the new leader must be asked again.
     package var unanswered: [ReadID] { asked.map(\.id) }
 
-    /// Takes Raft's answer for one read. A confirmed read also confirms earlier reads, because the
-    /// node that was leader after the later request was leader after the earlier ones, too. So a
-    /// lost answer delays no work.
+    /// Takes Raft's answer for one read. A read index also serves all earlier reads, because it
+    /// includes everything that was committed when they arrived. So a lost answer delays no work
+    /// beyond the next one.
     /// - Returns: the work of a read that could not be confirmed.
     package mutating func resolve(_ outcome: ReadOutcome) -> [ConfirmedWork] {
         guard let slot = asked.firstIndex(where: { $0.id == outcome.id }) else { return [] }
         guard let index = outcome.index else {
             let batch = asked.remove(at: slot)
-            waiting -= batch.work.count
+            batchedWorkCount -= batch.work.count
             return batch.work
         }
         for number in asked.indices[...slot] { asked[number].index = index }
@@ -97,12 +98,13 @@ package struct ReadBatches: Sendable {
     package mutating func popReady(appliedThrough applied: LogIndex) -> [ConfirmedWork]? {
         guard let first = confirmed.first, first.index <= applied else { return nil }
         confirmed.removeFirst()
-        waiting -= first.work.count
+        batchedWorkCount -= first.work.count
         freshAsOf = max(freshAsOf ?? first.askedAt, first.askedAt)
         return first.work
     }
 
-    /// The work of reads that were requested before `time` and have not been answered.
+    /// Removes and returns the work of reads that were requested before `time`, and still wait for
+    /// their read index or for it to be applied.
     package mutating func expire(askedBefore time: MonotonicTime) -> [ConfirmedWork] {
         var work: [ConfirmedWork] = []
         while let first = asked.first, first.askedAt < time {
@@ -113,7 +115,7 @@ package struct ReadBatches: Sendable {
             for batch in confirmed where batch.askedAt < time { work += batch.work }
             confirmed.removeAll { $0.askedAt < time }
         }
-        waiting -= work.count
+        batchedWorkCount -= work.count
         return work
     }
 }
