@@ -13,7 +13,8 @@ package enum AccountCheck {
             guard let response = answer.response else {
                 throw UsageError("\(reason(for: nil)) (\(answer.failure))")
             }
-            // Other answers say nothing about a permission.
+            // The trial calls are partly invalid on purpose, so 400, 402 and 404 are expected, and
+            // 403 means a missing permission. Any other error says nothing about permissions.
             guard [200, 400, 402, 403, 404].contains(response.status) else {
                 throw UsageError(reason(for: response))
             }
@@ -22,6 +23,7 @@ package enum AccountCheck {
         if let problem = try adapter.accountProblem(isRehearsal: isRehearsal, calling: send) {
             throw UsageError(problem)
         }
+        // Also try the poll for missed webhooks (a review), which the gateway makes regularly.
         let now = caller.now
         let response = try send(adapter.reviewCall(since: now + .seconds(-60), at: now, page: nil))
         guard adapter.reviewPage(response, page: nil, at: now) != nil else {

@@ -29,9 +29,10 @@ struct CallFailures {
     /// - Parameter status: nil if there was no answer.
     mutating func record(_ operation: OutgoingCall.Operation, _ status: Int?, at now: MonotonicTime)
     {
+        // A missing answer counts as a server error.
         let status = status ?? 503
-        // A 400 usually concerns the buyer's data. A payment's creation has no such data, so there
-        // it means that our request or the account is wrong.
+        // A 400 usually means that the buyer's card or address is invalid. The call that creates a
+        // payment sends neither, so there it means that our request or the account is wrong.
         let isFailure =
             status == 403 || status >= 500 || status == 400 && operation == .createPayment
         guard isFailure else {

@@ -21,17 +21,19 @@ struct CallQueue<Element> {
     private var lanes: [Lane]
     /// The rate limit of each operation, indexed by its raw value.
     /// It applies to the operation's two lanes together.
-    private var paces: [CallPace]
+    private var operationPaces: [CallPace]
     /// The rate limit of all operations together.
-    private var pace: CallPace
+    private var totalPace: CallPace
     private let limits: CallLimits
     private(set) var count = 0
     private var refundCallsInFlight = 0
 
     init(_ limits: CallLimits) {
         let operations = OutgoingCall.Operation.allCases
-        pace = CallPace(callsPerSecond: limits.callsPerSecond)
-        paces = operations.map { _ in CallPace(callsPerSecond: limits.operationsPerSecond) }
+        totalPace = CallPace(callsPerSecond: limits.callsPerSecond)
+        operationPaces = operations.map { _ in
+            CallPace(callsPerSecond: limits.operationsPerSecond)
+        }
         lanes = [false, true].flatMap { isForRefunds in
             operations.map {
                 Lane(
@@ -43,18 +45,20 @@ struct CallQueue<Element> {
     }
 
     private func laneIndex(_ operation: OutgoingCall.Operation, _ isForRefund: Bool) -> Int {
-        operation.rawValue + (isForRefund ? paces.count : 0)
+        operation.rawValue + (isForRefund ? operationPaces.count : 0)
     }
 
-    /// Whether a new conversation should be refused, because its first call would wait for more
-    /// than a second, and its node waits for only three. Conversations that have begun may
-    /// continue.
+    /// Whether a new conversation should be refused, because a second's worth of calls is already
+    /// ahead of its first call, and a node waits only three seconds for its answer. Conversations
+    /// that have begun may continue.
     ///
     /// A conversation is the series of calls that one request of a node needs.
     func isFull(for operation: OutgoingCall.Operation, ofRefund isForRefund: Bool = false) -> Bool {
         let own = lanes[laneIndex(operation, isForRefund)]
         // The waiting calls that are at least as urgent. A smaller `urgency` goes first.
-        let ahead = lanes.reduce(0) { $1.urgency > own.urgency ? $0 : $0 + $1.waiting.count }
+        let ahead = lanes.reduce(0) { count, lane in
+            lane.urgency > own.urgency ? count : count + lane.waiting.count
+        }
         return own.waiting.count >= limits.operationsPerSecond || ahead >= limits.callsPerSecond
     }
 
@@ -70,9 +74,9 @@ struct CallQueue<Element> {
 
     /// The next call, if one may begin now.
     mutating func next(at now: MonotonicTime) -> Element? {
-        guard pace.nextCallAt <= now, let lane = nextReadyLane(at: now) else { return nil }
-        pace.take(at: now)
-        paces[lanes[lane].operation.rawValue].take(at: now)
+        guard totalPace.nextCallAt <= now, let lane = nextReadyLane(at: now) else { return nil }
+        totalPace.take(at: now)
+        operationPaces[lanes[lane].operation.rawValue].take(at: now)
         count -= 1
         if lanes[lane].isForRefunds { refundCallsInFlight += 1 }
         return lanes[lane].waiting.popFirst()
@@ -85,12 +89,12 @@ struct CallQueue<Element> {
     /// other refunds to end.
     var nextCallAt: MonotonicTime? {
         lanes.indices.filter(mayProceed).map(nextCallAt(lane:)).min().map {
-            max($0, pace.nextCallAt)
+            max($0, totalPace.nextCallAt)
         }
     }
 
     private func nextCallAt(lane: Int) -> MonotonicTime {
-        paces[lanes[lane].operation.rawValue].nextCallAt
+        operationPaces[lanes[lane].operation.rawValue].nextCallAt
     }
 
     private func mayProceed(lane: Int) -> Bool {
@@ -137,10 +141,11 @@ package struct CallLimits: Hashable, Sendable {
     package init(
         _ adapter: any ProviderAdapter, operationsPerSecond: Int? = nil, callsAtOnce: Int? = nil
     ) {
-        let usual = adapter.operationsPerSecond
-        self.operationsPerSecond = operationsPerSecond ?? usual
-        callsPerSecond = self.operationsPerSecond * adapter.callsPerSecond / usual
-        let scaled = max(50, 50 * self.operationsPerSecond / usual)
+        let defaultLimit = adapter.operationsPerSecond
+        self.operationsPerSecond = operationsPerSecond ?? defaultLimit
+        // The total limit grows by the same factor as the limit of one operation.
+        callsPerSecond = self.operationsPerSecond * adapter.callsPerSecond / defaultLimit
+        let scaled = max(50, 50 * self.operationsPerSecond / defaultLimit)
         connectionsMax = callsAtOnce ?? min(Self.range.upperBound, scaled)
         conversationsMax = connectionsMax + 4_096
         refundCallsMax = max(1, connectionsMax / 8)
@@ -182,7 +187,8 @@ struct CallPace: Hashable, Sendable {
     /// - Parameter callsPerSecond: the provider's limit, at least 5.
     init(callsPerSecond: Int) {
         invariant(callsPerSecond >= 5, "a pace of \(callsPerSecond) calls per second")
-        // A second's quota is one fifth burst, and four fifths steady rate.
+        // A second's quota is one fifth burst, and four fifths steady rate. With a limit of 25,
+        // five calls may begin at once, and then one every 50 ms.
         let burstCount = UInt64(callsPerSecond / 5)
         interval = 1_000_000_000 / (UInt64(callsPerSecond) - burstCount)
         tolerance = (burstCount - 1) * interval

@@ -124,8 +124,9 @@ final class ConversationRunner {
         if entry.isRefund { queue.endRefundCall() }
         metrics.count(entry.call.operation, response, from: entry.sentAt, to: loop.now)
         if response?.status == 200 { lastSuccessAt = loop.now }
-        // A refused creation counts as a failure only when the conversation ends, because it may
-        // still succeed without an optional field.
+        // A refused creation counts as a failure only when the conversation ends, because the
+        // conversation may repeat the call without an optional field, and then succeed (see
+        // `StripeCreation`).
         let isRefused = entry.call.operation == .createPayment && response?.status == 400
         let wasRefused = entry.wasRefused || isRefused
         if case .conversation = entry.recipient, !isRefused {
@@ -144,7 +145,8 @@ final class ConversationRunner {
             switch conversation.takeResponse(response) {
             case .end(let finding):
                 running[id] = nil
-                // The provider has refused the creation for good, so count that now.
+                // A conversation ends with 422 if the provider has refused the creation for good.
+                // Count that failure now.
                 if wasRefused, case .problem(let problem) = finding,
                     problem.status == .unprocessableContent
                 {

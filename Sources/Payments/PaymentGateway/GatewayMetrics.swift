@@ -10,7 +10,8 @@ struct GatewayMetrics {
     let callsInFlight: Gauge
     let notices: Labeled<NoticeOutcome, Counter>
     let webhooks: Labeled<WebhookOutcome, Counter>
-    /// One counter for each pair of operation and outcome.
+    /// One counter for each pair of operation and outcome: all outcomes of the first operation,
+    /// then all of the second, and so on.
     private let calls: [Counter]
     private let durations: Histogram
     private let registry: MetricsRegistry

@@ -32,9 +32,9 @@ final class MissedEventPoller {
     private static let firstPause = Milliseconds.seconds(5)
     private static let pauseMin = Milliseconds.seconds(60)
     private static let pauseWhileFailing = Milliseconds.seconds(20)
-    /// The longest pause, in seconds, is this times the number of nodes, because a cluster usually
-    /// has a program for each node. A single idle program then finds a revoked key within five
-    /// minutes, and stays below Stripe's 10,000 reads a month.
+    /// The longest pause, in seconds, is this times the number of nodes. Stripe allows an idle
+    /// account 10,000 reads a month, which is one every 260 s or so. A cluster usually runs one
+    /// gateway for each node, and they share that allowance.
     private static let idlePausePerNode: Int64 = 265
     private static let handledMax = 50_000
     /// The most pages with new events in one review. A page has a hundred events. The rest follow a
@@ -79,7 +79,8 @@ final class MissedEventPoller {
     /// failure is normal.
     var incident: String? { failure.flatMap { $0.count > 1 ? $0.reason : nil } }
 
-    /// Ends a review, and schedules the next one.
+    /// Ends a review, and schedules the next one: soon after a failure, in a minute after payments,
+    /// and otherwise after twice the last pause.
     private func finish() {
         pause =
             if let failure {
@@ -102,15 +103,17 @@ final class MissedEventPoller {
             guard let response,
                 let found = adapter.reviewPage(response, page: page, at: loop.instant.wall)
             else {
-                // During a rush, payments use up the provider's limits, and this call may never be
-                // made. That says nothing against the account. A 401 always does, even if another
-                // call has just succeeded, because the call for the form needs no key.
-                let isBusy = loop.now < runner.lastSuccessAt + Self.firstPause
-                let isRush = response?.status == 429 || isBusy && response?.status != 401
+                // During a rush, payments use up the provider's limits, so this call gets a 429 or
+                // is never made. That is no failure of the account, as a recent success of another
+                // call shows. A 401 (invalid API key) is always a failure, because that success may
+                // have been the download of the payment form's script, which needs no API key.
+                let hasRecentSuccess = loop.now < runner.lastSuccessAt + Self.firstPause
+                let isRush = response?.status == 429 || hasRecentSuccess && response?.status != 401
                 let count = (failure?.count ?? 0) + 1
                 failure = isRush ? nil : (AccountCheck.reason(for: response), count)
                 return finish()
             }
+            // The provider is back, so its outage explains the errors of other calls too.
             if failure.take() != nil { runner.failures.forgetOutage() }
             let new = found.items.filter {
                 !self.handled.contains($0.id) && !self.handledBefore.contains($0.id)
@@ -135,7 +138,8 @@ final class MissedEventPoller {
             guard let self else { return }
             switch outcome {
             case .delivered, .alreadyReported, .irrelevant: remember(item.id)
-            // A person has to resolve this item, and the others must not wait for that.
+            // A 502 means that the provider rejects our API key or this lookup. A person has to fix
+            // that, and the other events must not wait for it.
             case .failed(let problem) where problem.status == .badGateway: break
             case .failed, .undelivered: return completion(false)
             }

@@ -13,6 +13,9 @@ import SystemIO
 /// gateway creates `pi_…` at the provider, confirms it at once, and answers `succeeded`. If the
 /// bank hasn't decided 2.5 s after the request arrived, the answer is `processing`, and the result
 /// follows in a notice (the gateway's own webhook to the nodes).
+///
+/// `key` is an idempotency key, and `slot` is where a request's response goes. A `Finding` is the
+/// provider's result: the payment's state, or a problem.
 extension PaymentGateway {
     /// Only payments younger than this are confirmed early. An older create request may have been
     /// delayed on its way, and the nodes may have abandoned its payment meanwhile.
@@ -38,7 +41,9 @@ extension PaymentGateway {
         readReceiptAddress(for: terms)
     }
 
-    /// Confirms the new payment at once, if the node has allowed that and there is time left.
+    /// Confirms the new payment at once, if the node has allowed that and there is time left. It
+    /// doesn't while the address for the receipt is being fetched, because the confirmation has to
+    /// carry that address.
     /// - Returns: false if the confirmation is left to a separate call.
     private func confirmEarly(
         _ finding: Finding, _ terms: PaymentTerms, _ slot: ResponseSlot,

@@ -64,8 +64,8 @@ extension PaymentGateway {
     private func relayNow(
         _ lookup: any Conversation, _ completion: @escaping (RelayOutcome) -> Void
     ) {
-        // A cached final result saves the lookup, unless the event may report a success that the
-        // cache doesn't have.
+        // A cached final result saves the lookup. The exception is an event that may report a
+        // success, because a payment that is cached as failed can still succeed late.
         if let hint = lookup.eventHint,
             let result = recent.result(of: hint.reference, at: loop.now),
             result.payment.status == .succeeded || !hint.mayBeSuccess
@@ -136,8 +136,9 @@ struct ServedGroups {
         if let group = GroupID(ofID: id.utf8) { groups.insert(group) }
     }
 
-    /// Whether a webhook names payments or refunds, but only those of other groups. If that isn't
-    /// certain, the result is false, and the nodes decide.
+    /// Whether a webhook names payments or refunds, but only those of other groups. It looks for
+    /// our ids, such as `"pay_…"`, among all JSON strings, so it needn't know the provider's
+    /// format. If that isn't certain, the result is false, and the nodes decide.
     func isForOtherGroups(_ webhook: [UInt8]) -> Bool {
         let named = webhook.split(separator: UInt8(ascii: "\""))
             .filter { $0.starts(with: "pay_".utf8) || $0.starts(with: "ref_".utf8) }

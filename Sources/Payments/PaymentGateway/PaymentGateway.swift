@@ -94,12 +94,13 @@ package final class PaymentGateway {
             loop: loop, secret: configuration.nodeSecret, urls: configuration.nodes,
             eventPrefix: "evt_\(Base32.encode(random.nextUInt128()))", limits: limits)
         // Limit the nodes' connections, so that file descriptors are left for the calls to the
-        // provider. With TLS, each call takes three.
+        // provider. With TLS, each call takes three. Each connection for notices takes one, and 64
+        // are spare.
         var serverLimits = HTTPServerLimits()
         let files = (try? ProcessUsage.descriptorsMax()) ?? .max
-        let ownFiles = 64 + limits.connectionsMax + 3 * configuration.limits.connectionsMax
+        let reservedFiles = 64 + limits.connectionsMax + 3 * configuration.limits.connectionsMax
         serverLimits.connectionsMax = min(
-            serverLimits.connectionsMax, max(files / 3, files - ownFiles))
+            serverLimits.connectionsMax, max(files / 3, files - reservedFiles))
         server = try HTTPServer(
             loop: loop, listener: try ListeningSocket(at: configuration.listen),
             limits: serverLimits, service: self)
@@ -153,7 +154,8 @@ package final class PaymentGateway {
                 .problem(
                     ProviderProblem(.serviceUnavailable, "the payment is already being confirmed")),
                 at: slot)
-        // A payment that the bank is processing can't be cancelled.
+        // A payment that the bank is processing can't be cancelled, so a recent cached status is as
+        // good as the provider's answer.
         case .cancel(_, let reference) where recent[reference]?.status == .processing:
             answerFromCacheOrForward(reference: reference, request, key, slot)
         case .refund(let terms): refund(terms, request, key, slot)
@@ -241,9 +243,10 @@ package final class PaymentGateway {
     func respond(_ finding: Finding, at slot: ResponseSlot) {
         switch finding {
         case .payment(let payment):
-            // An answer counts as reported only if the provider lets either a cancel or a confirm
-            // win, never both. Otherwise, another copy of this program may have told the nodes that
-            // the payment is cancelled, and only a notice is sure to reach them.
+            // `didAnswer` suppresses the notice about this result. That is safe only if the
+            // provider lets either a cancel or a confirm win, never both. At Razorpay, another
+            // gateway may report `cancelled` while this one takes the money. The nodes then stop
+            // asking about the payment, and only a notice is sure to reach them.
             if adapter.canCancelDuringConfirm { recent.didAnswer(payment) }
             respond(payment.response, at: slot)
         case .refund(let refund): respond(.json { refund.writeProviderRefund(to: &$0) }, at: slot)
@@ -265,7 +268,8 @@ package final class PaymentGateway {
             guard let self else { return }
             switch response?.status {
             case 200?: form = adapter.form(from: providerURL)
-            // Any other definite answer means a proxy. From 429 on, the next request tries again.
+            // Any other definite answer, such as 404, means a proxy. A 429 or a server error
+            // decides nothing, so the next request tries again.
             case (201...428)?: form = adapter.form(from: nil)
             default: return respond(withIncident(Self.slowProviderProblem.response), at: slot)
             }

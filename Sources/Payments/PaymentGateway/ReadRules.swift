@@ -69,8 +69,8 @@ struct RefundPauses {
 
     /// Records the provider's answer to a refund, which begins, extends or ends a pause.
     mutating func record(_ finding: Finding, of refund: RefundTerms, at now: MonotonicTime) {
-        // The provider has accepted the refund, but keeps it pending for lack of money.
         let low = lowBalances[refund.currency]
+        // The provider has accepted the refund, but keeps it pending for lack of money.
         if case .refund(let made) = finding, made.lacksFunds {
             return pause(refund, finding, at: now)
         }
@@ -83,7 +83,8 @@ struct RefundPauses {
         }
         // 402 means that the balance is too low. 422 means that only this refund was refused.
         if problem.status == .paymentRequired {
-            // Refunds that were in flight at the first refusal don't count as new attempts.
+            // Refunds that were in flight at the first refusal don't lengthen the pause. Only the
+            // refusal of a probe does.
             if let low, !low.isProbing, now < low.endsAt {
                 lowBalances[refund.currency]?.amount = min(low.amount, refund.amount)
                 return

@@ -4,7 +4,8 @@ import Primitives
 /// A cache of the payments that this program has seen recently. It saves lookups at the provider,
 /// and notices (webhooks to the nodes) about results that the nodes already have.
 ///
-/// Its size is bounded by keeping two generations. When `current` is full, it replaces `former`.
+/// Its size is bounded by keeping two generations. When `current` is full, it replaces `former`. A
+/// payment has two ids: `id` is ours, and `reference` is the provider's.
 struct RecentPayments {
     private struct Entry {
         let payment: ProviderPayment
@@ -12,16 +13,17 @@ struct RecentPayments {
         var since: MonotonicTime
         /// When the payment was last seen with this status.
         var seenAt: MonotonicTime
-        /// Whether the payment had already ended in another way, or under another reference.
+        /// Whether the payment had already ended in another way, such as `cancelled` before this
+        /// `succeeded`, or under another reference.
         let isRevised: Bool
         /// Whether the nodes have this status, or will ask until they have it.
         var isReported: Bool
     }
 
     private struct Generation {
-        /// By the provider's id.
+        /// By reference.
         var payments: [String: Entry] = [:]
-        /// The provider's ids, by ours.
+        /// By our id.
         var references: [String: String] = [:]
     }
 
@@ -63,8 +65,8 @@ struct RecentPayments {
         return now < entry.seenAt + pause ? entry.payment : nil
     }
 
-    /// The provider's id of a payment. It is cached because a search by our id has to read long
-    /// lists at the provider.
+    /// The reference of a payment. It is cached because a search by our id has to read long lists
+    /// at the provider.
     func reference(of id: String) -> String? {
         current.references[id] ?? former.references[id]
     }

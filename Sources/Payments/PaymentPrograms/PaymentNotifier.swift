@@ -5,8 +5,8 @@ package import Primitives
 package import SystemIO
 package import Telemetry
 
-/// Notifies Holdfast's nodes of payments and refunds, with signed webhooks that are called
-/// *notices*. An event goes to one node after another until one accepts it. After a round without
+/// Notifies Holdfast's nodes of payments and refunds, with signed webhooks. Each webhook reports
+/// one event. An event goes to one node after another until one accepts it. After a round without
 /// success, the pause before the next round doubles.
 ///
 /// Events may be dropped, because the nodes also poll for what they are waiting for.
@@ -48,8 +48,8 @@ package final class PaymentNotifier {
         sender.avoidSilentNodes()
     }
 
-    /// Begins to poll the configured nodes, and warns if the list of them is running out (see
-    /// `NodeListWatch`).
+    /// Begins to poll the configured nodes, and warns if too few of these addresses still lead to
+    /// the cluster, as happens when nodes are replaced (see `NodeListWatch`).
     package func watchNodeList(logger: Logger) {
         list = NodeListWatch(
             loop: loop, nodes: nodes, program: "holdfast-payments",
@@ -87,7 +87,8 @@ package final class PaymentNotifier {
             WebhookSignature(body, secret: secret, at: loop.realWall).headers
         } retryDelay: { [unowned self] result, failures in
             // This closure returns the pause before the next attempt, or nil to stop. A round tries
-            // each node once, without pauses.
+            // each node once, without pauses. With three nodes, the fourth attempt ends with 1 full
+            // round and 1 node tried in the next.
             let isAccepted = (try? result.get())?.isSuccess == true
             let (rounds, triedInRound) = (failures + 1).quotientAndRemainder(
                 dividingBy: nodes.count)

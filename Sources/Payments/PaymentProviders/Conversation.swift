@@ -41,7 +41,7 @@ package struct PaymentEventHint: Sendable {
 }
 
 /// The provider's error code for a mistake of ours, and the parameter. It omits the message, which
-/// may contain part of the key.
+/// may contain part of the API key.
 package struct ProviderRejection: Hashable, Sendable {
     package var code: String
     /// Empty if the provider names none.
@@ -66,7 +66,7 @@ package enum Finding: Hashable, Sendable {
     case problem(ProviderProblem)
 
     /// The event to send to the nodes. Nil for a problem, a pending refund, and objects that aren't
-    /// ours.
+    /// ours, whose id is empty.
     package var event: PaymentEvent? {
         switch self {
         case .payment(let payment): payment.id.isEmpty ? nil : .payment(payment)
@@ -157,7 +157,7 @@ package protocol ProviderAdapter: Sendable {
     /// Returns the conversation that carries out a node's request.
     /// - Parameters:
     ///   - key: the request's `Idempotency-Key`, or empty if it has none.
-    ///   - now: decides whether the provider still knows the payment's first key.
+    ///   - now: decides whether the provider still remembers the creation's idempotency key.
     func conversation(
         for request: PaymentRequest, key: String, at now: WallTime
     ) -> any Conversation
@@ -192,7 +192,7 @@ package protocol ProviderAdapter: Sendable {
     func reviewCall(since: WallTime, at now: WallTime, page: String?) -> OutgoingCall
     /// Reads the answer to `reviewCall`. Returns nil if it isn't a valid page.
     func reviewPage(_ response: WebResponse, page: String?, at now: WallTime) -> ReviewPage?
-    /// Whether the key is known to move no real money.
+    /// Whether the API key is known to move no real money.
     var hasTestKey: Bool { get }
     /// Tries the calls that the shop or `--rehearse` will need, without moving money.
     /// - Returns: what the account's owner has to change, if anything.
@@ -266,7 +266,7 @@ enum ProblemMeaning {
     case busy
     /// The outcome isn't known yet. Look it up.
     case unknown
-    /// The provider rejects our key or our request, so a person has to investigate.
+    /// The provider rejects our API key or our request, so a person has to investigate.
     case misconfigured
     /// The shop's balance at the provider is less than the refund.
     case balanceTooLow

@@ -165,7 +165,7 @@ struct PaymentArguments {
         return text
     }
 
-    /// Reads the files with the key and the secrets. Errors never show their contents.
+    /// Reads the files with the API key and the secrets. Errors never show their contents.
     func configuration() throws -> GatewayConfiguration {
         let key = try line(keyFile, "the API key")
         let secrets = try webhookSecretFile.map(lines) ?? []
@@ -175,7 +175,7 @@ struct PaymentArguments {
         let adapter: any ProviderAdapter
         switch kind {
         case .stripe:
-            // Both keys must be live, or both must be test keys.
+            // The publishable key and the API key must both be live, or both be test keys.
             guard publishableKey.map({ $0.hasPrefix("pk_live_") == key.contains("_live_") }) ?? true
             else {
                 throw UsageError(

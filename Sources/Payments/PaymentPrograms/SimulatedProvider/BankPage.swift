@@ -72,7 +72,8 @@ enum BankPage {
     }
 
     /// The result, and a button back to the shop. The button closes the tab if the buyers' page has
-    /// opened one for the bank. Otherwise, it goes back in the history.
+    /// opened one for the bank. Otherwise, it goes back in the history: two steps if this page
+    /// follows the bank's own form, and else one.
     private static func ending(_ outcome: String) -> String {
         """
         <h1>\(outcome)</h1>

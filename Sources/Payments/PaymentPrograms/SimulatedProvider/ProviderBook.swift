@@ -122,8 +122,9 @@ struct ProviderBook {
 }
 
 extension ProviderRefund {
-    /// A refund can be made in several parts after a restore (see `RefundStep`). In the book, a
-    /// later part's id is the refund's id, this character, and the part's number.
+    /// A cluster that was restored from a backup may ask for a refund's id again, with a higher
+    /// amount. The difference is then refunded as a further part (see `RefundStep`). In the book,
+    /// such a part's id is the refund's id, this character, and the part's number.
     static let partMark: Character = "\t"
 
     /// The refund with the id that nodes know.

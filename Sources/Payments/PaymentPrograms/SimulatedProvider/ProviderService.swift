@@ -37,7 +37,8 @@ package final class ProviderService {
     private var random = SecureRandom()
     /// The answers that wait for the next sync.
     private var answers: [(ResponseSlot, ProviderAnswer)] = []
-    /// The confirms of late payments. The limit is the highest `payment_calls_max` of a node.
+    /// The confirm requests that wait for late payments. The limit is the highest value that a
+    /// node's setting `payment_calls_max` may have.
     private var waiting = PendingConfirms(countMax: 16_384)
 
     /// Locks the directory, reads the book, resumes late payments, and listens.
@@ -231,8 +232,8 @@ package final class ProviderService {
 }
 
 extension EventLoop {
-    /// The provider's clock. Late payments wait by the monotonic clock, so that one is also
-    /// advanced when `holdfast dev` moves the time forward.
+    /// The provider's clock. `holdfast dev` can move the wall clock forward, by `wallLead`. Late
+    /// payments wait by the monotonic clock, so the lead is added to that clock too.
     fileprivate var providerTime: Instant { Instant(monotonic: now + wallLead, wall: instant.wall) }
 }
 

@@ -4,8 +4,9 @@ import Primitives
 
 /// The simulated payment provider, which moves no money. It keeps a durable record of all payments,
 /// its *book*, so that charges can be counted from outside after any crash. A payment's outcome
-/// depends on the token (`PaymentToken`). Every operation is idempotent, because payments and
-/// refunds are found by the ids that Holdfast gives them.
+/// depends on its token (`PaymentToken`), and its *reference* is the provider's id for it. Every
+/// operation is idempotent, because payments and refunds are found by the ids that Holdfast gives
+/// them.
 ///
 /// For example, a payment with `tok_declined` is declined when it is confirmed. One with
 /// `tok_slow_3000` is *late*: it is `processing` for three seconds, and then succeeds.
@@ -143,8 +144,9 @@ struct SimulatedProvider<Store: Disk> {
     mutating func refund(
         _ terms: RefundTerms, as reference: String, at now: Instant
     ) throws(ProviderProblem) -> ProviderAnswer {
-        // Refuse an id that was used for another payment or amount. Only a cluster that was
-        // restored from a backup sends `settled`, and it may reuse an id with another amount.
+        // Refuse an id that was used for another payment or amount. Another amount is allowed if
+        // `settled` is set. Only a cluster that was restored from a backup sets it, and that
+        // cluster may have forgotten the id's first use.
         if let known = book.refund(id: terms.id),
             known.paymentReference != terms.paymentReference
                 || known.amount != terms.amount && terms.settled == nil
@@ -153,6 +155,8 @@ struct SimulatedProvider<Store: Disk> {
                 .unprocessableContent,
                 "this refund id was used for \(known.amount) of \(known.paymentReference)")
         }
+        // `step` compares the request with the payment's earlier refunds, and says how much is
+        // still missing. `part` is above 0 if the book already has a refund with this id.
         switch terms.step(after: book.refunds(of: terms.paymentReference).map(\.visible)) {
         case .answer(let refund): return .refund(refund)
         case .make(let amount, let part):

@@ -163,7 +163,8 @@ extension RazorpayAdapter: ProviderAdapter {
     package var operationsPerSecond: Int { 25 }
     package var callsPerSecond: Int { 100 }
 
-    /// Razorpay's keys have no permissions, so a key that can list orders can make every call.
+    /// There is nothing to try, because Razorpay's API keys have no separate permissions.
+    /// `AccountCheck` lists orders anyway, and a key that can do that can make every call.
     package func accountProblem(
         isRehearsal _: Bool, calling _: (OutgoingCall) throws -> WebResponse
     ) -> String? { nil }
@@ -174,7 +175,8 @@ extension RazorpayAdapter: ProviderAdapter {
     /// reads all orders in this span.
     package var reviewSpan: Milliseconds { .seconds(900) }
 
-    /// Short enough that the next review still finds anything that this one failed to report.
+    /// A third of `reviewSpan`, so that the next review still finds any order that this one failed
+    /// to report.
     package var reviewPauseMax: Milliseconds { .seconds(300) }
 
     private static let reviewPageCount = 100

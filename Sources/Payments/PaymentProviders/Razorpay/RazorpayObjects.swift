@@ -54,12 +54,12 @@ struct RazorpayOrder: Hashable, Sendable {
         case open
     }
 
-    /// - Parameter tries: all payment attempts on the order.
-    func outcome(of tries: [RazorpayPaymentObject]) -> Outcome {
-        let tries = tries.filter { $0.order == id }
-        if let taken = tries.first(where: \.isCaptured) { return .captured(taken) }
+    /// - Parameter attempts: the buyer's attempts to pay the order.
+    func outcome(of attempts: [RazorpayPaymentObject]) -> Outcome {
+        let attempts = attempts.filter { $0.order == id }
+        if let taken = attempts.first(where: \.isCaptured) { return .captured(taken) }
         if isCancelled { return .cancelled }
-        let capturable = tries.filter { $0.status == .authorized }
+        let capturable = attempts.filter { $0.status == .authorized }
         return capturable.isEmpty ? .open : .capturable(capturable)
     }
 
@@ -175,7 +175,7 @@ enum RazorpayReply {
     case refused(String)
     case absent
     case busy
-    /// Our key or our account is wrong.
+    /// Our API key or our account is wrong.
     case misconfigured(String)
     case unknown
 

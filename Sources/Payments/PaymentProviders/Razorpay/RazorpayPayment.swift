@@ -50,7 +50,7 @@ struct RazorpayPayment: Conversation {
         case refused(String)
     }
 
-    /// What became of this conversation's attempt to capture the payment.
+    /// What became of this conversation's call to capture the payment.
     private enum Capture {
         case notTried
         /// Somebody else has captured it, or it can no longer be captured.
@@ -64,8 +64,8 @@ struct RazorpayPayment: Conversation {
     private let goal: Goal
     private var state = State.begun
     private var ordering = Ordering.notAsked
-    /// Set once Razorpay has refused to create the order. The next attempt then sends no notes
-    /// except our id.
+    /// Set once Razorpay has refused to create the order. The next call then sends no notes except
+    /// our id.
     private(set) var rejection: ProviderRejection?
 
     init(adapter: RazorpayAdapter, request: PaymentRequest) {
@@ -138,8 +138,8 @@ struct RazorpayPayment: Conversation {
         return .call(adapter.get(.fetchPayment, orderPath))
     }
 
-    /// Orders have no idempotency keys, and not every account refuses a duplicate receipt. So this
-    /// looks for the order before creating it.
+    /// Looks for the order whose `receipt` field is our id. This comes before a creation, because
+    /// orders have no idempotency keys, and not every account refuses a duplicate `receipt`.
     private mutating func find(_ id: String) -> ConversationStep {
         state = .finding
         return .call(adapter.get(.listPayments, "/v1/orders", ["receipt": id]))
@@ -240,7 +240,7 @@ struct RazorpayPayment: Conversation {
     ) -> ConversationStep {
         var isCapturing = false
         if case .capture = goal { isCapturing = true }
-        // Nobody has tried to pay this order, so it has no payments to list.
+        // The status `created` means that nobody has tried to pay, so there is nothing to list.
         if order.status == .created, !isCapturing {
             return finish(order, order.isCancelled ? .cancelled : .requiresAction)
         }

@@ -3,7 +3,7 @@ import PaymentProtocol
 
 /// A refund at Razorpay. Nodes name the order, and its captured payment is refunded. The
 /// conversation looks for the refund before creating it, because it may be pending for days, and
-/// its key's lifetime is undocumented.
+/// Razorpay doesn't say how long it remembers an idempotency key.
 ///
 /// For example, to refund 500 of `order_A`, this lists the order's payments and finds the captured
 /// `pay_B`. It lists the refunds of `pay_B`, finds none with our id, and creates one. If Razorpay
@@ -92,7 +92,9 @@ struct RazorpayRefund: Conversation {
                 ["count": "100"]))
     }
 
-    /// Decides from the payment's refunds whether to create one.
+    /// Decides from the payment's refunds whether to create one. `RefundTerms.step` finds an
+    /// existing refund with our id, or says how much is missing. `part` is above 0 only if a
+    /// cluster that was restored from a backup asks for more under an old id.
     private mutating func didListRefunds(
         _ refunds: [RazorpayRefundObject], _ terms: RefundTerms, _ captured: RazorpayPaymentObject,
         _ refusal: String?

@@ -6,7 +6,7 @@ import HTTPProtocol
 extension StripeAdapter {
     /// Returns what the account's owner has to change, if anything.
     ///
-    /// No call lists a key's permissions, so each is tried with a call that can't move money.
+    /// No call lists an API key's permissions, so each is tried with a call that can't move money.
     /// Stripe answers 403 if the key lacks the permission. Otherwise, it may answer 400 or 404.
     ///
     /// Stripe refuses too small an amount and a refund of an unknown payment before it looks at

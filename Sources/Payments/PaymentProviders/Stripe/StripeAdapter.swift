@@ -30,15 +30,16 @@ package struct StripeAdapter: Sendable {
     /// execute the request again.
     static let keyLifetime = Milliseconds.seconds(20 * 3_600)
 
+    /// The secret API key.
     private let key: String
-    /// One for each endpoint, or two during a rotation.
+    /// One for each webhook endpoint, or two while a secret is being replaced.
     private let webhookSecrets: [[UInt8]]
     /// Where buyers return to from their bank's page.
     let returnURL: String
     let methods: Methods
     /// The text that follows the account's own name on card statements.
     let statementSuffix: String?
-    /// The key with which a page shows the form. Without it, there is no form.
+    /// The public API key with which a page shows the form. Without it, there is no form.
     private let publishableKey: String?
 
     package init(
@@ -53,7 +54,7 @@ package struct StripeAdapter: Sendable {
         self.publishableKey = publishableKey
     }
 
-    /// Whether the key moves real money. Restricted keys begin with `rk_`.
+    /// Whether the API key moves real money. Restricted keys begin with `rk_`.
     private var isLive: Bool { key.hasPrefix("sk_live_") || key.hasPrefix("rk_live_") }
 
     package var hasTestKey: Bool { key.hasPrefix("sk_test_") || key.hasPrefix("rk_test_") }
@@ -97,7 +98,7 @@ extension StripeAdapter: ProviderAdapter {
     }
 
     /// `Stripe-Should-Retry` overrules the status (docs.stripe.com/error-low-level). A 500 is not
-    /// retried, because Stripe replays it for that key from then on.
+    /// retried, because Stripe replays it for that idempotency key from then on.
     package func shouldRepeat(_ call: OutgoingCall, after response: WebResponse?) -> Bool {
         guard let response else { return call.isRepeatable }
         guard response.status >= 400 else { return false }
@@ -179,8 +180,8 @@ extension StripeAdapter: ProviderAdapter {
     /// A review (a poll for missed events) looks back as far as Stripe retries a webhook.
     package var reviewSpan: Milliseconds { .seconds(3 * 86_400) }
 
-    /// With this pause, three idle programs make 9,000 reads a month, and 10,000 are always allowed
-    /// (docs.stripe.com/rate-limits).
+    /// With this pause, three idle gateways make 9,000 reads a month, and Stripe always allows
+    /// 10,000 (docs.stripe.com/rate-limits).
     package var reviewPauseMax: Milliseconds { .seconds(900) }
 
     /// Lists the events that our endpoint hasn't acknowledged. Stripe keeps them for 30 days.

@@ -2,13 +2,17 @@ import PaymentProtocol
 
 /// The call that creates a PaymentIntent, and how it changes if Stripe refuses an optional field.
 ///
-/// A refusal only proves that this call has created nothing. Stripe checks most parameters before
-/// it looks at the idempotency key (docs.stripe.com/api/idempotent_requests), so an earlier call,
-/// such as one with the event's former name, may have an intent under that key. A new key would
-/// then create a second intent, and both could be charged. So the changed call keeps the key.
-/// Other refusals are stored under the key, which can then never create anything. To tell the two
-/// kinds apart, a refused call is sent again. Only a replayed refusal leads to the next key. Every
-/// program counts the keys in the same way, so at most one key of a payment has an intent.
+/// A payment must never get two intents, so it may change its idempotency key only if the old key
+/// has certainly created nothing. Stripe has two kinds of refusals
+/// (docs.stripe.com/api/idempotent_requests).
+///
+/// Most refusals come before Stripe looks at the key. An earlier call, such as one whose
+/// description had the show's former name, may then have created an intent under it. So the changed
+/// call keeps the key.
+///
+/// Other refusals are stored under the key, and replayed from then on. That key can never create
+/// anything, so the changed call takes the next one. Every gateway numbers the keys in the same
+/// way. To tell the two kinds apart, a refused call is first sent again unchanged.
 ///
 /// For example, Stripe refuses `description` under the key `pay_1:create`, so the same call is sent
 /// again. If the second refusal isn't marked as a replay, the third call leaves out `description`

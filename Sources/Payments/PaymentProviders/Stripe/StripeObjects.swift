@@ -64,12 +64,13 @@ struct StripeIntent: Hashable, Sendable {
 
     /// The metadata key under which the intent has our id.
     static let ourIDField = "holdfast_attempt"
-    /// The reason that we give when we cancel an intent because Stripe rejected our request. Later,
-    /// nothing else distinguishes it from a declined one.
+    /// The `cancellation_reason` that we give if Stripe has rejected our request. It is only a
+    /// mark, borrowed from Stripe's fixed list of reasons, that tells this case from a bank's
+    /// decline later.
     static let refusalMark = "duplicate"
 
-    /// The status to report to a node. Nil while the payment could still be paid but must not be,
-    /// in which case it has to be cancelled first.
+    /// The status to report to a node. Nil if the intent has to be cancelled first. After a failed
+    /// attempt, for example, Stripe would accept another card, but for a node a decline is final.
     var reportableStatus: ProviderPayment.Status? {
         switch status {
         case .requiresPaymentMethod: hasFailed ? nil : .requiresConfirmation
@@ -78,7 +79,8 @@ struct StripeIntent: Hashable, Sendable {
         case .processing: .processing
         case .requiresCapture: nil
         case .succeeded: .succeeded
-        // We cancel a declined intent without a reason, and an abandoned one with a reason.
+        // `StripePayment` cancels a declined intent without a reason, and an abandoned one with a
+        // reason.
         case .canceled:
             cancellationReason == nil || cancellationReason == Self.refusalMark
                 ? .declined : .cancelled
@@ -157,14 +159,14 @@ enum StripeReply {
     /// Our request is wrong, which implies nothing about the card.
     /// - Parameter isReplay: the answer is from the key's first use, and may be stale.
     case refused(ProviderRejection, isReplay: Bool)
-    /// The key belongs to a request with other parameters.
+    /// The idempotency key belongs to a request with other parameters.
     case keyConflict
     /// The payment isn't in the state that we assumed.
     case unexpectedState
     case busy
-    /// Our key, our account or our program is wrong.
+    /// Our API key, our account or our program is wrong.
     case misconfigured(String)
-    /// A failure at Stripe. If it is a replay, the key will never return anything else.
+    /// A failure at Stripe. If it is a replay, the idempotency key will never return anything else.
     case failed(isReplay: Bool)
     case unknown
 
@@ -177,7 +179,7 @@ enum StripeReply {
         let body = try? JSONValue(parsing: response.body)
         let error = body?["error"]
         let type = error?["type"]?.text ?? ""
-        // Never uses the message, which may contain part of the key.
+        // Never uses the message, which may contain part of the API key.
         let name = error?["code"]?.text ?? (type.isEmpty ? "status \(response.status)" : type)
         switch response.status {
         case 200...299: self = body.map { .success($0, isReplay: isReplay) } ?? .unknown

@@ -5,8 +5,10 @@ import Primitives
 /// Handles a node's request about a payment at Stripe.
 ///
 /// If a call's answer is inconclusive, the PaymentIntent is fetched. It makes at most one
-/// successful charge, and its status is authoritative. A decline is reported only after the intent
-/// is cancelled, because a repeated confirm that is still in flight could take the money after all.
+/// successful charge, and its status is authoritative. A replayed answer (`isReplay`) is the stored
+/// answer to an earlier call and may be stale, so the intent is fetched then, too. A decline is
+/// reported only after the intent is cancelled, because a repeated confirm that is still in flight
+/// could take the money after all.
 ///
 /// For example, a node confirms `pi_…`, and Stripe answers 402 because the card has insufficient
 /// funds. This conversation then cancels the intent. If the cancel succeeds, the node is told
@@ -31,7 +33,8 @@ struct StripePayment: Conversation {
         case cancelling
         /// → cancelling
         case fetching
-        /// The confirm was refused, perhaps because another one has used its token. → cancelling
+        /// The confirm was refused, perhaps because a parallel confirm has used the token. →
+        /// cancelling
         case fetchingRefused(ProviderRejection)
         /// The confirm was refused, perhaps for the receipt's address. → confirming, cancelling
         case fetchingToRetry(ProviderRejection, token: String)
@@ -57,8 +60,9 @@ struct StripePayment: Conversation {
     /// Bounds the calls, because states may cycle while others act on the payment.
     private var callsLeft = 24
 
-    /// How long another program may still create a payment and confirm it without being asked
-    /// again. The gateway allows 10 s, and the rest is for clocks that differ.
+    /// For this long after a payment began, another gateway may still create and confirm it, so its
+    /// absence proves nothing. `PaymentGateway.earlyConfirmationAgeMax` allows 10 s, and the rest
+    /// is for clocks that differ.
     private static let creationSpan = Milliseconds.seconds(30)
 
     init(adapter: StripeAdapter, request: PaymentRequest, key: String, now: WallTime) {
@@ -96,7 +100,7 @@ struct StripePayment: Conversation {
                 adapter.post(
                     .createMethod, "/v1/payment_methods",
                     ["type": "card", "card[token]": confirmation.token],
-                    // A token yields only one method, so a retry must get the same one.
+                    // A token can be used only once, so a retry must replay the first answer.
                     idempotencyKey: "\(confirmation.id):method"))
         case .cancel(_, let known):
             reference = known
@@ -205,11 +209,13 @@ struct StripePayment: Conversation {
             return .problem(.refused, "Stripe rejected the payment: \(rejection.code)")
         case .declined(let reason):
             return .problem(.notMade, "Stripe declined the payment: \(reason.rawValue)")
-        // The key was used with another body, because the payment's purpose or a setting of ours
-        // has changed since the first call. So look for the payment that the first call made.
+        // The idempotency key was used with another body, because the payment's description or a
+        // setting of ours has changed since the first call. So look for the payment that the first
+        // call made.
         case .keyConflict: return list(PaymentWindow(creation.terms))
         case .failed(isReplay: true):
-            // It was never confirmed, and only our key could confirm it, so nobody is charged.
+            // If Stripe has created the intent anyway, it is unconfirmed, and only our API key
+            // could confirm it. So nobody is charged.
             return .problem(.notMade, "Stripe permanently failed to create the payment")
         case .unexpectedState, .busy, .misconfigured, .failed, .unknown: return reply.problem
         }
@@ -248,6 +254,8 @@ struct StripePayment: Conversation {
         case (.page(let window), _): return list(window)
         case (.tooMany, _):
             return .problem(.unknown, "too many payments were made around that time to find it")
+        // Only the newest page was read, so the payment may still exist. With a start time, the
+        // whole window was read, and a missing payment was never made.
         case (.end, nil): return .problem(.absent, "Stripe has no such payment")
         case (.end, let beganAt?) where now - beganAt < Self.creationSpan:
             return .problem(.unknown, "another call may still create the payment")
@@ -309,9 +317,9 @@ struct StripePayment: Conversation {
         case .fetchingRefused(let rejection) where intent.reportableStatus == .requiresConfirmation:
             self.rejection = rejection
             return cancel(["cancellation_reason": StripeIntent.refusalMark], "")
-        // Confirm again without the address, and with a new key, because Stripe may have stored the
-        // refusal under the old key. An intent makes at most one successful charge, so that is
-        // safe.
+        // Confirm again without the address, and with a new idempotency key, because Stripe may
+        // have stored the refusal under the old one. An intent makes at most one successful charge,
+        // so that is safe.
         case .fetchingToRetry(let rejection, let token)
         where intent.reportableStatus == .requiresConfirmation:
             (self.rejection, receiptAddress) = (rejection, nil)
@@ -325,7 +333,8 @@ struct StripePayment: Conversation {
 
     /// Ends with the intent's status, once that is final enough to report.
     private mutating func finish(_ intent: StripeIntent) -> ConversationStep {
-        // An intent has no reportable status if it could still be paid, but must not be.
+        // After a failed attempt, Stripe would accept another one. Such an intent has no reportable
+        // status until it is cancelled.
         guard let status = intent.reportableStatus else {
             if intent.hasFailed { declineReason = intent.declineReason }
             return cancelAsDeclined()

@@ -38,13 +38,15 @@ struct StripeRefund: Conversation {
     private let key: String
     /// How many keys have replayed an old answer.
     private var usedKeys = 0
-    /// The amount that is still to be refunded, according to the last list, and its part's number
-    /// (see `RefundStep`).
+    /// The amount that is still to be refunded, according to the last list, and how many refunds
+    /// Stripe already has under our id. `RefundTerms.step` computes both. The part is above 0 only
+    /// after a restore, and gets its own keys.
     private var missing: (amount: Int64, part: Int) = (0, 0)
     private(set) var rejection: ProviderRejection?
 
-    /// The most keys to try. A refund is rejected some 30 times a day, and after a day Stripe
-    /// forgets its first key.
+    /// The most keys to try. Each rejection uses up a key, and `RefundPauses` allows some 30
+    /// rejections a day. After a day Stripe forgets the first key, so about 30 are used up at a
+    /// time.
     private static let keysMax = 100
 
     init(adapter: StripeAdapter, terms: RefundTerms, key: String) {
@@ -104,8 +106,9 @@ struct StripeRefund: Conversation {
         }
     }
 
-    /// Ends with this refund. After a restore, it may only be the rest that forgotten refunds left
-    /// open, but the node is told the whole amount that it asked for.
+    /// Ends with this refund. A cluster that was restored from a backup may ask for 50 EUR and not
+    /// know that 20 EUR were refunded already. Stripe then refunds 30 EUR, but the node is told the
+    /// 50 EUR that it asked for.
     private func end(with refund: StripeRefundObject) -> ConversationStep {
         // Only a restored cluster sends `settled`.
         if case .make(let terms) = goal, terms.settled != nil {
