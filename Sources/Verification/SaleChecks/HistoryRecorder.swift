@@ -176,8 +176,9 @@ package struct HistoryRecorder: Sendable {
 }
 
 extension HistoryRecorder {
-    /// Returns the offers in the feed. An offer is the hold that a waiting buyer gets without a
-    /// request of their own, so it is recorded as if its user had asked for that hold.
+    /// Returns the offers in the feed, which is the inventory's list of changes. An offer is the
+    /// hold that a waiting buyer gets without a request of their own, so it is recorded as if its
+    /// user had asked for that hold.
     /// - Parameters:
     ///   - position: the last change read so far.
     ///   - span: the times between which a change took effect.

@@ -37,8 +37,9 @@ enum SimulatedHistory {
         }
     }
 
-    /// Returns the holds that were offered to waiting buyers, from the feed. Each took effect
-    /// between the last call that began before its entry was committed, and the next call.
+    /// Returns the holds that were offered to waiting buyers, from the feed. The history knows the
+    /// commit index only at the start of each call. So an offer is placed between the last call
+    /// that began before its log entry was committed, and the next call.
     private static func offers(of run: SimulationRun) -> [History.Operation] {
         guard run.scenario.clientLoad.hasWishes else { return [] }
         let calls = run.cluster.history.calls
@@ -66,7 +67,8 @@ extension NodeHistory.Call {
         let returned = History.Instant(endedAt)
         switch operation {
         case .write(.feature(.wishes(.withdraw(let withdrawal)))):
-            // The answer doesn't say whether an offer was released.
+            // Withdrawing a wish (a standing request for seats) releases its offer, if it has one
+            // by then. The answer doesn't say, so this is a release with an unknown outcome.
             return offered.contains(withdrawal.wish.text)
                 ? .release(hold: withdrawal.wish.offeredHold.text, .unknown) : nil
         case .write(let write):
@@ -94,7 +96,7 @@ extension NodeHistory.Call {
     private var recorded: RecordedAnswer {
         switch answer {
         case nil, .outcomeUnknown?: .unknown
-        // The lost attempt may have succeeded under another leader.
+        // A retry was refused, but an earlier attempt, whose answer was lost, may have succeeded.
         case .outcome(.refused)? where isAfterLostAnswer: .unknown
         case .outcome(let outcome)?: .outcome(outcome)
         case .paymentPending(let order)?, .paymentAwaits(let order, _)?: .paymentUnderWay(order)

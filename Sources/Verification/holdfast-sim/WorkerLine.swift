@@ -27,7 +27,7 @@ enum WorkerLine: Hashable {
             guard fields.count == 2, let seed = UInt64(fields[1]) else { return nil }
             self = .begins(seed: seed)
         case "broken":
-            let parts = text.dropFirst(7).split(separator: "|", maxSplits: 2)
+            let parts = text.dropFirst("broken ".count).split(separator: "|", maxSplits: 2)
             guard parts.count == 3, let at = Int64(parts[0]),
                 let rule = Violation.Rule(rawValue: String(parts[1]))
             else { return nil }

@@ -4,6 +4,9 @@ import Primitives
 /// Checks the sale's rules for allotments, which are seats that are set aside under a name, for
 /// example for a presale. A buyer may take such a seat only by naming its allotment, with the right
 /// code if it has one.
+///
+/// The audit sees only the state after each log entry, and one entry may hold seats and also change
+/// their allotment. So the checks let anything pass that the current entry has changed.
 struct AllotmentAudit {
     private struct Seat: Hashable {
         var eventNumber: UInt32
@@ -34,12 +37,14 @@ struct AllotmentAudit {
         }
     }
 
-    /// Returns the seats that these changes move although their allotment isn't due to go on
-    /// general sale.
+    /// Returns the seats that these changes move into or out of an allotment without a cause. The
+    /// only cause without an organizer's command is that the seat's allotment has closed, and is
+    /// set to go on general sale then. Call it before `record`.
     func unreleased(_ changes: RowChanges, at clock: WallTime) -> [AllottedSeatRow] {
         changes.features.allotments.seats.filter { row in
             let number = seats[Seat(eventNumber: row.eventNumber, seat: row.seat)]
-            return !((rows[row.eventNumber] ?? []) + changes.features.allotments.rows).contains {
+            let oldAndNewRows = (rows[row.eventNumber] ?? []) + changes.features.allotments.rows
+            return !oldAndNewRows.contains {
                 ($0.eventNumber, $0.number, $0.afterClosing) == (row.eventNumber, number, .public)
                     && $0.closesAt.map { $0 <= clock } == true
             }
@@ -63,7 +68,8 @@ struct AllotmentAudit {
         return heldSeats.contains { seats[$0] == row.number } ? row.opensAt : nil
     }
 
-    /// Whether the seats belong to an allotment that has a code or its own opening time.
+    /// Whether the seats belong to an allotment that has a code or its own opening time. If the
+    /// current entry has changed the allotment or the seats, the doubt counts as yes.
     func arePromised(_ seats: [SeatIndex], to hold: HoldRow, _ number: UInt8) -> Bool {
         guard let row = row(number, of: hold) else { return false }
         let hasOwnAccess =
@@ -76,7 +82,9 @@ struct AllotmentAudit {
             }
     }
 
-    /// Checks a new hold by a buyer who gave `key`. An exchange may keep any of its own seats.
+    /// Checks that a new hold takes no seat of another allotment than its own (`terms.pool`). `key`
+    /// is the allotment's name and the code that the buyer gave. Seats that the buyer already had
+    /// before an exchange are exempt.
     func check(
         _ hold: HoldRow, _ terms: HoldTermsRow?, _ key: AllotmentKey?,
         _ expect: (Bool, String) -> Void

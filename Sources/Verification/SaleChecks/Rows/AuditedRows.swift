@@ -13,6 +13,8 @@ extension EventRow {
 
     /// Returns the seat price that applied when the hold was made. Nil if sections differ in price.
     func onlyPrice(ofHold number: UInt64) -> SectionPrice? {
+        // Each former price list names the last hold that was made while it applied. The section
+        // `*` means all sections.
         let former = terms?.formerPrices.first { number <= $0.lastHold }
         let prices = former?.prices ?? content.prices
         return prices.count == 1 && prices[0].section == "*" ? prices[0] : nil

@@ -2,7 +2,9 @@ import Inventory
 import Primitives
 
 /// What the audits need to know about a log entry besides the rows that it changes: what its
-/// commands asked for, and which rules its feature level has.
+/// commands asked for, and which rules its feature level has. The feature level is the version of
+/// the rules by which the cluster applies the entry. The feed is the list of changes that shops
+/// read.
 struct EntryFacts {
     /// The provider's reports on payments.
     var observed: [ObservePayment] = []
@@ -25,15 +27,18 @@ struct EntryFacts {
     var options: [HoldID: HoldOptions] = [:]
     /// Whether only an organizer may exchange one user's seats for another user.
     var keepsHolders = false
-    /// Whether offers to waiting buyers end with their shows at the latest.
+    /// Whether offers to waiting buyers end with their events at the latest.
     var boundsWishes = false
-    /// Holds that sellers request or add seats to.
+    /// Holds that need no turn in a waiting room, because a seller amends them, or requests them
+    /// without a buyer's waiting room ticket.
     var bySellers: Set<HoldID> = []
-    /// New holds that sellers ask for, even with a buyer's waiting room ticket.
+    /// All new holds that sellers request. They may be made after the public sale has ended.
     var atTills: Set<HoldID> = []
-    /// Holds that sellers change, at a level where that includes pay-later orders.
+    /// Holds that sellers amend, from level 12 on. From then, they may also amend the hold of a
+    /// pay-later order, whose seats are kept until its guest pays.
     var changedAtTills: Set<HoldID> = []
-    /// Whether the feed reports pay-later orders, and a lost dispute can still be won.
+    /// Whether the rules that level 12 added for box offices apply: the feed reports pay-later
+    /// orders, and a lost dispute can still be won.
     var hasTillRules = false
     /// Whether an exchange keeps the sequence in which payments are refunded.
     var keepsRefundOrder = false

@@ -13,14 +13,14 @@ extension EventRow {
     func cancellationFlaws(
         after before: EventRow?, at clock: WallTime, _ facts: EntryFacts
     ) -> [Violation] {
-        let (status, time) = (terms?.status ?? .onSale, scheduledCancellation?.at)
-        let formerTime = before?.scheduledCancellation?.at
-        let wasDue = formerTime.map { $0 <= clock } ?? false
+        let (status, cancelAt) = (terms?.status ?? .onSale, scheduledCancellation?.at)
+        let formerCancelAt = before?.scheduledCancellation?.at
+        let wasDue = formerCancelAt.map { $0 <= clock } ?? false
         var flaws: [String] = []
-        if time != nil, status == .onSale || status == .cancelled || archivedAt != nil {
+        if cancelAt != nil, status == .onSale || status == .cancelled || archivedAt != nil {
             flaws.append("is \(status) or archived, and still to be cancelled")
         }
-        if wasDue, status != .cancelled, time != formerTime {
+        if wasDue, status != .cancelled, cancelAt != formerCancelAt {
             flaws.append("was to be cancelled by \(clock)")
         }
         if status == .cancelled, before?.terms?.status != .cancelled, !wasDue,
@@ -33,7 +33,8 @@ extension EventRow {
 }
 
 extension EventRow {
-    /// Checks that a change of the event's date is recorded, and delays its archiving.
+    /// Checks that a change of the event's date is recorded, and that the age at which the event is
+    /// archived counts from that change.
     /// - Parameter before: the row before the entry.
     func dateFlaws(after before: EventRow?, at clock: WallTime, _ facts: EntryFacts) -> [Violation]
     {

@@ -1,8 +1,8 @@
 import Inventory
 import Primitives
 
-// Connects the audits of features (waiting rooms, the door and wishes) to `ShardAudit`, which calls
-// them for each log entry.
+// Connects the audits of features (waiting rooms, check-ins at the door, and buyers' wishes for
+// seats) to `ShardAudit`, which calls them for each log entry.
 
 /// A hold that an entry created or changed, with its previous row.
 struct HoldChange {
@@ -56,12 +56,12 @@ struct DoorAudit {
             let isGuestOnRecord = row.checkIns.contains {
                 $0.at == guest?.at && $0.scanID == guest?.scanID
             }
-            // A cancelled ticket's guest stays on record, even if the seat is sold again.
+            // `voids` has the check-ins of cancelled tickets. They stay, even if the seat is sold
+            // again.
             let losesVoids = row.voids.count < former?.voids.count ?? 0
-            guard
-                row.checkIns.count(where: \.isInside) > 1 || guest != nil && !isGuestOnRecord
-                    || losesVoids
-            else { return nil }
+            let hasTwoGuests = row.checkIns.count(where: \.isInside) > 1
+            let losesGuest = guest != nil && !isGuestOnRecord
+            guard hasTwoGuests || losesGuest || losesVoids else { return nil }
             return Violation(.oneGuestATicket, "\(row) follows \(String(describing: former))")
         }
     }

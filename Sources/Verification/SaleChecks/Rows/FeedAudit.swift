@@ -9,7 +9,7 @@ struct FeedAudit {
     /// The last entry with a change that mentions each order, by order number.
     private var lastMention: [UInt64: LogIndex] = [:]
     /// The log index up to which the feed has been trimmed.
-    private var forgotten = LogIndex.zero
+    private var trimmedThrough = LogIndex.zero
 
     /// Checks the changes of one entry, and returns the rules that they break.
     ///
@@ -18,11 +18,11 @@ struct FeedAudit {
         _ changes: RowChanges, _ orders: [UInt64: OrderRow], _ facts: EntryFacts
     ) -> [Violation] {
         for row in changes.feed { lastMention[row.orderNumber] = row.index }
-        forgotten = changes.forgottenFeed ?? forgotten
+        trimmedThrough = changes.forgottenFeed ?? trimmedThrough
         var violations = facts.hasFeed ? check(changes, orders) : []
         for number in changes.forgottenOrders {
             guard let last = lastMention.removeValue(forKey: number), facts.retainsFeedReferences,
-                last > forgotten
+                last > trimmedThrough
             else { continue }
             violations.append(
                 Violation(.feedTells, "order \(number) was purged, and entry \(last) tells of it"))

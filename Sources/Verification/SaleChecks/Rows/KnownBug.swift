@@ -1,17 +1,18 @@
 package import Inventory
 
-/// A known bug: a promise that the sale breaks, at least below some feature level. The audit
-/// doesn't report it, so it can't hide other violations. The lifecycle tests check that the bug
-/// still exists. When you fix it, remove its entry or record the level of the fix.
+/// A known bug: a promise that the sale breaks, at least below some feature level (a version of the
+/// rules). Old log entries are still applied by their old rules, so a fixed bug stays in this list.
+/// The audit doesn't report it, so it can't hide other violations. The lifecycle tests check that
+/// the bug still exists. When you fix it, remove it from `all`, or record the level of the fix.
 package struct KnownBug: Sendable {
     package var rule: Violation.Rule
-    /// A description of the fault.
+    /// A description of the bug.
     package var what: String
     /// Prefixes of the violations' texts. If empty, any violation of the rule matches.
     package var prefixes: [String]
-    /// A suffix of the violations' texts, for faults that share a rule and prefixes.
+    /// A suffix of the violations' texts, for bugs that share a rule and prefixes.
     package var ending: String
-    /// The promise is kept from this level on. Nil if the fault isn't fixed.
+    /// The promise is kept from this level on. Nil if the bug isn't fixed.
     package var fixedAt: FeatureLevel?
 
     init(
@@ -63,7 +64,7 @@ package struct KnownBug: Sendable {
         fixedAt.map { level < $0 } ?? true
     }
 
-    /// Whether this fault causes the violation.
+    /// Whether this bug causes the violation.
     package func explains(_ violation: Violation, at level: FeatureLevel) -> Bool {
         rule == violation.rule && isPresent(at: level) && violation.what.hasSuffix(ending)
             && (prefixes.isEmpty || prefixes.contains { violation.what.hasPrefix($0) })

@@ -6,8 +6,8 @@ import Inventory
 
 extension PaymentRow {
     /// Returns the rules that this payment's row breaks by replacing `before`. An ended payment
-    /// keeps its reason, a closed dispute stays closed, and the feed reports each change of a
-    /// dispute.
+    /// keeps its reason, a closed dispute stays closed, and the feed (the list of changes that
+    /// shops read) reports each change of a dispute.
     /// - Parameter feed: the feed rows of the same entry.
     func flaws(after before: PaymentRow?, told feed: [FeedRow], _ facts: EntryFacts) -> [Violation]
     {
@@ -19,6 +19,7 @@ extension PaymentRow {
         let areDisputesKept =
             former.count <= disputes.count
             && zip(former, disputes).allSatisfy { old, new in
+                // From feature level 12 on, a lost dispute can still be won.
                 let isReversed = facts.hasTillRules && (old.status, new.status) == (.lost, .won)
                 return old.reference == new.reference
                     && (old.status == .open || old == new || isReversed)
@@ -53,7 +54,8 @@ extension FeedKind {
 
 extension OrderRow {
     /// Checks that a seller keeps a fee only if they asked for one, and no more than they asked
-    /// for. The balance of the order's payments then proves that the buyer gets the rest.
+    /// for. A cancellation asks for a fee by naming a refund below the seats' price.
+    /// `ShardAudit.checkOrder` then checks that the buyer really gets that refund.
     func feeFlaws(after before: OrderRow?, _ facts: EntryFacts) -> [Violation] {
         guard let before, fees > before.fees else { return [] }
         // One entry may both book an order and cancel some of its seats.

@@ -17,13 +17,15 @@ struct PriceAudit {
     func flaws(
         of row: HoldRow, at event: EventRow?, _ terms: TermsAudit, _ orders: [UInt64: OrderRow]
     ) -> [Violation] {
-        // The seats' price, by the first source that exists: the hold's fares, the seller's own
-        // prices, or the event's price list. A rebate is money already given back for them.
+        // The seats' price, by the first source that exists: the prices stored with the hold's
+        // ticket types (fares), the seller's own prices, or the event's price list. A rebate is
+        // money already given back for them.
         func price(of seats: [SeatIndex], _ hold: UInt64) -> (full: Int64, rebate: Int64)? {
-            let own = sellersPrices[hold].map {
+            let sellersFares = sellersPrices[hold].map {
                 zip($0.seats, $0.amounts).map { Fare(seat: $0, amount: $1) }
             }
-            let fares = terms.holds[hold].flatMap { $0.fares.isEmpty ? nil : $0.fares } ?? own
+            let fares =
+                terms.holds[hold].flatMap { $0.fares.isEmpty ? nil : $0.fares } ?? sellersFares
             let listed = event?.onlyPrice(ofHold: hold).map { Int64(seats.count) * $0.amount }
             return (fares?.price(of: seats) ?? listed).map {
                 ($0, terms.holds[hold]?.rebates.price(of: seats) ?? 0)
@@ -34,18 +36,19 @@ struct PriceAudit {
         {
             return [Violation(.pricedSeats, "\(row) costs \(own)")]
         }
-        let own = terms.holds[row.number]
+        let holdTerms = terms.holds[row.number]
         // The worth of the seats that are given back, from another event or from this one.
-        var exchanged: (full: Int64, rebate: Int64)? = (own?.moveSource?.worth ?? 0, 0)
-        if let own, let order = orders[own.exchangedOrder] {
-            exchanged = price(of: own.exchangedSeats, order.holdNumber)
+        var exchanged: (full: Int64, rebate: Int64)? = (holdTerms?.moveSource?.worth ?? 0, 0)
+        if let holdTerms, let order = orders[holdTerms.exchangedOrder] {
+            exchanged = price(of: holdTerms.exchangedSeats, order.holdNumber)
         }
         guard let price = price(of: row.seats, row.number), let exchanged else { return [] }
-        // Once a hold is paid for, it costs what its seats do.
+        // Once an exchange is paid for, its amount is no longer the difference, but the price of
+        // the new seats.
         let isBought = row.orderNumber != nil && row.status != .paymentPending
         if isBought, row.amount == price.full - price.rebate { return [] }
-        // The amount may be higher by the old seats' rebate, which may have been given before or
-        // after the hold was made.
+        // A rebate lowers what the old seats are worth, and so raises the amount. The rows don't
+        // show whether it was given before or after the hold was made, so both pass.
         let least = price.full - exchanged.full
         if (least...least + exchanged.rebate).contains(row.amount) { return [] }
         return [

@@ -1,8 +1,8 @@
 import Inventory
 import Primitives
 
-/// Checks the rules of a shard's waiting rooms using only their rows. It sorts where the inventory
-/// counts, and scans every row where the inventory keeps sums.
+/// Checks the rules of a shard's waiting rooms using only their rows. It shares none of the
+/// inventory's shortcuts, so a mistake there can't hide itself.
 ///
 /// A buyer who joins gets a place, and each place gets a number. The places taken before the sale
 /// opens (the lobby) get their numbers by a draw. An admission lets a range of numbers in, such as
@@ -65,8 +65,9 @@ struct QueueAudit {
             return max(.zero, min(end, event.terms?.offSaleAt ?? end) - first)
         }
 
-        /// Returns the time by which turns end. This clock stands still while nothing is sold, and
-        /// runs at most 10 s beyond the last entry that advanced it.
+        /// Reads the room's own clock, which an admission's `until` refers to. So that a pause or
+        /// an outage doesn't use up turns, it stands still while nothing is sold, and runs at most
+        /// 10 s beyond the last log entry that advanced it.
         private func turnTime(at clock: WallTime) -> WallTime {
             guard let turns = row.terms?.turnClock else { return clock }
             return turns.time + min(.seconds(10), openSpan(from: turns.at, to: clock))
@@ -92,11 +93,12 @@ struct QueueAudit {
     private static func needsTurn(
         _ row: HoldRow, after former: HoldRow?, _ facts: EntryFacts, _ terms: TermsAudit
     ) -> Bool {
-        // `keepsTurns` says that the entry's feature level also requires a turn for added seats.
+        // From feature level 9 on (`keepsTurns`), added seats need a turn too, and presales and
+        // exchanges need none. Sellers never do.
         let added = row.seats.filter { former?.seats.contains($0) != true }
         let isGrown = facts.keepsTurns && row.status == .held && !added.isEmpty
-        return (former == nil ? facts.asked.contains(row.id) : isGrown)
-            && !facts.bySellers.contains(row.id)
+        let takesSeats = former == nil ? facts.asked.contains(row.id) : isGrown
+        return takesSeats && !facts.bySellers.contains(row.id)
             && !(facts.keepsTurns && terms.needsNoTurn(row, added))
     }
 
@@ -207,6 +209,8 @@ struct QueueAudit {
             violations.append(Violation(.nobodyOvertaken, "\(row) after \(room.served)"))
         }
         room.served = row.last
+        // A buyer who already has an order must get no second turn. A place taken by joining again
+        // comes after the lobby, so its number is its index plus one.
         for place in room.rejoined where row.first...row.last ~= place.place + 1 {
             guard !row.ordered.contains(place.place + 1),
                 orders(of: place).contains(where: { $0.confirmedAt != nil })
@@ -233,7 +237,8 @@ struct QueueAudit {
         }
     }
 
-    /// Checks that everybody who didn't buy had their full time.
+    /// Ends the admissions up to the number `last`, and checks that everybody who didn't buy had
+    /// their full time.
     private mutating func end(
         upTo last: UInt32, ofEvent number: UInt32, _ violations: inout [Violation]
     ) {
@@ -317,6 +322,7 @@ extension EntryDraw {
             }
             let pivot = Int(numbers[0] % UInt64(count))
             for index in order.indices {
+                // Two indexes are a pair if they add up to `pivot`, modulo `count`.
                 let other = (pivot + count - index) % count
                 let coin = (numbers[1] &* UInt64(index) &+ numbers[2]) >> 63
                 if other < index, coin == 1 { order.swapAt(index, other) }

@@ -8,7 +8,8 @@ package struct SaleAudit {
     private var exchanges = ExchangeAudit()
     /// Open payments, and for each whether its seller reports the result.
     private var openPayments: [PaymentID: Bool] = [:]
-    /// All refund ids so far. A payment report is refused if it reuses one for a new refund.
+    /// All refund ids so far. A provider's report on a payment carries an id for the refund that it
+    /// may cause, and is refused if that id is taken.
     private var refunds: Set<RefundID> = []
     private let reportsKnownFaults: Bool
 
@@ -44,6 +45,8 @@ package struct SaleAudit {
             }
             for event in delta.changes.events {
                 let money = inventory.money(of: event.content.event) ?? EventMoney()
+                // `carried` is money that exchanges move between the event's own orders, so it sums
+                // to 0.
                 if !money.isBalanced || event.archivedAt == nil && money.carried != 0 {
                     violations.append(
                         Violation(.moneyBalances, "event \(event.number) has \(money)"))
@@ -75,20 +78,20 @@ package struct SaleAudit {
         }
         // The payments that are still open, although this entry has their final report. A
         // provider's report doesn't count if it reuses a refund id.
-        let wronglyOpen =
-            facts.observed.filter {
-                openPayments[$0.payment] != nil && !refunds.contains($0.refund)
-            }
-            .map(\.payment)
-            + facts.settled.filter {
-                openPayments[$0.payment] == true && !mayStayOpen(after: $0, facts, inventory)
-            }.map(\.payment)
+        let providersReports = facts.observed.filter {
+            openPayments[$0.payment] != nil && !refunds.contains($0.refund)
+        }
+        let sellersReports = facts.settled.filter {
+            openPayments[$0.payment] == true && !mayStayOpen(after: $0, facts, inventory)
+        }
+        let wronglyOpen = providersReports.map(\.payment) + sellersReports.map(\.payment)
         refunds.formUnion(deltas.lazy.flatMap(\.changes.refunds).map(\.id))
         return wronglyOpen.map { Violation(.lastWordEnds, "\($0.text) is still open") }
     }
 
     /// Whether a seller's report may leave the payment open. That is so if the seller expected
-    /// another amount, or took the money of a pay-later order whose show is cancelled.
+    /// another amount, or took the money of a pay-later order whose event is cancelled. If the same
+    /// entry changes the order's seats, the amount at the time of the report is unknown.
     private func mayStayOpen(
         after report: SettlePayment, _ facts: EntryFacts, _ inventory: Inventory
     ) -> Bool {

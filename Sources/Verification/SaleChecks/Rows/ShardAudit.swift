@@ -5,6 +5,7 @@ package import Primitives
 /// previous row, related changes must be consistent, and buyers must get the organizer's terms. The
 /// audit knows nothing about how the inventory decides.
 package struct ShardAudit {
+    /// An idempotency key, which is scoped to event and user.
     private struct Key: Hashable {
         var eventNumber: UInt32
         var user: String
@@ -32,7 +33,7 @@ package struct ShardAudit {
     private var prices = PriceAudit()
     /// The amounts that the provider reports as taken, which may differ from those requested.
     private var amountsTaken: [PaymentID: Int64] = [:]
-    /// The initial durations of the holds that were offered to wishes.
+    /// The initial durations of offers, which are holds that waiting buyers get unasked.
     private var offerLengths: [UInt64: Milliseconds] = [:]
     private(set) var features = FeatureAudits()
     private var terms = TermsAudit()
@@ -85,7 +86,7 @@ package struct ShardAudit {
             let row = changes.holds.last { $0.number == number } ?? holds[number]
             if let row { forget(row, facts.window, at: delta.clock) }
         }
-        // The archive may take a hold that the same entry changed.
+        // Archiving an event may remove a hold that the same entry changed.
         let forgotten = Set(changes.forgottenHolds)
         let rows = changes.holds.filter { !forgotten.contains($0.number) }
         // A reissue (a new order for the same seats) isn't a sale, so it doesn't count as new.
@@ -122,7 +123,7 @@ package struct ShardAudit {
     // MARK: rows
 
     /// Whether the provider or the seller has reported on a payment for the hold, or the seller's
-    /// report is overdue.
+    /// report is overdue and the rule `free` releases the seats.
     private func hasPaymentReport(_ facts: EntryFacts, onHold number: UInt64, at clock: WallTime)
         -> Bool
     {
@@ -149,7 +150,7 @@ package struct ShardAudit {
             "\(change) after \(found)")
         let isAllotted = terms.isReserved(change)
         // In an exchange, a booked seat may pass straight from the old order to the new one.
-        let isKept =
+        let passesToNewOrder =
             (before.state, after.state) == (.booked, .booked)
             && terms.isKept(change.seat, byHold: after.holdNumber)
         // A seat joins a pay-later order as it would join any other hold.
@@ -157,11 +158,11 @@ package struct ShardAudit {
             after.state == .paymentPending && before.holdNumber == 0
             && payLaterOrders.unlocked.contains(after.holdNumber)
         expect(
-            isKept
+            passesToNewOrder
                 || before.state.mayBecome(
                     joinsPayLaterOrder ? .held : after.state, isAllotted: isAllotted),
             .oneClaimASeat, "\(change)")
-        if before.holdNumber != 0, after.holdNumber != 0, !isKept {
+        if before.holdNumber != 0, after.holdNumber != 0, !passesToNewOrder {
             expect(before.holdNumber == after.holdNumber, .oneClaimASeat, "\(change)")
         }
         if before.state == .paymentPending, !payLaterOrders.unlocked.contains(before.holdNumber) {
@@ -293,16 +294,17 @@ package struct ShardAudit {
     /// Checks that a new hold was made while the event was on sale, and within the user's limit. If
     /// the entry has a payment report, a late payment may exceed that limit.
     private mutating func checkSale(_ new: HoldRow, at clock: WallTime, _ facts: EntryFacts) {
-        let (isPaidFor, isAtTill) = (facts.hasPaymentReports, facts.atTills.contains(new.id))
+        let hasPaymentReport = facts.hasPaymentReports
+        let isBySeller = facts.atTills.contains(new.id)
         guard let event = events[new.eventNumber]?.content else { return }
         let change = changedEvents[new.eventNumber]
         // One entry may contain both the hold and a later change by the organizer.
         let isClosed =
-            events[new.eventNumber]?.isClosed(at: new.createdAt, toSellers: isAtTill) ?? false
+            events[new.eventNumber]?.isClosed(at: new.createdAt, toSellers: isBySeller) ?? false
         let mayHaveBeenOpen =
-            change?.wasClosed == false || isAtTill || facts.reopened.contains(event.event)
+            change?.wasClosed == false || isBySeller || facts.reopened.contains(event.event)
         expect(
-            !isClosed || change?.at == clock && mayHaveBeenOpen || isPaidFor,
+            !isClosed || change?.at == clock && mayHaveBeenOpen || hasPaymentReport,
             .termsOfSale, "\(new) of an event that isn't sold")
         guard change?.at != clock else { return }
         let opensAt = terms.opening(for: new, at: event)
@@ -310,7 +312,7 @@ package struct ShardAudit {
             new.createdAt >= opensAt, .termsOfSale, "\(new) before the sale opens at \(opensAt)")
         guard let max = event.maxSeatsPerUser else { return }
         limitedHolds[new.eventNumber, default: []].append(new.number)
-        guard !isPaidFor else { return }
+        guard !hasPaymentReport else { return }
         var seats = 0
         // Counts the user's seats in live holds, and drops the holds that have ended for good.
         var numbers = limitedHolds[new.eventNumber].take() ?? []
@@ -331,7 +333,7 @@ package struct ShardAudit {
     // MARK: past events
 
     /// Checks that an event is archived only when no purchase or refund is pending.
-    /// - Parameter wereMade: refunds that may have bounced later in the same entry.
+    /// - Parameter confirmedBefore: refunds that were done before this entry, but may fail in it.
     private mutating func archive(_ event: EventRow, despite confirmedBefore: [UInt64]) {
         guard let archivedAt = event.archivedAt,
             let counts = seatCounts.removeValue(forKey: event.number)
@@ -418,7 +420,8 @@ package struct ShardAudit {
             .oneClaimASeat, "\(image) of \(change.seat) is claimed by \(hold as Any)")
     }
 
-    /// A live hold has all its seats, and an ended hold has none.
+    /// A live hold has all its seats, except those that an unpaid exchange keeps from its old
+    /// order. An ended hold has none.
     private mutating func check(_ row: HoldRow) {
         guard let images = seats[row.eventNumber] else { return }
         if let state = row.status.seatState {
@@ -446,7 +449,7 @@ package struct ShardAudit {
         let isConfirmed = order.status == .confirmed
         let hold = holds[order.holdNumber]
         if seats[order.eventNumber] == nil {
-            // The archive has taken the hold, or will.
+            // The event is archived, so its holds are removed, or soon will be.
         } else if isConfirmed {
             expect(
                 hold?.status == .booked && hold?.seats == order.seats

@@ -2,15 +2,15 @@ import Inventory
 import Primitives
 
 /// Checks a shard's holds that have special terms: seats that Holdfast picked, seats from an
-/// allotment, and exchanges. It also tracks the money that exchanges move between orders, which
-/// `ShardAudit` needs to balance each order.
+/// allotment (set aside under a name, as for a presale), and exchanges. It also tracks the money
+/// that exchanges move between orders, which `ShardAudit` needs to balance each order.
 struct TermsAudit {
     private(set) var allotments = AllotmentAudit()
     /// By hold number.
     private(set) var holds: [UInt64: HoldTermsRow] = [:]
     /// The money that each order has taken over from other orders' payments, by order number.
     private var credits: [UInt64: [OrderCredit]] = [:]
-    /// The money that has left each order for another event.
+    /// The money that exchanges have moved from each order to an order of another event.
     private var moved: [UInt64: [OrderCredit]] = [:]
     /// The money that each payment contributes to other orders, by payment number.
     private var lent: [UInt64: Int64] = [:]
@@ -47,14 +47,12 @@ struct TermsAudit {
             return true
         }
         // `pool` is the number of the hold's allotment.
-        if allotments.arePromised(seats, to: hold, terms.pool) { return true }
-        return false
+        return allotments.arePromised(seats, to: hold, terms.pool)
     }
 
-    /// Whether the seat is reserved for a group of buyers, or was until now.
+    /// Whether the seat belongs to an allotment, or did before the current log entry.
     func isReserved(_ change: SeatChange) -> Bool {
-        if allotments.isKept(change) { return true }
-        return false
+        allotments.isKept(change)
     }
 
     /// When the hold's seats go on sale.
@@ -63,7 +61,8 @@ struct TermsAudit {
         return event.onSaleAt ?? .zero
     }
 
-    /// The user's net gain in seats, after the seats that the hold replaces are returned.
+    /// The user's net gain in seats, after the seats that the hold replaces are returned. Once an
+    /// exchange is booked, the old order has lost those seats, so all new seats count.
     func addedSeats(by hold: HoldRow) -> Int {
         guard hold.status != .booked, let terms = holds[hold.number],
             [buyers, holders].contains(where: { $0[terms.exchangedOrder] == hold.user })
@@ -107,7 +106,8 @@ struct TermsAudit {
 }
 
 extension TermsAudit {
-    /// Whether the hold's exchange names the seat among those that it gives back.
+    /// Whether the hold's exchange names the seat among those that it gives back. If the hold also
+    /// asks for that seat, the buyer keeps it.
     func isKept(_ seat: SeatIndex, byHold number: UInt64) -> Bool {
         holds[number]?.exchangedSeats.contains(seat) ?? false
     }

@@ -23,7 +23,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case levelsRise = "feature levels never go back"
         /// The log's clock is never ahead of what a majority's clocks have reached.
         case clockOfMajority = "the log's clock follows a majority"
-        /// Files get only rows whose entries are in the node's own log.
+        /// The shards' files get only rows whose entries are in the node's own log.
         case rowsBehindLog = "rows are written after the log"
         case rowsFollow = "changes start from the current row"
         case oneClaimASeat = "no seat is claimed twice"

@@ -68,8 +68,9 @@ struct ExchangeAudit {
     }
 
     /// Checks that an exchange keeps the sequence in which payments are refunded. An order refunds
-    /// its own payment first, and then the money from earlier orders, last one first. This compares
-    /// the money that it passes on with the rows from before the entry.
+    /// its own payment first, and then the money that it has from earlier orders (`credits`), last
+    /// one first. So an order with credits from payments 1 and 2, and its own payment 3, must pass
+    /// its money on in the sequence 1, 2, 3.
     private func reorderedFunds(in delta: ShardDelta) -> [Violation] {
         var passed: [(funds: [OrderCredit], source: OrderID)] = []
         for row in delta.changes.orders {
@@ -92,6 +93,7 @@ struct ExchangeAudit {
         }
         return passed.compactMap { (funds, source) -> Violation? in
             let old: [UInt64] = (orders[source]?.terms?.credits ?? []).map(\.paymentNumber)
+            // The order's own payment isn't among its credits, and ranks last.
             let ranks: [Int] = funds.map { old.firstIndex(of: $0.paymentNumber) ?? old.count }
             if ranks == ranks.sorted() { return nil }
             return Violation(.refundOrderStays, "\(source.text) had \(old) and passes on \(funds)")
@@ -119,6 +121,7 @@ struct ExchangeAudit {
             if asked != nil, asked != fare.type { flaws.append("\(fare) isn't \(asked ?? "")") }
             if own.exchangedSeats.contains(fare.seat) { continue }
             let type = event.ticketTypes.first { $0.id == fare.type }
+            // The audit doesn't know sections, so it only checks a single price for all (`*`).
             let prices = type?.prices.isEmpty == false ? type?.prices ?? [] : event.prices
             if !fare.isSetBySeller, prices.map(\.section) == ["*"], fare.amount != prices[0].amount
             {
@@ -164,14 +167,14 @@ struct ExchangeAudit {
         guard let id = move.successor?.id else { return "is still pledged" }
         // The other event was forgotten.
         guard let successor = orders[id] else { return nil }
-        let credit = standIns[RowKey(shard: id.shard, number: successor.number)]
-        let refunds = refunds[RowKey(shard: id.shard, number: credit?.number ?? 0), default: [:]]
-        // The moved money must equal the stand-in payment less its refunds. A failed refund doesn't
-        // count once the old event is archived, because a person then returns the money.
+        let standIn = standIns[RowKey(shard: id.shard, number: successor.number)]
+        let refunds = refunds[RowKey(shard: id.shard, number: standIn?.number ?? 0), default: [:]]
+        // The moved money must equal the stand-in payment less its refunds. A failed refund isn't
+        // subtracted once the old event is archived, because a person then returns the money.
         let event = events[RowKey(shard: order.id.shard, number: UInt64(order.eventNumber))]
         let left = refunds.values.filter { $0.failedAt == nil || event?.archivedAt == nil }
-            .reduce(credit?.amount ?? 0) { $0 - $1.amount }
+            .reduce(standIn?.amount ?? 0) { $0 - $1.amount }
         return successor.confirmedAt != nil && move.funds.reduce(0) { $0 + $1.amount } == left
-            ? nil : "pays for \(successor) with \(credit as Any), less \(refunds)"
+            ? nil : "pays for \(successor) with \(standIn as Any), less \(refunds)"
     }
 }

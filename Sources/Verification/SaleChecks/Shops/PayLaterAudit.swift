@@ -3,7 +3,7 @@ import Primitives
 
 /// Checks a shard's pay-later orders, whose seats are kept until the guest pays a seller. These are
 /// the only pending orders whose seats may change. Their amount must follow their seats, and the
-/// feed must report each change and each release.
+/// feed (the list of changes that shops read) must report each change and each release.
 struct PayLaterAudit {
     /// The payments of open pay-later orders, by the number of their order.
     private var open: [UInt64: PaymentRow] = [:]
@@ -16,6 +16,7 @@ struct PayLaterAudit {
         -> [Violation]
     {
         let changes = delta.changes
+        // Only a pay-later order's payment has `reservedUntil`.
         let payments = changes.payments.filter { $0.reservedUntil != nil }
         unlocked = []
         guard !open.isEmpty || !payments.isEmpty else { return [] }
@@ -44,7 +45,7 @@ struct PayLaterAudit {
     private func priceFlaws(of order: OrderRow, _ hold: HoldRow?) -> [Violation] {
         guard let payment = open[order.number], let hold,
             order.seats != hold.seats
-                || [order.amount, payment.amount] != [hold.amount, hold.amount]
+                || order.amount != hold.amount || payment.amount != hold.amount
         else { return [] }
         return [Violation(.payLaterAmountFollows, "\(payment) of \(order) for \(hold)")]
     }
@@ -62,9 +63,10 @@ struct PayLaterAudit {
         {
             flaws.append("is reserved, and the feed says \(last as Any)")
         }
-        // Counts the payments that ended without money in this entry. One that records a refused
-        // report had ended before. The feed may lack a release if a late payment has booked the
-        // seats in the same entry.
+        // Counts the payments that ended without money in this entry. A row with `refusedReports`
+        // had ended earlier, and has changed only to record that a seller's late report was
+        // refused. The feed may lack a release if a late payment has booked the seats in the same
+        // entry.
         let ended = payments.count {
             ($0.status == .declined || $0.status == .cancelled) && $0.refusedReports.isEmpty
         }

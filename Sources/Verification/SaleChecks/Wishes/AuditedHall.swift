@@ -17,7 +17,7 @@ struct AuditedHall {
 
     private var seats: [Seat] = []
     private let hasSeating: Bool
-    /// The default ticket type's prices, and then the event's.
+    /// The price lists in order of priority: the default ticket type's, and then the event's.
     var prices: [[SectionPrice]] = []
 
     init(_ layout: Layout) {
@@ -57,7 +57,7 @@ struct AuditedHall {
             if areTogether(party), hasAccessibleSeats(party, for: pick) { return true }
         }
         // No neighbouring seats fit. Scattered ones will do if the pick allows that, and there are
-        // enough of both kinds.
+        // enough accessible seats and enough ordinary ones.
         let wanted = Int(pick.accessibleCount ?? (pick.isAccessible ? pick.quantity : 0))
         let accessible = numbers.count { seats[$0].isAccessible }
         return !pick.isTogether && accessible >= wanted
@@ -83,6 +83,8 @@ struct AuditedHall {
         return 0
     }
 
+    /// A pick may name an exact number of accessible seats. Otherwise, the party gets at least one
+    /// if it asked for that, and none if it didn't.
     private func hasAccessibleSeats(_ party: ArraySlice<Int>, for pick: SeatPick) -> Bool {
         let count = party.count { seats[$0].isAccessible }
         return pick.accessibleCount.map { count == $0 } ?? ((count > 0) == pick.isAccessible)

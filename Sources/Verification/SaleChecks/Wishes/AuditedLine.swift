@@ -41,7 +41,8 @@ struct AuditedLine {
     private(set) var row: WishListRow
     private var event: EventRow
     private var hall: AuditedHall
-    /// The prices before the entry. A lobby that is due closes before the organizer's change.
+    /// The prices before the entry. If a ballot begins in the entry that changes the prices, it may
+    /// still use these.
     private var formerPrices: [[SectionPrice]] = []
     /// The wishes in order of arrival. While an entry is checked, a wish counts as waiting until
     /// its seats are taken.
@@ -80,10 +81,10 @@ struct AuditedLine {
             && (row.search != nil || row.lot.map { $0.endedAt == nil } == true)
     }
 
-    /// Whether the wish still waits. One that ended with its sale doesn't, even if the sale has
-    /// begun again.
+    /// Whether the wish still waits. If a sale ends and begins again, the first `endedWishCount`
+    /// wishes stay ended. `place` is a wish's index in order of arrival.
     private func waits(_ wish: WishRow, at clock: WallTime) -> Bool {
-        wish.waits(at: clock) && wish.place >= event.endedWishCount ?? 0
+        wish.waits(at: clock) && wish.place >= (event.endedWishCount ?? 0)
     }
 
     private mutating func expect(
@@ -174,6 +175,8 @@ struct AuditedLine {
             case .expired: !former.waits(at: entry.clock)
             case .withdrawn:
                 entry.facts.wishing.withdrawn.contains(wish.id)
+                    // An offer's idempotency key is its wish's id. If the user has used that key
+                    // for a hold of their own, the wish can get no offer, and is withdrawn.
                     || entry.holds.values.contains {
                         ($0.user, $0.key) == (wish.user, wish.id.text)
                     }
@@ -212,6 +215,8 @@ struct AuditedLine {
 
     // MARK: the draw
 
+    /// Whether the sale is yet to open. Without an opening time, a pause counts as that from
+    /// feature level 10 on.
     private func keepsLobbyOpen(_ event: EventRow, _ entry: Entry) -> Bool {
         event.content.onSaleAt.map { entry.clock < $0 }
             ?? (entry.facts.boundsWishes && event.terms?.status == .paused)
@@ -231,12 +236,14 @@ struct AuditedLine {
         guard let lot = now else { return }
         let isOpen = before?.draw.closedAt == nil
         if entry.isSteady, isSameDraw {
-            // A lobby that is due closes before the organizer's change postpones the sale.
+            // From feature level 10 on (`boundsWishes`), a lobby whose closing time has passed
+            // closes, even if the same entry postpones the sale.
             let wasDue =
                 entry.facts.boundsWishes && formerCount > 0 && former.state != .off
                 && !keepsLobbyOpen(formerEvent, entry)
             let isLobbyStillOpen = isOpen && !wasDue && keepsLobbyOpen(event, entry)
-            // While the lobby is open, every wish joins the draw. Afterwards, none does.
+            // `lot.entries` counts the wishes in the draw. While the lobby is open, every new wish
+            // joins it. Afterwards, none does.
             expect(
                 lot.entries == (isLobbyStillOpen ? UInt32(wishes.count) : before?.entries)
                     && !(isLobbyStillOpen && lot.draw.closedAt != nil), .drawUnforeseen,
@@ -250,7 +257,9 @@ struct AuditedLine {
         drawn = lot.draw.order(of: entries, secret: lot.secret)
     }
 
-    /// Begins the ballot if its record matches the seats that are free at this moment.
+    /// Begins the ballot if its record matches the seats that are free at this moment. The record
+    /// stores the free seats and prices at the ballot's start, but not when in the entry that was,
+    /// so `followSeats` tries this after each change of a seat.
     private mutating func beginBallot(
         _ record: inout HallRow?, _ free: Set<SeatIndex>, _ entry: Entry
     ) {
@@ -346,10 +355,15 @@ struct AuditedLine {
         (served[index], wishes[index], offered[index]) = (nil, wish, offer.number)
         expect(offer.user == wish.user, .offerAsWished, "\(offer) is for \(wish)")
         if entry.isSteady {
-            let show = event.content
-            let last = entry.clock < show.startsAt ? show.startsAt : show.endsAt ?? show.startsAt
+            let content = event.content
+            // From feature level 10 on, an offer ends when the event begins at the latest, or when
+            // it ends if it has already begun.
+            let last =
+                entry.clock < content.startsAt
+                ? content.startsAt : content.endsAt ?? content.startsAt
             var end = entry.clock + .seconds(Int64(row.offerSeconds))
             if entry.facts.boundsWishes { end = min(end, last) }
+            // `wonSeats` are seats from the ballot, which uses the prices from its start.
             let hall = wish.wonSeats.isEmpty ? hall : ballot?.hall ?? hall
             expect(
                 hall.suits(offer.firstSeats, wish.pick)

@@ -20,6 +20,8 @@ struct WishFacts {
             case .feature(.wishes(.withdraw(let withdrawal))): withdrawn.insert(withdrawal.wish)
             case .feature(.wishes(.set(let settings))):
                 layouts[settings.event] = inventory.event(settings.event)?.content.layout
+                // If this is the entry's only command, no other command can have seen the old
+                // settings.
                 if commands.count > 1 { unsteady.insert(settings.event) }
             case .amendEvent(let change) where commands.count > 1: unsteady.insert(change.event)
             case .createEvent, .amendEvent, .setBlocked, .feature, .hold, .amendHold, .releaseHold,
@@ -33,7 +35,8 @@ struct WishFacts {
 }
 
 /// Checks the rules of a shard's waiting lists and ballots using only their rows. It keeps an
-/// `AuditedLine` for each event that takes wishes.
+/// `AuditedLine` for each event that takes wishes. An offer is the hold that a wish gets, and a
+/// ballot is a round of offers in an order that was drawn.
 struct WishAudit {
     /// By event number.
     private var lines: [UInt32: AuditedLine] = [:]

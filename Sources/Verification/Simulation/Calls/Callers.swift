@@ -8,8 +8,8 @@
 //
 //     caller --arrives--> handler --(core: not the leader)--> forwarded --> the leader's core
 //
-// The core is the real one. Callers and handlers are models, which the end-to-end tests compare
-// with nginx, HAProxy and the clients.
+// The core (`NodeCore`) is the real one. Callers and handlers are models, which the end-to-end
+// tests compare with nginx, HAProxy and the clients.
 
 import Inventory
 import NodeCore
@@ -47,7 +47,10 @@ struct CallAttempt: Sendable {
     /// The machine that has the caller's connection, and the number of its process's start.
     let slot: Int
     let boot: Int
+    // Whether a follower has passed it on to the leader.
     var isForwarded = false
+    /// The leader's term and heartbeat round at a moment when the caller was still waiting. They
+    /// let the leader recognize an attempt that was delayed on its way.
     var stamp = LeadershipStamp.none
 }
 
@@ -90,6 +93,7 @@ extension NodeCluster {
         call.attemptCount += 1
         call.slot = (call.slot + 1) % machines.count
         callers.open[id] = call
+        // Times are in nanoseconds. A client pauses for 100 ms before a retry, and waits 800 ms.
         let pause: UInt64 = call.isByEdge || call.attemptCount == 1 ? 0 : 100_000_000
         let attempt = CallAttempt(
             call: id, number: call.attemptCount, operation: call.operation, sentAt: time + pause,
@@ -161,7 +165,8 @@ extension NodeCluster {
     }
 
     /// Returns the attempt with the node's current leadership stamp. Returns nil if the handler
-    /// drops the attempt because the caller has closed the connection. Holds are never dropped.
+    /// drops the attempt because the caller has closed the connection. Holds are never dropped,
+    /// because the API allows a hold to take effect late (see `FinalityCheck`).
     private func stamped(_ attempt: CallAttempt) -> CallAttempt? {
         var isWithdrawn = !attempt.operation.isHold && !isAwaited(attempt)
         plant(.closedAttemptServed) { isWithdrawn = false }

@@ -29,6 +29,7 @@ struct FinalityCheck {
     private static func end(of call: NodeHistory.Call) -> LogIndex {
         guard let answer = call.answer, let through = call.through else { return LogIndex(.max) }
         if case .outcomeUnknown = answer { return LogIndex(.max) }
+        // This makes the call's range empty, so it may never take effect.
         if answer.promisesNothingWasDone { return call.from.next }
         // The API's one exception: a hold may take effect later if its caller was told that an
         // earlier attempt was lost.
@@ -63,7 +64,7 @@ extension Command {
             cancellation.refund = RefundID(beside: cancellation.order, bits: 0)
             return .shard(shard, .cancelSeats(cancellation))
         }
-        // The oldest level's form, so that a command compares equal at all levels.
+        // A leader logs some commands differently at each feature level, so use the oldest form.
         return planned(at: .v1)
     }
 }

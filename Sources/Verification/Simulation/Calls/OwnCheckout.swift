@@ -79,7 +79,7 @@ struct ReportCheck {
 
     private(set) var violations: [Violation] = []
 
-    /// - Parameter history: of a cluster that had level 13 from its start.
+    /// - Parameter history: of a cluster that had at least feature level 13 from its start.
     init(_ history: NodeHistory) {
         var verdicts: [Report: Verdict] = [:]
         let intact = Self.intactPayments(in: history)
@@ -94,6 +94,7 @@ struct ReportCheck {
                 violations.append(
                     Violation(.returnIsFinal, "\(report) got both \(other) and \(verdict)"))
             }
+            // The seller must not be told that the hold was released if it has never touched it.
             if verdict == .holdReleased, intact.contains(sent.payment) {
                 violations.append(Violation(.trueRefusal, "nobody released the hold of \(report)"))
             }

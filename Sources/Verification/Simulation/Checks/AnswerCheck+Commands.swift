@@ -83,7 +83,7 @@ extension WriteOperation {
     func isRefusedByLeader(_ answer: Answer) -> Bool {
         guard case .outcome(.refused(let refusal)) = answer else { return false }
         switch (self, refusal) {
-        // Another organization's things don't exist for this key.
+        // `.by` names the API key. For such a key, another organization's things don't exist.
         case (.by(let key, _), .notFound) where key.organization != nil: return true
         case (.by(let key, _), .optionRefused(.orderNotExchangeable)) where key.organization != nil:
             return true
@@ -133,9 +133,10 @@ extension Command {
         return .shard(shard, .amendHold(change))
     }
 
-    /// Returns each form in which a leader may have tried this command. The key that asked
-    /// distinguishes two cashiers' reports. Annotations distinguish two holds, but only if all
-    /// members can read them.
+    /// Returns each form in which a leader may have tried this command. `asAsked` has dropped two
+    /// things that can change an answer, and this puts them back: the API key that sent a cashier's
+    /// report, and a hold's annotations. A leader omits annotations until all members can read
+    /// them, so a hold has both forms.
     func variants(for operation: Operation) -> [Command] {
         switch (self, operation) {
         case (.shard(let shard, .settlePayment(let report)), .write(.by(let key, _))):
@@ -170,7 +171,7 @@ extension HoldSeats {
             options.exchange = SeatExchange(order: move.order.id, seats: move.seats)
         }
         (options.move, options.inherited, options.exchangedTypes) = (nil, nil, [])
-        // If the event has ticket types, the fares repeat a seller's prices.
+        // A fare without a ticket type is the leader's copy of a price that the seller has set.
         options.fares.removeAll { $0.type == nil }
         hold.options = options == HoldOptions() ? nil : options
         return hold
@@ -211,8 +212,8 @@ extension Inventory {
         return dryRun(command, at: now, by: level)
     }
 
-    /// For an exchange between events, returns the outcome if the old seats need no new lock
-    /// (pledge) or can't be locked.
+    /// Before a payment for an exchange between events, the leader locks (pledges) the old seats.
+    /// Returns the outcome of that step if it would change nothing, such as its refusal.
     private mutating func refusal(toPledgeFor hold: HoldID, _ level: FeatureLevel) -> Outcome? {
         pledge(for: hold).flatMap { dryRun($0.command, at: .zero, by: level) }
     }

@@ -58,10 +58,10 @@ package struct AnswerCheck {
     private var level = FeatureLevel.v1
     /// Answers that were compared with the log's states.
     package private(set) var checkedCount = 0
-    private var holdsByKey: [String: HoldID] = [:]
+    private var holdsByIdempotencyKey: [String: HoldID] = [:]
     /// The request behind each hold that was granted.
     private var bodies: [HoldID: NewHold] = [:]
-    /// Amendments that had a key, and the entries that applied them.
+    /// Amendments that had an idempotency key, and the entries that applied them.
     private var amended: [AmendHold: LogIndex] = [:]
     /// The holds by event and user, in order of creation.
     private var holdsByUser: [String: [HoldID]] = [:]
@@ -70,10 +70,11 @@ package struct AnswerCheck {
     /// The entry that has recorded each payment's won dispute.
     private var wonDisputes: [PaymentID: LogIndex] = [:]
     private let finality: FinalityCheck
-    /// The calls that the current state may explain, and the calls that begin later in the log.
+    /// The calls that the current state may explain. `waiting` has those that begin later in the
+    /// log.
     private var open: [OpenCall] = []
     private var waiting: ArraySlice<OpenCall> = []
-    /// Commands whose callers were told that nothing was appended.
+    /// The random ids (`ownBits`) of commands whose callers were told that nothing was appended.
     private var idsNeverAppended: Set<UInt128> = []
     /// Payments that the log began, and each one's last state before its event was purged.
     private(set) var begun: [PaymentID] = []
@@ -113,7 +114,8 @@ package struct AnswerCheck {
         for open in open where !open.isExplained { violate(open) }
     }
 
-    /// Records a granted hold, and checks that a repeated request with its key gets the same hold.
+    /// Records a granted hold, and checks that a repeated request with its idempotency key gets the
+    /// same hold.
     private mutating func recordKey(of operation: Operation, _ answer: Answer) {
         guard case .write(.hold(let hold)) = operation,
             case .outcome(.hold(let view, _)) = answer
@@ -128,7 +130,7 @@ package struct AnswerCheck {
                 Violation(.oneOutcomeAKey, "\(hold) is fingerprint of \(view.id.text) for \(body)"))
         }
         let key = "\(hold.event.bits) \(hold.user) \(hold.key)"
-        if let other = holdsByKey.updateValue(view.id, forKey: key), other != view.id {
+        if let other = holdsByIdempotencyKey.updateValue(view.id, forKey: key), other != view.id {
             violations.append(
                 Violation(.oneOutcomeAKey, "\(key) holds \(other.text) and \(view.id.text)"))
         }
@@ -149,7 +151,7 @@ package struct AnswerCheck {
     ) {
         guard case .write(let write) = call.operation, case .outcome(let outcome)? = call.answer
         else { return }
-        if case .webhook(let notice) = write, isLost(notice, answeredBy: call.through) {
+        if case .webhook(let notice) = write, isMissingFromLog(notice, answeredBy: call.through) {
             return violations.append(Violation(.noticesKept, "\(notice) is in no log"))
         }
         guard
@@ -163,12 +165,13 @@ package struct AnswerCheck {
         }
     }
 
-    private func isLost(_ notice: ProviderNotice, answeredBy last: LogIndex?) -> Bool {
+    private func isMissingFromLog(_ notice: ProviderNotice, answeredBy last: LogIndex?) -> Bool {
         if keptNotices.contains(notice.bodyHash) { return false }
         if case .unmatched = notice.subject { return true }
         guard let payment = notice.subject.wonPayment else { return false }
-        // A won dispute is lost if no entry records it, or if that entry came after the answer.
-        return wonDisputes[payment].map { $0 > last ?? $0 } ?? true
+        // The webhook about a won dispute must be in the log by the time that it is acknowledged.
+        guard let recordedAt = wonDisputes[payment] else { return true }
+        return last.map { recordedAt > $0 } ?? false
     }
 
     private mutating func violate(_ open: OpenCall) {
@@ -235,17 +238,17 @@ package struct AnswerCheck {
     // MARK: the log
 
     private mutating func replay(_ log: [Entry]) {
-        admit(upTo: .zero)
+        openCalls(upTo: .zero)
         for entry in log {
             apply(entry)
-            admit(upTo: entry.index)
-            close(before: entry.index.next)
+            openCalls(upTo: entry.index)
+            closeCalls(before: entry.index.next)
         }
     }
 
-    /// Opens the calls that began when everything up to `index` was committed, which may see its
-    /// state. Earlier calls were already checked after its last command was applied.
-    private mutating func admit(upTo index: LogIndex) {
+    /// Opens the calls that began when everything up to `index` was committed, so that its state
+    /// may explain them. Earlier calls were already checked after its last command was applied.
+    private mutating func openCalls(upTo index: LogIndex) {
         let first = open.count
         while let next = waiting.first, next.from <= index {
             open.append(waiting.removeFirst())
@@ -255,7 +258,7 @@ package struct AnswerCheck {
 
     /// Reports the unexplained calls that ended before `index` was committed, because no later
     /// state can explain them.
-    private mutating func close(before index: LogIndex) {
+    private mutating func closeCalls(before index: LogIndex) {
         for slot in open.indices where !open[slot].isExplained {
             guard let through = open[slot].call.through, through < index else { continue }
             violate(open[slot])
@@ -271,21 +274,22 @@ package struct AnswerCheck {
         }
         level = batch.featureLevel
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: level)
-        for signed in batch.commands {
-            let command = signed.unattributed
+        for logged in batch.commands {
+            let command = logged.unattributed
             if let bits = command.ownBits, idsNeverAppended.contains(bits) {
                 violate("\(command) is in the log; its client was told it never was")
             }
             recordPurge(by: command)
+            // The command without what the leader has added to the client's request.
             let asked = command.inheriting(nil).asAsked
             // A write must not take effect after its caller got a final answer. `dryRun` returns
             // nil if the command would change something.
-            if let late = finality.violation(by: asked, at: entry.index), !mayBeLeaders(signed),
-                inventory.dryRun(signed, at: batch.stamp, by: level) == nil
+            if let late = finality.violation(by: asked, at: entry.index), !mayBeLeaders(logged),
+                inventory.dryRun(logged, at: batch.stamp, by: level) == nil
             {
                 violations.append(late)
             }
-            let outcome = inventory.apply(signed)
+            let outcome = inventory.apply(logged)
             record(command, outcome, entry.index)
             // Adds up the refunds that staff paid by hand, counting each one once.
             if case .shard(_, .observeRefund(let report)) = command, case .paidOut = outcome,
@@ -304,7 +308,8 @@ package struct AnswerCheck {
                 if case .command(let own, outcome.fingerprint, _) = open[slot].question,
                     own.planned(at: level) == asked
                 {
-                    open[slot].isExplained = isLimitReached(open[slot].call, at: batch.stamp)
+                    open[slot].isExplained = isSeatLimitRefusalJustified(
+                        open[slot].call, at: batch.stamp)
                 }
             }
             explain(at: batch.stamp)
@@ -343,7 +348,7 @@ package struct AnswerCheck {
 
     /// Counts a user's seats hold by hold, to check a refusal because of the limit per user.
     /// Returns true for all other answers.
-    private func isLimitReached(_ call: NodeHistory.Call, at now: WallTime) -> Bool {
+    private func isSeatLimitRefusalJustified(_ call: NodeHistory.Call, at now: WallTime) -> Bool {
         guard case .write(.hold(let hold)) = call.operation,
             case .outcome(.refused(.limitExceeded(.seatsPerUser(let max))))? = call.answer
         else { return true }
@@ -397,9 +402,8 @@ package struct AnswerCheck {
             case .command(_, _, .application): break
             case .command(let command, let fingerprint, .applicationOrState):
                 let variants = command.variants(for: open[slot].call.operation)
-                // At level 11, also tries the later levels' rules. During an upgrade, a leader
-                // answers by the new level before any entry has it, and refuses a second payout
-                // even earlier.
+                // Runs that upgrade begin at feature level 11. A leader then answers by the new
+                // level's rules before any entry has that level, so try those rules too.
                 let levels = level == .v11 ? [level, .v12, .current] : [level]
                 open[slot].isExplained =
                     variants.contains { variant in
@@ -407,7 +411,7 @@ package struct AnswerCheck {
                             inventory.answer(to: variant, at: now, by: $0)?.fingerprint
                                 == fingerprint
                         }
-                    } && isLimitReached(open[slot].call, at: now)
+                    } && isSeatLimitRefusalJustified(open[slot].call, at: now)
             case .hold(let hold, let fingerprint):
                 let view = inventory.hold(hold, at: now)
                 open[slot].isExplained =

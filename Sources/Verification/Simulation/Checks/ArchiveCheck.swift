@@ -11,20 +11,21 @@ import SaleChecks
 /// ones. The cluster must go by the longest. If the usual archive age is 8 s, for example, a
 /// command that archives an event after 4 s is a violation.
 ///
-/// A sold show that is paused, or whose cancellation is scheduled, is kept beyond its age. After
-/// that ends, it must stay for another 30 days.
+/// An event with buyers is kept beyond its age while it is paused, or its cancellation is
+/// scheduled. This file calls both a pause. After the pause ends, it must stay for another 30 days.
 struct ArchiveCheck {
     /// The longest ages that any node is configured with. Nil turns the check off.
     var ages: RetentionPolicy?
     private var rows: [EventID: EventRow] = [:]
-    /// The shows that a pause or a scheduled cancellation keeps, and that have buyers.
-    private var waiting: Set<EventID> = []
-    /// For each overdue show, when the pause that had kept it ended.
+    /// The events that have buyers and are paused.
+    private var paused: Set<EventID> = []
+    /// For each event that is old enough to be archived, when the pause that had kept it ended.
     private var pauseEnds: [EventID: WallTime] = [:]
-    /// Whether one early step is excusable. If the node with the shorter ages was the only member,
-    /// it may have proposed a step that follows the entry which adds another member.
-    private var mayBeLoneStep = false
-    private var isAlone = false
+    /// Whether one early archiving or purge is excusable. While node 2 is the only member, its own
+    /// ages are the longest. A command that it proposed then may reach the log just after the entry
+    /// that adds another member.
+    private var excusesEarlyStep = false
+    private var hasOneMember = false
 
     private static let grace = Milliseconds.seconds(30 * 86_400)
 
@@ -34,8 +35,8 @@ struct ArchiveCheck {
     }
 
     mutating func recordMembers(of inventory: Inventory) {
-        isAlone = inventory.membership?.members.count == 1
-        if isAlone { mayBeLoneStep = true }
+        hasOneMember = inventory.membership?.members.count == 1
+        if hasOneMember { excusesEarlyStep = true }
     }
 
     /// Checks an entry that has just been applied, and returns the rules that it breaks.
@@ -46,12 +47,12 @@ struct ArchiveCheck {
         guard let ages else { return [] }
         var flaws = earlySteps(of: commands, ages)
         // Excuses the early steps. The excuse is used up, unless the cluster still has one member.
-        if !flaws.isEmpty, mayBeLoneStep { (flaws, mayBeLoneStep) = ([], isAlone) }
+        if !flaws.isEmpty, excusesEarlyStep { (flaws, excusesEarlyStep) = ([], hasOneMember) }
         for row in deltas.flatMap(\.changes.events) {
             let (id, now) = (row.content.event, inventory.clock)
-            // Records when a pause stops keeping an overdue show, unless the show got a new date.
+            // Records when a pause stops keeping an overdue event, unless the event got a new date.
             if let before = rows.updateValue(row, forKey: id), level >= .v12,
-                waiting.contains(id), !row.isWaiting, before.isOverdue(ages, at: now),
+                paused.contains(id), !row.isPaused, before.isOverdue(ages, at: now),
                 row.dateHistory?.changedAt == before.dateHistory?.changedAt
             {
                 pauseEnds[id] = now
@@ -61,10 +62,10 @@ struct ArchiveCheck {
             {
                 flaws.append("\(id.text) is archived \(archivedAt - end) after its pause")
             }
-            if row.isWaiting, inventory.counts(of: id)?.booked ?? 0 > 0 {
-                waiting.insert(id)
+            if row.isPaused, inventory.counts(of: id)?.booked ?? 0 > 0 {
+                paused.insert(id)
             } else {
-                waiting.remove(id)
+                paused.remove(id)
             }
         }
         return flaws.map { Violation(.eventsStay, $0) }
@@ -85,7 +86,7 @@ struct ArchiveCheck {
 }
 
 extension EventRow {
-    fileprivate var isWaiting: Bool {
+    fileprivate var isPaused: Bool {
         scheduledCancellation != nil || dateHistory?.isPausedEarly == true
     }
 

@@ -5,13 +5,15 @@ import Primitives
 package import SaleChecks
 
 /// Compares the provider's charges with the cluster's orders, once nothing is in progress. All
-/// money that was captured and not refunded must be the price of exactly one confirmed order.
+/// money that was captured and not refunded must be the price of exactly one confirmed order. A
+/// charge in the wrong currency buys nothing, so it must have gone back in some way.
 ///
 /// For example, the provider has charged 50 EUR for two seats, and has refunded 25 EUR. The order
 /// must then be confirmed, with one seat at 25 EUR.
 package struct ChargeAudit {
     package private(set) var violations: [Violation] = []
 
+    /// - Parameter log: the replayed log, which knows each payment that the cluster began.
     package init(_ provider: NodeProvider, _ log: AnswerCheck) {
         for id in log.begun where provider.payments[id] == nil {
             guard let payment = log.account(of: id)?.payment, payment.status == .succeeded,
@@ -29,14 +31,14 @@ package struct ChargeAudit {
                 continue
             }
             let isCaptured = charge.status == .succeeded
-            // The run may end before late money for a forgotten event is refunded, or reported to
-            // the operator as an unmatched webhook.
+            // An order is forgotten when its event is purged. If its payment succeeds after that,
+            // the run may end before the money is refunded or reported to the operator.
             let isForgotten = log.inventory.order(payment.order) == nil
             if isForgotten, isCaptured, payment.status != .succeeded { continue }
             if isForgotten, charge.isReversed { unchecked.insert(payment.order) }
-            // After a won dispute, the order's sum can't be checked here in two cases. A payout may
-            // have covered only a part of its refund, and only `Books` knows the amounts. Or the
-            // cluster is at level 11, which keeps a won dispute as an unmatched webhook.
+            // After a won dispute, the order's sum can't be checked in two cases. A payout by hand
+            // may have covered only a part of its refund, and only `Books` knows the amounts. Or
+            // the cluster is at feature level 11, which doesn't book won disputes.
             if charge.hasWonDispute,
                 log.amountPaidOut(of: id) > 0 || log.inventory.appliedLevel < .v12
             {
@@ -72,7 +74,7 @@ package struct ChargeAudit {
             let rebate = view.terms?.rebates.price(of: view.seats) ?? 0
             let price = view.status == .confirmed ? view.amount - rebate : 0
             let due = isPaidToSeller ? 0 : price - view.paidElsewhere
-            // A lost dispute replaces refunds, so up to its amount may remain unrefunded.
+            // A lost dispute has already paid the buyer, so up to its amount may stay unrefunded.
             let lost = view.payments.flatMap(\.disputes).filter { $0.status == .lost }
             if !(due...lost.reduce(due) { $0 + $1.amount }).contains(kept[order] ?? 0) {
                 let refunds = view.payments.flatMap { log.inventory.refunds(ofPayment: $0.id) }

@@ -14,7 +14,8 @@ package struct CommittedSale {
     private var digests: [UInt64]
     private var audit: SaleAudit
     var archive = ArchiveCheck()
-    /// The independent bookkeeping. Nil in runs without the variant `tills` or `exchangeChains`.
+    /// The checkers' own record of who has paid what and is owed what. Nil in runs without the
+    /// variant `tills` or `exchangeChains`.
     var books: Books?
     /// Payments and refunds that were ever in the log, purged ones included.
     private var payments: Set<PaymentID> = []

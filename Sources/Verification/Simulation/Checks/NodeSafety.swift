@@ -6,9 +6,12 @@ package import SaleChecks
 import Wire
 
 /// Checks a cluster's safety after every input: figure 3 of the Raft paper, the durability of
-/// promises, and the sale's rules (once per committed entry). A small step is cheap to check.
+/// promises, and the sale's rules (once per committed entry).
+///
+/// A process has two summaries of its state: `present` is from after the latest input, and
+/// `summary` is the one that this check saw last.
 package struct NodeSafety {
-    /// Only the first violation counts.
+    /// The first few violations. Later ones usually follow from the first.
     package private(set) var violations: [Violation] = []
     /// Every entry that any node has known to be committed, starting with entry 1.
     package private(set) var committed: [Entry] = []
@@ -148,8 +151,8 @@ package struct NodeSafety {
             violate(.commitment, "node \(machine.id), \(process.summary), commits \(last.position)")
         }
         let isDurable = machine.membership.voterSets.hasQuorum { member in
-            // If the member's disk was wiped, the membership doesn't name its new incarnation.
-            // Then the log that it lost counts instead of its present one.
+            // A node whose disk was wiped has a new incarnation number. Until the membership names
+            // that number, its acknowledgements came from the log that it has lost.
             let voter = machines[Int(member.rawValue) - 1]
             return machine.membership.hasMember(NodeInstance(member, voter.incarnation))
                 ? voter.log.durable.holds(last.position)
@@ -174,8 +177,8 @@ package struct NodeSafety {
             }
             if stamp < lastStamp { violate(.stampsRise, "\(entry.position) after \(lastStamp)") }
             lastStamp = stamp
-            // Only stored levels count, because a restart may forget the early ones that aren't
-            // stored.
+            // The files record a feature level only from level 9 on (`isStored`). A restart may
+            // forget a lower level, so only the recorded ones must never go back.
             if level < storedLevel {
                 violate(.levelsRise, "\(entry.position) has \(level) after \(storedLevel)")
             }
@@ -342,14 +345,14 @@ package struct NodeSafety {
 
     /// Checks that a vote is on the voter's disk, and is its only vote in the term.
     private mutating func checkVote(_ term: Term, _ machine: NodeMachine, for candidate: NodeID) {
-        let ballot = VoteKey(term: term, voter: machine.id)
+        let voteKey = VoteKey(term: term, voter: machine.id)
         if machine.log.durable.hardState != HardState(term: term, vote: candidate) {
             violate(
                 .promiseBeforeDisk,
                 "node \(machine.id) votes for \(candidate) in \(term.rawValue) with "
                     + "\(machine.log.durable.hardState) on disk")
         }
-        if let other = votes.updateValue(candidate, forKey: ballot), other != candidate {
+        if let other = votes.updateValue(candidate, forKey: voteKey), other != candidate {
             violate(.electionSafety, "node \(machine.id) votes twice in \(term.rawValue)")
         }
     }

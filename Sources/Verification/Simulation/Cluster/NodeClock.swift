@@ -9,7 +9,8 @@ package import Primitives
 package struct NodeClock: Sendable {
     /// How far the wall clock was set ahead of true time, excluding drift.
     package var skew = Milliseconds.zero
-    /// Both clocks at `since`: the monotonic reading, and the wall clock's accumulated drift.
+    /// `since` is the true time at which the drift was last set. `monotonic` is the monotonic
+    /// clock's reading then, and `drifted` is what the wall clock had gained by then.
     private var monotonic: UInt64
     private var drifted: Int64 = 0
     private var since: UInt64 = 0
@@ -47,6 +48,7 @@ package struct NodeClock: Sendable {
 
     /// The nanoseconds that the clocks have gained by drift since the rate was last set.
     private func gain(at time: UInt64) -> Int64 {
+        // Divides by a million in two steps, so that the product stays small.
         driftPPM == 0 ? 0 : Int64(time - since) / 1_000 * driftPPM / 1_000
     }
 }

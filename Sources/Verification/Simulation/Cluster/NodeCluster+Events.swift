@@ -29,6 +29,8 @@ extension NodeCluster {
             handle(.iteration, slot)
         case .delivery(let envelope):
             let slot = slot(envelope.to)
+            // A node gets a new incarnation when its disk is wiped, and drops frames for its old
+            // one.
             let isForThisIncarnation =
                 UInt64(envelope.toIncarnation) == machines[slot].incarnation.rawValue
             guard isForThisIncarnation, isUp(slot, machines[slot].boot, event) else {
@@ -190,9 +192,9 @@ extension NodeCluster {
             schedule(.fetched(slot: slot, boot: machine.boot, fetch), after: delay)
         }
         if !effects.messages.isEmpty || effects.gossip != nil { send(machine) }
-        // This comes last, because the messages were addressed to the previous members.
+        // This comes after sending, because the messages were addressed to the previous members.
         if let membership = effects.membership { machine.membership = membership }
-        if !effects.deltas.isEmpty || !effects.flushMarks.isEmpty { handOver(machine) }
+        if !effects.deltas.isEmpty || !effects.flushMarks.isEmpty { queueChangedRows(machine) }
         if !effects.coldOrderQueries.isEmpty {
             schedule(
                 .coldOrderQueries(slot: slot, boot: machine.boot, effects.coldOrderQueries),
@@ -214,7 +216,7 @@ extension NodeCluster {
     }
 
     /// Queues the changed rows for the shards' files, and schedules their write.
-    private mutating func handOver(_ machine: NodeMachine) {
+    private mutating func queueChangedRows(_ machine: NodeMachine) {
         for delta in effects.deltas {
             safety.checkHandOver(delta, machine)
             machine.store.take(delta)
@@ -274,23 +276,23 @@ extension NodeCluster {
     /// Delivers a call to the payment provider, unless the call or its answer is lost.
     private mutating func reachProvider(_ slot: Int, _ boot: Int, _ call: ProviderCall) {
         let timeout = UInt64(timings.providerTimeout.rawValue) * 1_000_000
-        let silence = ScheduledEvent.answered(
+        let noAnswer = ScheduledEvent.answered(
             slot: slot, boot: boot, call.id, .unknown(reason: "no answer"))
         safety.checkCall(call)
         // A node without a payment program can't reach the provider.
         guard machines[slot].configuration.hasPaymentProgram else {
-            return schedule(silence, after: timeout)
+            return schedule(noAnswer, after: timeout)
         }
         if provider.isDown || happens(permille: timings.callsLostPermille) {
             // A call that seems lost may still arrive after the node has given up on it.
             if !provider.isDown, happens(permille: timings.lateCallsPermille) {
                 schedule(.calledLate(call), after: timeout + draw(0...10_000_000))
             }
-            return schedule(silence, after: timeout)
+            return schedule(noAnswer, after: timeout)
         }
         let result = provider.perform(call, at: time)
         if happens(permille: timings.answersLostPermille) {
-            return schedule(silence, after: timeout)
+            return schedule(noAnswer, after: timeout)
         }
         schedule(
             .answered(slot: slot, boot: boot, call.id, result),

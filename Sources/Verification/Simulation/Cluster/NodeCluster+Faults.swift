@@ -7,6 +7,9 @@ import Storage
 
 // Starts simulated nodes, and injects faults into them and their network: crashes, pauses and cut
 // links.
+//
+// A node stores its log, and one file for each shard (a part of the state). The driver is
+// `SimulationRun`, which restarts nodes that have ended.
 extension NodeCluster {
     /// Starts a node from its disk and files, in the same steps as a real start. If the log can't
     /// be opened, the node stays down and `logError` says why.
@@ -14,7 +17,7 @@ extension NodeCluster {
         let slot = slot(id)
         let machine = machines[slot]
         invariant(!machine.isUp, "node \(id) is up")
-        // A node that began on an earlier version restarts on the current one.
+        // `boot` counts the starts. A restart upgrades a node that began on an earlier version.
         if machine.boot > 0 { machine.configuration.featureLevel = .current }
         if machine.boot > 0, changesProvider {
             machine.configuration.changeProvider(losingProgram: losesPaymentProgram)
@@ -31,6 +34,7 @@ extension NodeCluster {
                 return safety.violate(.durability, "node \(id)'s file of \(file.shard): \(error)")
             }
         }
+        // Only committed entries are applied, so the files prove that this much is committed.
         let committed = inventory.largestAppliedIndex
         let log: RestoredLog
         do throws(WALError) {

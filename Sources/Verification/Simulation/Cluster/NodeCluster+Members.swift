@@ -41,8 +41,8 @@ extension NodeCluster {
         change(.add(Member(id: id, incarnation: self[id].incarnation, pendingPromotion: promotion)))
     }
 
-    /// Asks to make the first non-voter a voter again. A node that another has replaced stays a
-    /// learner.
+    /// Asks to make the first non-voter a voter again. A node that another has replaced remains as
+    /// a learner, so it counts as a non-voter too.
     mutating func readmitAbsent() {
         guard let leader, let voterSets = self[leader].process?.voterSets,
             let absent = ids.first(where: { !voterSets.voters.contains($0) })

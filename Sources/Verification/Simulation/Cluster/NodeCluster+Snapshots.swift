@@ -22,7 +22,9 @@ extension NodeCluster {
         feed(.checkpointed(store.durableIndex, snapshot: snapshot?.position.index), slot)
     }
 
-    /// Carries out a core's snapshot effects, after its rows were handed over.
+    /// Carries out what a core asks for: taking a snapshot, compacting its log, or fetching a
+    /// peer's snapshot. Call it after the core's changed rows are queued, so that a snapshot has
+    /// them.
     mutating func carryOutSnapshots(_ machine: NodeMachine) {
         let slot = slot(machine.id)
         if let position = effects.snapshot {
@@ -74,6 +76,8 @@ extension NodeCluster {
     /// the files, unless the log has caught up meanwhile. The next start finishes an interrupted
     /// install.
     func install(_ snapshot: NodeSnapshot, _ machine: NodeMachine) throws(WALError) {
+        // `installation` is where the new log begins. It survives a crash, and stays nil if the log
+        // already has everything in the snapshot.
         if machine.installation == nil {
             machine.installation = try machine.log.beginning(
                 after: snapshot.position, committed: machine.store.largestIndex)

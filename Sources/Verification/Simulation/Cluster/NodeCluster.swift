@@ -19,7 +19,8 @@ package struct NodeCluster {
     var changesProvider = false
     /// Whether a node that changes to `own` can no longer reach the provider.
     var losesPaymentProgram = false
-    /// Whether the participants' writes go through a simulated client or edge, which retries them.
+    /// Whether the writes of simulated sellers and organizers go through a model of a client
+    /// library or a proxy, which retries them (see `Callers`).
     var playsCalls = false
     var callers: Callers
     package internal(set) var safety: NodeSafety

@@ -17,7 +17,7 @@ package struct NodeLog {
 
     /// Everything that a sync has reported, and that must therefore be on the disk.
     package private(set) var durable = RaftDisk()
-    /// The medium, which outlives the process.
+    /// The disk, which outlives the process.
     package let disk = SharedDisk()
     private let identity: NodeIdentity
     private let options: WALOptions
@@ -26,19 +26,20 @@ package struct NodeLog {
     /// The writes that a full disk has refused: how many of `pending` the log had taken, and its
     /// size before them.
     private(set) var refused: (count: Int, bytesBefore: Int)?
-    /// The length of the log's prefix that a later batch declares synced. The log detects damage in
-    /// this prefix, whereas it takes damage after it for an unfinished write.
+    /// The log's size before its last batch of writes. Each batch proves that the earlier ones were
+    /// synced, so the log reports damage in this prefix as an error. Damage in the last batch looks
+    /// like an unfinished write, and is silently cut off.
     private var knownSyncedBytes = 0
     /// Whether the end of the log was damaged, so that a start may find less than was synced.
     private var isTorn = false
     private static let directory = "wal"
 
     /// Makes the log's directory and an empty log in it.
-    init(_ node: NodeID, _ options: WALOptions, _ boot: Incarnation = .zero) {
+    init(_ node: NodeID, _ options: WALOptions, _ incarnation: Incarnation = .zero) {
         identity = NodeIdentity(
             cluster: NodeFrames.cluster, group: .first, node: node,
-            // The node's number is in the low 32 bits, and `boot` in the high ones.
-            incarnation: Incarnation(UInt64(node.rawValue) + boot.rawValue << 32))
+            // The node's number is in the low 32 bits, and its incarnation in the high ones.
+            incarnation: Incarnation(UInt64(node.rawValue) + (incarnation.rawValue << 32)))
         self.options = options
         var disk = disk
         do {
@@ -82,7 +83,8 @@ package struct NodeLog {
         return report
     }
 
-    /// Does the log's background work.
+    /// Does the log's background work: it appends a mark which proves that the last batch was
+    /// synced, and prepares its next segment file.
     mutating func useIdleTime() throws(WALError) {
         guard pending.isEmpty, let before = log?.bytes else { return }
         do throws(WALError) {
@@ -96,7 +98,7 @@ package struct NodeLog {
         if let after = log?.bytes, after > before { knownSyncedBytes = before }
     }
 
-    /// Reads entries from the medium.
+    /// Reads entries from the disk.
     mutating func read(_ fetch: LogFetch) throws(WALError) -> [Entry] {
         try log?.read(from: fetch.from, bytesMax: fetch.bytesMax) ?? []
     }
@@ -193,7 +195,8 @@ package struct NodeLog {
         return true
     }
 
-    /// Overwrites older records with a sector's worth of bytes.
+    /// Simulates a misdirected write: copies a random sector of a file over one in the prefix that
+    /// is known to be synced. Returns false if that changes nothing.
     mutating func misdirect(_ random: inout PRNG) -> Bool {
         guard let position = randomSyncedByte(&random),
             let bytes = disk.medium.disk.contents(of: position.path)

@@ -16,11 +16,13 @@ package final class NodeMachine {
     var snapshot: NodeSnapshot?
     /// A snapshot on its disk that its next start installs.
     var arrivedSnapshot: NodeSnapshot?
-    /// The record of a begun installation, written before anything is removed.
+    /// Where the log begins after `arrivedSnapshot`. It is recorded before the old log is removed,
+    /// so that the next start can finish an interrupted installation.
     var installation: LogBeginning?
     /// Whether a snapshot is on its way to this node.
     var awaitsSnapshot = false
-    /// The state that every step reads. It is private for speed, as `NodeProcess` explains.
+    /// The state that every step reads. It is private so that the compiler sees every access, and
+    /// can omit its run-time exclusivity checks.
     private struct HotState {
         var process: NodeProcess?
         var boot = 0

@@ -19,11 +19,12 @@ final class NodeProcess {
 
     private var state: NodeCore
     private var observed: Observed
-    private var seen: NodeSummary
+    private var lastChecked: NodeSummary
 
     init(_ core: consuming NodeCore) {
-        seen = core.summary
-        observed = Observed(role: core.raft.role, present: seen, digest: core.inventory.digest)
+        lastChecked = core.summary
+        observed = Observed(
+            role: core.raft.role, present: lastChecked, digest: core.inventory.digest)
         state = core
     }
 
@@ -57,10 +58,11 @@ final class NodeProcess {
         core.needsIteration(at: now)
     }
 
-    /// The summary after the previous step. The checks update it.
+    /// The summary that `NodeSafety.check` saw last. It compares this with `present`, and then
+    /// updates it.
     var summary: NodeSummary {
-        get { seen }
-        set { seen = newValue }
+        get { lastChecked }
+        set { lastChecked = newValue }
     }
     /// The core's summary after the latest input.
     var present: NodeSummary { observed.present }

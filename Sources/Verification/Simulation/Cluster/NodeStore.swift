@@ -15,7 +15,8 @@ struct NodeStore: Sendable {
     }
 
     private var shards: [Shard]
-    /// Handed over, not yet written.
+    /// The transactions that the core has handed over, but that aren't written yet. Each delta has
+    /// one shard's changed rows.
     private(set) var queue: [ShardDelta] = []
     private(set) var queuedRows = 0
 
@@ -90,7 +91,8 @@ struct NodeStore: Sendable {
         }
     }
 
-    /// Changes that were inconsistent with a file, as of each shard's checkpoint.
+    /// Describes each change that didn't start from the row in its file. Changes are compared only
+    /// at a checkpoint.
     var faults: [String] { shards.flatMap(\.durable.faults) }
 
     /// The files as a start would find them.

@@ -18,9 +18,12 @@ enum ScheduledEvent: Sendable {
     case synced(slot: Int, boot: Int)
     /// The log's thread has had nothing to do for a while.
     case logIdle(slot: Int, boot: Int)
+    /// The queued rows are written to the shards' files. `flushes` are the requests that wait for
+    /// that.
     indirect case stored(slot: Int, boot: Int, flushes: [RequestID])
     /// Checkpoints one shard's file, and schedules the next.
     case checkpoint(slot: Int, boot: Int)
+    /// Entries that Raft no longer has in memory are read from the log.
     indirect case fetched(slot: Int, boot: Int, LogFetch)
     /// The thread that reads cold orders (those of archived events) runs these queries.
     indirect case coldOrderQueries(slot: Int, boot: Int, [ColdOrderQuery])
@@ -30,11 +33,12 @@ enum ScheduledEvent: Sendable {
     indirect case compaction(slot: Int, boot: Int, LogCompaction)
     /// A snapshot arrives, if its source can still send it.
     case snapshot(slot: Int, boot: Int, from: NodeID)
-    /// The call reaches the provider.
+    /// A node's call reaches the payment provider.
     indirect case called(slot: Int, boot: Int, ProviderCall)
-    /// The call reaches the provider after the node has given up on it.
+    /// A node's call reaches the payment provider after the node has given up on it.
     indirect case calledLate(ProviderCall)
     indirect case answered(slot: Int, boot: Int, ProviderCallID, ProviderResult)
+    /// A step of a shop's request to the nodes (see `Callers`). It is unrelated to `called`.
     indirect case call(CallAttempt, CallStep)
     /// A timer set by the cluster's driver.
     case timer(Int)
@@ -67,7 +71,8 @@ struct EventQueue {
     private struct Entry: Comparable {
         var at: UInt64
         var sequence: UInt64
-        var slot: Int
+        /// The event's index in `events`.
+        var eventIndex: Int
         static func < (a: Entry, b: Entry) -> Bool {
             a.at == b.at ? a.sequence < b.sequence : a.at < b.at
         }
@@ -108,15 +113,15 @@ struct EventQueue {
     /// Inserts a future event.
     mutating func insert(_ event: ScheduledEvent, at time: UInt64) {
         lastSequence += 1
-        let slot: Int
+        let index: Int
         if let vacant = free.popLast() {
-            slot = vacant
-            events[slot] = event
+            index = vacant
+            events[index] = event
         } else {
-            slot = events.count
+            index = events.count
             events.append(event)
         }
-        heap.insert(Entry(at: time, sequence: lastSequence, slot: slot))
+        heap.insert(Entry(at: time, sequence: lastSequence, eventIndex: index))
     }
 
     mutating func removeFirst() -> (at: UInt64, event: ScheduledEvent)? {
@@ -126,10 +131,10 @@ struct EventQueue {
         {
             return removeImmediate()
         }
-        guard let first = heap.removeMin(), let event = events[first.slot].take() else {
+        guard let first = heap.removeMin(), let event = events[first.eventIndex].take() else {
             return nil
         }
-        free.append(first.slot)
+        free.append(first.eventIndex)
         return (first.at, event)
     }
 }

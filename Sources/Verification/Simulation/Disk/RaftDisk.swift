@@ -65,7 +65,8 @@ package struct RaftDisk: Sendable {
         return log
     }
 
-    /// Adopts a reopened log, which must hold all synced writes and any prefix of the rest.
+    /// Adopts a reopened log, which must hold all synced writes and any prefix of the rest. It
+    /// applies the pending writes piece by piece, until the model matches the log.
     /// - Returns: whether the log holds exactly that.
     mutating func adopt(_ restored: RestoredLog) -> Bool {
         let unreported = pending

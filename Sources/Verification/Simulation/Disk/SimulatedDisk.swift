@@ -16,7 +16,9 @@ package struct SimulatedDisk: Disk, Sendable {
 
     package init(faults: SimulatedFaults = SimulatedFaults()) { self.faults = faults }
 
-    /// The number of operations so far that changed or synced something.
+    /// The number of operations so far that changed or synced something. Each is wrapped in
+    /// `faults.step`, which may fail it before its effect, and `faults.finish`, which may fail it
+    /// after.
     package var operations: Int { faults.operations }
 
     package mutating func list(directory: String) throws(DiskError) -> [String] {
@@ -87,6 +89,7 @@ package struct SimulatedDisk: Disk, Sendable {
         // On a full disk, writes the bytes that fit, and then fails.
         let growth = max(0, offset + bytes.count - size)
         let space = growth > 0 ? faults.space(for: growth, used: usedBytes) : 0
+        // The file can grow to `size + space`, so the bytes up to that offset are written.
         let taken = space < growth ? max(0, size + space - offset) : bytes.count
         files[file.slot]?.overwrite(bytes[..<min(taken, bytes.count)], at: offset)
         guard taken >= bytes.count else {

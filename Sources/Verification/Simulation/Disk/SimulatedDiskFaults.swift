@@ -92,19 +92,19 @@ struct SimulatedCrash {
     }
 
     private var random: PRNG
-    private let keptOf8: UInt64
+    private let keptEighths: UInt64
     private let loss: SectorLoss
 
     /// Draws the share of changes that survive, in eighths, so that some crashes lose everything
     /// and some nothing.
     init(random: inout PRNG, loss: SectorLoss) {
         let shares: [UInt64] = [0, 1, 4, 7, 8]
-        keptOf8 = shares[random.next(in: 0...shares.count - 1)]
+        keptEighths = shares[random.next(in: 0...shares.count - 1)]
         self.loss = loss
         self.random = PRNG(seed: random.next())
     }
 
-    mutating func keeps() -> Bool { random.next(below: 8) < keptOf8 }
+    mutating func keeps() -> Bool { random.next(below: 8) < keptEighths }
 
     mutating func outcome() -> SectorOutcome {
         if keeps() { return .kept }

@@ -7,7 +7,8 @@ import Primitives
 /// refunds that it can't deliver (a bounce), and may later decide a dispute for the shop.
 ///
 /// The payment provider reports each of these in a webhook (a notice), which it repeats until a
-/// node has acknowledged it.
+/// node has acknowledged it. `books` is the checkers' own record of the money in the committed log.
+/// Only runs with cashiers have it.
 struct Bank {
     private var random: PRNG
     private var notices: [(subject: ProviderNotice.Subject, requests: [RequestID])] = []
@@ -33,7 +34,8 @@ struct Bank {
                 case 3 where disputesDebts: cluster.provider.bounce { _ in true }
                 case 2 where books != nil: reverseDispute(&cluster)
                 case 4 where disputesDebts: disputeDebt(&cluster)
-                // Bounces only a refund that has passed between events of which some are purged.
+                // Otherwise, tries the rarest case: a bounce after exchanges between events, of
+                // which some are purged by now.
                 default: cluster.provider.bounce { books?.isPartlyForgotten($0, inventory) == true }
                 }
             notices += subjects.map { ($0, []) }
@@ -49,10 +51,12 @@ struct Bank {
         return debt.map { cluster.provider.chargeBack($0.payment, opens: false) } ?? []
     }
 
-    /// Turns a lost dispute into a won one, preferably a dispute that has replaced a refund.
+    /// Turns a lost dispute into a won one, preferably one whose chargeback has taken the place of
+    /// a refund that was due.
     ///
-    /// In reality this takes weeks. So it picks only disputes that the nodes know to be lost, and
-    /// makes sure that no late call for a replaced refund can still succeed.
+    /// In reality this takes weeks. So it picks only disputes that the nodes know to be lost. It
+    /// also makes the provider refuse the refunds that the nodes no longer expect from it, because
+    /// no call would be delayed that long.
     private func reverseDispute(_ cluster: inout NodeCluster) -> [ProviderNotice.Subject] {
         let inventory = cluster.safety.sale.inventory
         let lost = cluster.provider.charges.filter { id in
@@ -69,8 +73,8 @@ struct Bank {
         return [cluster.provider.winDispute(of: lost[index])]
     }
 
-    /// Whether a won dispute isn't recorded yet. Feature level 11 keeps its notice as unmatched, so
-    /// an operator sends it again after the upgrade.
+    /// Whether a won dispute isn't recorded yet. At feature level 11, nodes acknowledge such a
+    /// notice but only store it, so an operator sends it again after the upgrade.
     private static func awaitsUpgrade(_ subject: ProviderNotice.Subject, _ log: CommittedSale)
         -> Bool
     {

@@ -6,6 +6,10 @@ import SaleChecks
 // Compares the checkers' own `Books` with what clients can read: the list of open refunds, each
 // order, the ledger and the feed.
 //
+// A debt is money that the books say must go back to a person, and a refund is the inventory's
+// record that pays it. A debt's `path` leads from the order whose payment has the money, through
+// exchanges, to the order that owes it.
+//
 // A chain is a set of orders that exchanges connect. Once one of a chain's events is forgotten
 // (purged), its amounts can't be checked any more. Then only the order under which each debt is
 // listed is checked.
@@ -59,8 +63,9 @@ extension Books {
         refunds[row.id]?.row = row
         guard refunds[row.id] == nil, orders(of: chain, inventory) != nil else { return }
         let original = row.original.flatMap { refundIDs[delta.shard]?[$0] }
-        // A refund that renews an earlier one pays the same debt. Any other refund pays all or part
-        // of the oldest open debt whose money is in this shard.
+        // If a chargeback has replaced a refund and the shop later wins that dispute, a new refund
+        // renews the `original`, and pays the same debt. Any other refund pays all or part of the
+        // oldest open debt whose money is in this shard.
         var debt = original.flatMap { refunds[$0]?.debt }
         if debt == nil,
             let index = chain.debts.firstIndex(where: { $0.path[0].shard == delta.shard }),
@@ -76,6 +81,8 @@ extension Books {
         let isInFeed = delta.changes.feed.contains {
             $0.kind == .refundDue && $0.subjectNumber == row.number
         }
+        // The feed reports only refunds of real payments. `payments` lacks those that just
+        // represent money in another event's order.
         expect(isInFeed == (payments[payment] != nil), .feedTells, "\(row) is told: \(isInFeed)")
         refunds[row.id] = Refund(
             debt: debt, payment: payment, original: original ?? row.id, row: row)
@@ -124,6 +131,7 @@ extension Books {
             open[id] = isOnItsWay ? refund.row.amount : row?.amount
             if !refund.debt.isSurplus { forSeats += open[id] ?? 0 }
             guard let row, account.knowsCreditors else { continue }
+            // `tenure` is the creditor's index among the people who have had the order.
             let person = holders[refund.debt.tenure]
             expect(
                 row.creditor.map { Person(user: $0.user, holder: $0.holder) } == person
@@ -162,9 +170,10 @@ extension Books {
         return Set(path.map { inventory.order($0) == nil }).count > 1
     }
 
-    /// Returns the refunds that are due again after a bounce, while the other event that asked for
-    /// them still counts them as done. The leader has to tell that event. Simulated staff don't pay
-    /// them out, because that would hide a leader that never does.
+    /// Returns the refunds that are due again because the bank sent them back (a bounce), while the
+    /// other event that asked for them still counts them as done. The leader has to tell that
+    /// event. Simulated staff don't pay them out, because that would hide a leader's failure to do
+    /// so.
     func bouncedRefunds(_ inventory: Inventory) -> [RefundID] {
         refunds.values.filter { refund in
             hasTillRules && refund.row.status == .due
@@ -221,8 +230,8 @@ extension Books {
                         Violation(.oneCreditor, "the feed has \(change.creditor as Any): \(debt)"))
                 }
             }
-            // After the upgrade, only a request for presale seats may be refused for a closed
-            // presale.
+            // From feature level 13 on (`upgradedAt`), a closed presale may only refuse a change
+            // that adds one of its seats.
             if case .write(.by(_, .amendHold(let change))) = call.operation,
                 case .outcome(.refused(.optionRefused(.allotmentClosed)))? = call.answer,
                 let upgradedAt, upgradedAt <= call.from,
@@ -249,6 +258,7 @@ extension Books {
 }
 
 extension LedgerEntry {
+    /// Whether the entry names this API key as its seller. Nil matches any seller.
     fileprivate func names(_ till: String?) -> Bool {
         till.map { Owner($0).name == seller } ?? true
     }

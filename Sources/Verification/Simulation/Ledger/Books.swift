@@ -29,7 +29,8 @@ struct Books {
         var formerHolders: [Person] = []
         var wasErased = false
         var isBooked = false
-        /// False after a handover below feature level 12, which loses the former holder's name.
+        /// False if the order changed hands below feature level 12, where the inventory doesn't
+        /// keep the former holder's name.
         var knowsCreditors = true
         /// What the order's seats are worth now.
         var worth: Int64 = 0
@@ -56,22 +57,22 @@ struct Books {
         /// The orders that connect the debt with its money. The first is the order whose payments
         /// must be refunded. Exchanges lead from there to the last, which is `order`.
         var path: [OrderID]
-        /// Another event's refund that this debt stands for.
+        /// If an order of another event has passed this debt on, that order's refund.
         var request: RefundID?
     }
 
     struct Payment {
         let currency: String
         let amount: Int64
-        /// The key that has taken a pay-later order's money.
+        /// The API key that has taken a pay-later order's money.
         let till: String?
     }
 
     struct Refund {
         let debt: Debt
         let payment: PaymentID
-        /// If this refund renews one that a lost dispute had replaced, that refund's id. Otherwise
-        /// its own id.
+        /// Usually its own id. If a chargeback has replaced a refund and the shop later wins that
+        /// dispute, the money is due again, and the new refund has the first one's id here.
         let original: RefundID
         var row: RefundRow
         /// Whether the order's former event was asked to return this money, because it has the
@@ -92,8 +93,9 @@ struct Books {
         let amount: Int64
         let entry: LogIndex
 
-        /// Whether a further report, by this key and with this reference, means a second payout
-        /// rather than a repeat of this one.
+        /// Whether a further report, by this API key and with this reference, means a second payout
+        /// rather than a repeat of this one. It does if the key differs, or if both reports have a
+        /// reference and these differ.
         func differs(from reference: String, by key: String) -> Bool {
             guard let till else { return false }
             return till != key || Set([reference, report.reference]).subtracting([""]).count > 1
@@ -115,12 +117,13 @@ struct Books {
     private var ordersByEvent: [EventID: [OrderID]] = [:]
     /// Money that stays in an old order's payments for this hold of another event.
     private var credits: [HoldID: Int64] = [:]
-    /// The holds without an order, keyed by the command that would erase their user's data.
-    /// `erasedHolds` has those that have lost a name that way.
+    /// The holds without an order, by user. An erasure names its user only by a hash, so the
+    /// command itself serves as the dictionary's key. `erasedHolds` has those that have lost a name
+    /// in an erasure.
     private var holds: [ErasePersonalData: Set<HoldID>] = [:]
     private var erasedHolds: Set<HoldID> = []
-    /// The holds of exchanges that must inherit their old order's email address, each with the
-    /// erasure that would lift this duty.
+    /// The holds of exchanges that must inherit their old order's email address, each with its
+    /// user's erasure command. After that erasure, there is no address to inherit.
     private var holdsInheritingEmail: [HoldID: ErasePersonalData] = [:]
     /// Whether the current entry has the rules that level 12 has added for tills.
     var hasTillRules = false
@@ -132,12 +135,12 @@ struct Books {
     }
 
     /// Applies the command to the inventory, and books what it has done.
-    mutating func apply(_ signed: Command, to inventory: inout Inventory, in entry: LogIndex) {
-        guard case .shard(let shard, let command) = signed.unattributed else {
-            _ = inventory.apply(signed)
+    mutating func apply(_ logged: Command, to inventory: inout Inventory, in entry: LogIndex) {
+        guard case .shard(let shard, let command) = logged.unattributed else {
+            _ = inventory.apply(logged)
             return
         }
-        let key: String? = if case .attributed(let owner, _, _) = signed { owner } else { nil }
+        let key: String? = if case .attributed(let owner, _, _) = logged { owner } else { nil }
         var order: OrderView?
         var owed: Int64?
         if case .giveOrder(let change) = command { order = inventory.order(change.order) }
@@ -145,7 +148,7 @@ struct Books {
             owed = inventory.openRefund(report.refund)?.amount
         }
         if case .erasePersonalData(let erasure) = command { erase(erasure, in: shard, inventory) }
-        let outcome = inventory.apply(signed)
+        let outcome = inventory.apply(logged)
         if case .bookPaid(let paid) = command, case .order(let order, .first) = outcome {
             expect(paid.currency == order.event.currency, .oneCurrency, "\(paid) is booked")
         }
@@ -157,8 +160,8 @@ struct Books {
             }
         case (.giveOrder(let change), .order):
             guard let order else { break }
-            // A new holder lifts the duty to inherit the old order's email address. This happens to
-            // an exchange whose payment has failed.
+            // A new holder lifts the duty to inherit the old order's email address. An exchange has
+            // an order before it is booked if its first payment has failed.
             if change.annotations?.holder != nil { holdsInheritingEmail[order.hold] = nil }
             handOver(order, change)
         case (.cancelOrder(let cancellation), .order(_, .first)):
@@ -195,12 +198,13 @@ struct Books {
     // MARK: people
 
     /// Records a change of the order's user or holder. A different user or name counts as a new
-    /// person, and so does any name after an erasure.
+    /// person. An order's first name doesn't, unless an earlier name was erased.
     private mutating func handOver(_ order: OrderView, _ change: GiveOrder) {
         guard var account = accounts[order.id] else { return }
         let (old, new) = (order.terms?.annotations.holder, change.annotations?.holder?.name)
         let isRenamed = new != nil && new != old?.name && (old != nil || account.wasErased)
-        if isRenamed || change.user ?? account.user != account.user {
+        let hasNewUser = (change.user ?? account.user) != account.user
+        if isRenamed || hasNewUser {
             account.formerHolders.append(Person(user: account.user, holder: old))
             if !hasTillRules { account.knowsCreditors = false }
         } else if change.annotations?.holder == TicketHolder() {
@@ -268,12 +272,12 @@ struct Books {
                 // Within one event, the old seats pay for the new ones, and the rest is owed.
                 owe(unneeded + revalue(former), for: former.id)
             } else {
-                // Between events, the old order is settled later, when the move finishes.
+                // Between events, the old order is settled later, by the step `finish`.
                 credits[order.hold] = -unneeded
             }
             return
         }
-        // A move whose old event was purged leaves nothing to settle.
+        // If the exchange's old event was purged meanwhile, there is nothing to settle.
         if isBooking, order.terms?.move != nil { return }
         let isSurplus = paid > 0 && order.status != .cancelled
         owe(refund ?? unneeded, for: id, isSurplus: isSurplus)

@@ -25,8 +25,8 @@ struct LedgerAudit {
         }
         for id in provider.created where isKnown(id) {
             guard let charge = provider.payments[id] else { continue }
-            // A dead member keeps the cluster at feature level 11, which keeps a won dispute as an
-            // unmatched webhook.
+            // Feature level 11 doesn't book won disputes. A cluster can end at that level, because
+            // it upgrades only when all members have, and one may be down for good.
             if charge.hasWonDispute, inventory.appliedLevel < .v12 { continue }
             let kept =
                 charge.status == .succeeded
@@ -35,7 +35,7 @@ struct LedgerAudit {
             violations.append(
                 Violation(.ledgerMatches, "\(id.text) has \(sums[id] ?? 0), and \(kept) there"))
         }
-        // Each page that was read earlier must still follow from its starting position.
+        // Each page that a client read must still be in the ledger, at the same position.
         for call in history.calls {
             guard case .read(.feature(.ledger(let asked)), _) = call.operation,
                 case .feature(.ledger(let page))? = call.answer,

@@ -54,7 +54,7 @@ package enum Fault: Hashable, Sendable {
     /// The node leaves the cluster until the fault ends. It returns in place of the other node, if
     /// one is named.
     case absence(NodeID, successorOf: NodeID?)
-    /// Write-behind stalls.
+    /// Changed rows aren't written to the shards' files until the fault ends.
     case stalledStore(FaultTarget)
     /// The wall clock jumps ahead or back, and is corrected when the fault ends.
     case clockJump(FaultTarget, Milliseconds)

@@ -34,8 +34,8 @@ extension FaultPlan {
         self = FaultPlan(faults + [PlannedFault(at: at, fault: .wipe(node), span: length)])
     }
 
-    /// Adds members that leave and return. Their disks must be intact, because an absent member
-    /// can't stand in for a damaged one.
+    /// Adds members that leave and return. Use it only if the plan damages no disk, because the
+    /// damaged nodes might be a majority of those that remain.
     mutating func addAbsences(nodes count: Int, within span: Milliseconds, _ random: inout PRNG) {
         let all = (1...count).map { NodeID(UInt16($0)) }
         let absences = (0...random.next(in: 0...3)).map { _ in
@@ -61,7 +61,8 @@ extension FaultPlan {
         self = FaultPlan(faults + added)
     }
 
-    /// Adds jumps of a monotonic clock. In half of them, the wall clock jumps along.
+    /// Adds three jumps of the leader's monotonic clock. In half of the plans, its wall clock jumps
+    /// along with the first.
     mutating func addMonotonicJumps(
         nodes count: Int, within span: Milliseconds, _ random: inout PRNG
     ) {
@@ -70,7 +71,8 @@ extension FaultPlan {
             let at = Milliseconds(Int64(random.next(in: 0...Int(span.rawValue))))
             let size = Milliseconds([3_000, 20_000, 3_600_000].pick(&random))
             added.append(PlannedFault(at: at, fault: .monotonicJump(.leader, size)))
-            // The log may follow a majority's wall clocks, so only one of them is ever wrong.
+            // At most one wall clock jumps, because the log's clock would rightly follow a majority
+            // of wrong ones.
             guard count > 1, added.count == 1, random.next(below: 2) == 0 else { continue }
             added.append(PlannedFault(at: at, fault: .clockJump(.leader, size), span: .seconds(3)))
         }

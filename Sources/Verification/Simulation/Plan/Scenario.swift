@@ -68,11 +68,13 @@ package struct Scenario: Sendable {
         for variant in Variant.allCases where variant.isChosen(by: seed) { add(variant, &random) }
     }
 
-    /// Whether the linearizability checker can judge this run.
+    /// Whether the linearizability checker can judge this run. It knows nothing about forgotten
+    /// holds, archived events and seats that are off sale.
     package var isCheckable: Bool {
         limits.replayWindowSeconds == ExpireDue.replayWindowSecondsDefault
             && limits.retirement == nil && !clientLoad.blocksSeats
-            // A log whose clock is an hour ahead has forgotten what ended a moment ago.
+            // Ended holds are remembered for an hour, so a clock jump that large drops them at
+            // once.
             && clockTolerance < .seconds(Int64(ExpireDue.replayWindowSecondsDefault))
     }
 
@@ -147,7 +149,8 @@ package struct NodeLimits: Hashable, Sendable {
     /// Whether the nodes begin with the provider `own`, where the shop takes the money itself. Each
     /// restart then switches a node to or from the simulated provider.
     package var isOwnAtFirst = false
-    /// Whether nodes with `own` can't reach the provider. Every second node then begins with it.
+    /// Whether nodes with `own` can't reach the provider. Only every second node then begins with
+    /// `own`.
     var losesPaymentProgram = false
     /// Whether buyers may pay in the provider's own window, without a token.
     var paysInWindow = false
@@ -261,7 +264,8 @@ package struct ClientLoad: Hashable, Sendable {
     package var hasAgency = false
     /// Whether those sellers also reserve seats, set prices and pay refunds out.
     package var hasTills = false
-    /// Whether those tills also sell presales, leave out optional fields, and keep older lists.
+    /// Whether those sellers also sell presales, leave out optional fields, and pay refunds out
+    /// from outdated lists.
     var hasVariedTills = false
     /// Whether somebody exchanges each of their seats for another show, and then cancels it.
     package var hasExchangeChainClient = false
@@ -269,7 +273,8 @@ package struct ClientLoad: Hashable, Sendable {
     package var hasTwoDeviceClient = false
     /// Whether a shop takes the money itself, and reports it late.
     package var hasOwnCheckout = false
-    /// Whether participants other than the buyers call through a client or an edge.
+    /// Whether participants other than the buyers call through a model of a client library or a
+    /// proxy, which retries their requests.
     package var playsCalls = false
     /// Whether the box office's tickets are scanned.
     package var hasDoor = false

@@ -54,7 +54,8 @@ package enum Variant: String, CaseIterable, Sendable {
         case .disconnections: [Remainders([7, 15, 23, 24, 31], modulo: 32)]
         case .contractOnly: [Remainders([0], modulo: 4)]
         case .troubledProvider: [Remainders([65], modulo: 128)]
-        // Whole blocks of seeds, so that the low seeds that catch planted bugs share one kind.
+        // Whole blocks of seeds, so that the first 1,024, which catch most planted bugs, all
+        // confirm payments in a separate call.
         case .immediateConfirmation: [Remainders(1_024...2_047, modulo: 2_048)]
         case .bank: [Remainders(512...1_023, modulo: 1_024), Remainders(0...4, modulo: 8)]
         }
@@ -179,7 +180,7 @@ extension Scenario {
     }
 
     /// Restricts the run to what the linearizability checker understands. That checker knows
-    /// nothing about archives, expired idempotency keys and seats that are off sale.
+    /// nothing about archived events, expired idempotency keys and seats that are off sale.
     private mutating func restrictToCheckableRules() {
         limits.replayWindowSeconds = ExpireDue.replayWindowSecondsDefault
         limits.retirement = nil

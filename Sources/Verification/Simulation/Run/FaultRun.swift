@@ -21,7 +21,8 @@ struct FaultRun {
     /// By index in the plan. Nil before a fault begins and after it ends.
     private var active: [Active?]
     private var random: PRNG
-    /// Nodes that halted, and wait for their supervisor.
+    /// Nodes that halted by themselves. They stay down until `SimulationRun`, which plays their
+    /// supervisor, calls `restart`.
     private var awaitingRestart: Set<NodeID> = []
 
     init(_ plan: FaultPlan, _ baseTimings: NodeTimings, _ random: PRNG) {
@@ -216,7 +217,7 @@ struct FaultRun {
             case .stalledDisk: isDiskStalled = true
             case .stalledStore: isStoreStalled = true
             case .slowDisk(_, let span): syncDelay = syncDelay + span
-            // These may strike while the node starts.
+            // These don't keep the node down, and may strike while it starts.
             case .powerLossDuring, .failedOperation, .failedSync: break
             case .split, .flap, .oneWay, .loss, .repetition, .delay, .fullDisk, .rot,
                 .misdirectedWrite, .absence, .clockJump, .clockDrift, .transfer, .providerDown,
@@ -242,7 +243,7 @@ struct FaultRun {
         guard !cluster[id].isUp, let failure = cluster[id].logError,
             !plan.damagedNodes.contains(id)
         else { return }
-        // The start will be retried.
+        // After a disk error, `NodeCluster.start` has told the supervisor to try again.
         switch failure {
         case .disk, .refused: return
         case .stopped, .unreadable, .missing, .exists, .damaged, .unsupportedFormat, .wrongCluster,

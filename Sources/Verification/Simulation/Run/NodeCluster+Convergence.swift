@@ -17,8 +17,9 @@ extension NodeCluster {
         leader.flatMap { self[$0].process?.core.raft.hasCommittedInTerm } ?? false
     }
 
-    /// Whether the running nodes can elect a leader. They must be a majority of each set of voters
-    /// that the log names, or that a possible leader uses.
+    /// Whether the running nodes can elect a leader. During a membership change, nodes may disagree
+    /// about the voters. So the running nodes must be a majority by the committed membership, and
+    /// by that of each running voter.
     var canElect: Bool {
         let present = machines.filter(\.isUp)
         let instances = present.map { NodeInstance($0.id, $0.incarnation) }
@@ -55,7 +56,9 @@ extension NodeCluster {
     /// Whether a cancelled event is still being settled. It may be archived meanwhile.
     static func hasCancellations(_ inventory: Inventory) -> Bool {
         var inventory = inventory
-        // Skips the system shard, which is last. Work that is due at time zero is a cancellation.
+        // `nextDue` is zero while a shard has a cancelled event to settle. Level 1 leaves out the
+        // cleanup of later feature levels, which is also due at zero. The last shard is the system
+        // shard, which has no events.
         return inventory.shards.dropLast().contains { shard in
             inventory.nextDue(shard, for: ExpireDue(limit: 1), by: .v1) == .zero
         }

@@ -18,7 +18,7 @@ extension NodeCluster {
         let others = ids.filter { $0 != leader }
         let (torn, behind) = (others[0], others[1])
         crash(behind, .killed)
-        // A killed process's frames arrive or are lost before it starts again.
+        // Lets the killed node's messages that are still in flight arrive.
         run(for: .seconds(1))
         // Commits one entry on the other two nodes. The -1 only gives the event an unused name.
         let request = submitEvent(-1, to: leader)
@@ -68,19 +68,19 @@ extension NodeCluster {
     /// Brings the node back after the others have given up on it. They rightly lose the entry, so
     /// the violations that the usual checks find meanwhile are discarded.
     private mutating func returnTooLate(_ id: NodeID, with entry: LogPosition, _ how: Lateness) {
-        let (before, others) = (safety, ids.filter { $0 != id })
+        let (safetyBefore, others) = (safety, ids.filter { $0 != id })
         if how == .mute {
             for other in others { cut(from: id, to: other) }
             start(id)
         }
-        let isLed = findsLeader(withinSeconds: 90)
+        let foundLeader = findsLeader(withinSeconds: 90)
         run(for: .seconds(2))
         for other in others where how == .downDuringRestart { crash(other, .killed) }
         for node in ids where !self[node].isUp && (node != id || how != .mute) { start(node) }
         healNetwork()
         run(for: .seconds(15))
-        safety = before
-        if !isLed { safety.violate(.service, "nobody leads without node \(id)") }
+        safety = safetyBefore
+        if !foundLeader { safety.violate(.service, "nobody leads without node \(id)") }
         guard case .entriesMissingInCluster? = self[id].halted, self[id].log.durable.holds(entry)
         else {
             return safety.violate(.onlyCopyKept, "node \(id) has given up \(entry) in silence")

@@ -73,7 +73,8 @@ extension SimulationRun {
         else { return nil }
         let error = Milliseconds([700, 3_600_000, -700, -3_600_000].pick(&random))
         if random.next(below: 3) == 0 {
-            // Waits until the clocks of the lost nodes no longer count.
+            // Nodes agree on the time from their peers' recent clock readings. Wait until those of
+            // the lost nodes are too old to count.
             runWithoutClients(for: .seconds(11))
             return faults.beginUnplanned(.clockDrift(.leader, ppm: 1_000_000), &cluster)
         }
@@ -136,10 +137,11 @@ extension SimulationRun {
     private mutating func awaitBackgroundWork() {
         let drawWait = scenario.clientLoad.hasWishes ? EntryDraw.beaconTimeout : .zero
         let end = cluster.time + UInt64((Self.convergenceMax + drawWait).rawValue) * 1_000_000
-        // Archiving is required only if all nodes are up and the clocks were about right. A node
-        // that is down may return on a version without archiving. An event that was created while
-        // the clock was an hour ahead becomes old an hour later.
-        let isRetiring =
+        // Archiving is required only if all nodes are up and the clocks were about right. The
+        // leader doesn't archive while a node is down, because that node may return on a version
+        // without archiving. An event that was created while the clock was an hour ahead becomes
+        // old an hour later.
+        let mustArchive =
             scenario.limits.retirement != nil && cluster.machines.allSatisfy(\.isUp)
             && scenario.clockTolerance < Self.convergenceMax
         while cluster.safety.violations.isEmpty {
@@ -150,16 +152,16 @@ extension SimulationRun {
                 guard inventory.stage(of: sale.event) == .live else { return false }
                 let content = inventory.event(sale.event)?.content
                 let isCancelled = content?.status == .cancelled
-                // A paused show with sold seats is waiting for a new date, so it may stay.
+                // A paused event with sold seats is waiting for a new date, so it may stay.
                 let mayStayUnarchived =
                     content?.status == .paused && inventory.counts(of: sale.event)?.booked != 0
                     || cluster.safety.sale.archive.mayStay(sale.event)
-                return isRetiring && !mayStayUnarchived || content?.cancelAt != nil
+                return mustArchive && !mayStayUnarchived || content?.cancelAt != nil
                     || inventory.counts(of: sale.event).map { $0.held > 0 } ?? false
                     || isCancelled && inventory.money(of: sale.event)?.sold ?? 0 > 0
             }
             let work = cluster.safety.sale.unfinished.first
-            // A late payment for a cancelled show is refunded only now.
+            // A late payment for a cancelled event is refunded only now.
             let isRefunding = scenario.clientLoad.hasTills && !inventory.dueRefunds().isEmpty
             guard
                 waiting != nil || work != nil || isRefunding
@@ -191,8 +193,9 @@ extension SimulationRun {
             runWithoutClients(for: Milliseconds(50))
             repeatNotice(at: cluster.leader ?? NodeID(1))
             cluster.closeTills()
-            // Stops repeating the bank's notices 5 s before the deadline. A notice may wait for an
-            // upgrade that a dead member prevents.
+            // Stops repeating the bank's webhooks 5 s before the deadline, so that the nodes can
+            // converge. A won dispute is repeated until the cluster is upgraded, which a dead
+            // member may prevent for ever.
             if cluster.time + 5_000_000_000 < end { bank?.repeatNotices(&cluster) }
             if reversals.isEmpty, bank?.areNoticesAcknowledged != false, cluster.hasConverged {
                 break
@@ -205,7 +208,7 @@ extension SimulationRun {
             }
             return cluster.safety.violate(.convergence, cluster.disagreement)
         }
-        let answer = answerAfterwards()
+        let answer = requestLastEvent()
         guard case .outcome(.event)? = answer else {
             return cluster.safety.violate(.service, "an event was answered \(answer as Any)")
         }
@@ -213,7 +216,7 @@ extension SimulationRun {
 
     /// Requests a new event, and retries with the same key if the outcome is unknown. A slow sync
     /// that began before the faults ended may still cost the leader its term.
-    private mutating func answerAfterwards() -> Answer? {
+    private mutating func requestLastEvent() -> Answer? {
         let sale = NodeSale(shardCount: scenario.shardCount, key: "the last event")
         let end = cluster.time + UInt64(Self.serviceMax.rawValue) * 1_000_000
         var answer: Answer?

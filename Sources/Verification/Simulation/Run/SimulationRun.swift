@@ -25,11 +25,11 @@ package struct SimulationRun {
     /// The request that is creating the next event.
     private var pendingSaleRequest: RequestID?
     /// Payments that succeeded after they were reported as failed, until a node acknowledges that.
-    /// `notice` is the webhook in flight for one of them.
+    /// `reversalWebhook` is the one in flight for the first of them.
     var reversals: [PaymentID] = []
-    private var notice: (request: RequestID, payment: PaymentID)?
+    private var reversalWebhook: (request: RequestID, payment: PaymentID)?
     private var served = 0
-    private var notices = 0
+    private var otherWebhookCount = 0
 
     enum Timer {
         case client(Int, serial: Int)
@@ -154,8 +154,8 @@ package struct SimulationRun {
         switch cluster[node].halted {
         case .entryLost(let index)?:
             cluster.safety.violate(.durability, "node \(node) has lost entry \(index)")
-        // A removed node of an old version may halt. The feature level rises once it is gone, but
-        // it still gets some entries.
+        // Once a node of an old version is removed, the others move to a newer feature level. It
+        // may still get some of their entries, which it can't read, so it may halt.
         case .unreadableEntry? where cluster.hasRemoved(node): break
         case .stateDiverged?, .unreadableEntry?:
             cluster.safety.violate(
@@ -173,8 +173,8 @@ package struct SimulationRun {
         switch timer {
         case .client(let slot, let serial):
             guard serials[slot] == serial else { return }
-            let rest = clients[slot].act(&cluster, sales[...])
-            rearm(slot, rest)
+            let delay = clients[slot].act(&cluster, sales[...])
+            rearm(slot, delay)
         case .faultBegins(let index):
             let span = scenario.plan.faults[index].span
             if let every = faults.begin(index, &cluster) { set(.faultFlaps(index), after: every) }
@@ -191,9 +191,9 @@ package struct SimulationRun {
         }
     }
 
-    private mutating func rearm(_ slot: Int, _ rest: UInt64) {
+    private mutating func rearm(_ slot: Int, _ delay: UInt64) {
         serials[slot] += 1
-        set(.client(slot, serial: serials[slot]), afterNanoseconds: rest)
+        set(.client(slot, serial: serials[slot]), afterNanoseconds: delay)
     }
 
     /// Passes an answer to the client that waits for it.
@@ -207,8 +207,8 @@ package struct SimulationRun {
         }
         guard let slot = clients.firstIndex(where: { $0.awaits(request) }) else { return }
         served += 1
-        let rest = clients[slot].receive(answer, &cluster)
-        rearm(slot, rest)
+        let delay = clients[slot].receive(answer, &cluster)
+        rearm(slot, delay)
     }
 
     private mutating func openSale() {
@@ -226,7 +226,7 @@ package struct SimulationRun {
 
     /// Sends the provider's webhook about a recent payment to a random node. Occasionally, the
     /// provider has the money for a payment that it reported as declined or cancelled. It repeats
-    /// that notice until a node acknowledges it.
+    /// that webhook until a node acknowledges it.
     private mutating func deliverWebhook() {
         set(.webhook, after: scenario.clientLoad.webhookInterval)
         let recent = cluster.provider.created.suffix(10)
@@ -239,7 +239,7 @@ package struct SimulationRun {
         }
         let node = NodeID(UInt16(random.next(in: 1...scenario.nodes)))
         sendWebhook(about: payment, to: node)
-        sendOtherNotices(to: node)
+        sendOtherWebhook(to: node)
         bank?.act(&cluster)
         cluster.payOutWithoutProgram()
         repeatNotice(at: node)
@@ -258,45 +258,48 @@ package struct SimulationRun {
 
     /// Sends one further webhook: about a refund that the provider has made, about half of a refund
     /// that it hasn't made, about a dispute, or about something that isn't ours.
-    private mutating func sendOtherNotices(to node: NodeID) {
-        notices += 1
+    private mutating func sendOtherWebhook(to node: NodeID) {
+        otherWebhookCount += 1
         var subject = ProviderNotice.Subject.unmatched
         if let refund = cluster.safety.sale.inventory.dueRefunds().first {
             let isMade = cluster.provider.refunds[refund.id] != nil
             subject = .refund(
                 refund.id, reference: "r", amount: isMade ? refund.amount : refund.amount / 2)
-        } else if bank == nil, notices % 2 == 0, let charge = cluster.provider.charges.last {
+        } else if bank == nil, otherWebhookCount % 2 == 0,
+            let charge = cluster.provider.charges.last
+        {
             subject = .dispute(charge, dispute(about: charge))
         }
         cluster.submit(
             .webhook(
                 ProviderNotice(
                     provider: NodeSale.provider, subject: subject, body: [1],
-                    bodyHash: UInt128(notices), refundBits: 0)),
+                    bodyHash: UInt128(otherWebhookCount), refundBits: 0)),
             to: node)
     }
 
-    /// Returns the next report on a dispute. The reports arrive out of order on purpose: a dispute
-    /// may be reported as open both before and after it is lost.
+    /// Returns the next report on a dispute. Eight consecutive webhooks share a dispute, and the
+    /// third says that it is lost. So it is reported as open after that, too, as if the webhooks
+    /// were out of order.
     private func dispute(about payment: PaymentID) -> ProviderDispute {
         ProviderDispute(
-            reference: "d\(notices / 8)", payment: payment.text, paymentReference: "p",
-            status: notices % 8 == 2 ? .lost : .open, amount: 0, currency: "EUR")
+            reference: "d\(otherWebhookCount / 8)", payment: payment.text, paymentReference: "p",
+            status: otherWebhookCount % 8 == 2 ? .lost : .open, amount: 0, currency: "EUR")
     }
 
-    /// Resends an unacknowledged notice.
+    /// Sends the webhook about the first payment in `reversals` again.
     mutating func repeatNotice(at node: NodeID) {
-        // If the previous attempt was acknowledged, that payment needs no further notice.
-        if let notice, let answer = cluster.replies[notice.request]?.answer {
-            if case .outcome = answer { reversals.removeAll { $0 == notice.payment } }
-            self.notice = nil
+        // If the previous attempt was acknowledged, that payment needs no further webhook.
+        if let sent = reversalWebhook, let answer = cluster.replies[sent.request]?.answer {
+            if case .outcome = answer { reversals.removeAll { $0 == sent.payment } }
+            reversalWebhook = nil
         }
         // Sends again without waiting for an answer, because a node that has stopped never answers.
         guard let payment = reversals.first, let request = sendWebhook(about: payment, to: node)
         else {
             return
         }
-        notice = (request, payment)
+        reversalWebhook = (request, payment)
     }
 }
 

@@ -13,7 +13,7 @@ struct BoxOffice: Participant {
 
     private var random: PRNG
     private var inbox = Inbox()
-    private var lastBits = 0
+    private var step = 0
     private var usher: Usher?
 
     init(_ random: PRNG, _ usher: Usher?) {
@@ -26,7 +26,7 @@ struct BoxOffice: Participant {
         let (holds, orders) = (inbox.holds, inbox.orders)
         if let scan = usher?.scan(oneOf: orders, at: NodeCluster.epoch) { submit(scan, &cluster) }
         let sale = sales.suffix(Self.salesMax).pick(&random)
-        lastBits += 1
+        step += 1
         switch (random.next(below: 16), holds.last, orders.suffix(4).last) {
         case (0, _, _): submit(Self.changeOfAllotment(at: sale, &random), &cluster)
         case (1, _, _):
@@ -43,7 +43,7 @@ struct BoxOffice: Participant {
             submit(.amendHold(growth), &cluster)
         case (8...9, _, let order?) where !order.seats.isEmpty: exchange(order, &cluster)
         case (10, _, let order?):
-            submit(.giveOrder(GiveOrder(order: order.id, user: "w\(lastBits % 5)")), &cluster)
+            submit(.giveOrder(GiveOrder(order: order.id, user: "w\(step % 5)")), &cluster)
         case (11, _, let order?):
             submit(.cancelOrder(order.id, refundBits: bits), &cluster)
         default: hold(sale, options(), &cluster)
@@ -86,7 +86,7 @@ struct BoxOffice: Participant {
         submit(
             .hold(
                 NewHold(
-                    event: sale.event, user: user ?? "w\(lastBits % 5)", key: "w\(lastBits)",
+                    event: sale.event, user: user ?? "w\(step % 5)", key: "w\(step)",
                     seats: [], ttlSeconds: 1, options: options, annotations: annotations,
                     holdBits: bits)), &cluster)
     }
@@ -99,12 +99,12 @@ struct BoxOffice: Participant {
         submit(
             .purchase(
                 NewPayment(
-                    hold: hold.id, key: "w\(lastBits)", form, paymentBits: bits, orderBits: bits)),
+                    hold: hold.id, key: "w\(step)", form, paymentBits: bits, orderBits: bits)),
             &cluster)
     }
 
     /// The random part of this step's ids. Its range is far from those of other participants.
-    private var bits: UInt128 { NodeSale.bits(1 << 41 + lastBits) }
+    private var bits: UInt128 { NodeSale.bits(1 << 41 + step) }
 
     private mutating func submit(_ operation: WriteOperation, _ cluster: inout NodeCluster) {
         inbox.expect(cluster.submit(operation, by: &random))

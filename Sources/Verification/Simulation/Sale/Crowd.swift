@@ -28,14 +28,14 @@ struct Crowd: Participant {
     private var awaited: [(request: RequestID, what: Awaited)] = []
     private var places: [Place] = []
     private var recentHolds: [HoldID] = []
-    private var lastBits = 0
+    private var step = 0
 
     init(_ random: PRNG) { self.random = random }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
         handleAnswers(&cluster)
         let sale = sales.suffix(Self.salesMax).pick(&random)
-        lastBits += 1
+        step += 1
         switch random.next(below: 20) {
         case 0: submit(.setQueue(settings(of: sale)), nil, &cluster)
         // The run needs the first event until the end.
@@ -64,9 +64,10 @@ struct Crowd: Participant {
             hasDraw: random.next(below: 2) == 0 ? nil : true,
             secret: value,
             beacon: random.next(below: 4) == 0 ? DrawBeacon(chain: "dice", round: 1) : nil,
-            // Every fourth request sets this, always to the same value for one event, because the
-            // audit sees only the last setting in each entry.
-            allowsRejoin: lastBits % 4 == 0 ? sale.event.bits % 4 != 0 : nil)
+            // Every fourth request sets this, always to the same value for one event. `QueueAudit`
+            // sees only the state after each log entry, and would miss a change that the same entry
+            // undoes.
+            allowsRejoin: step % 4 == 0 ? sale.event.bits % 4 != 0 : nil)
     }
 
     /// A pseudo-random value for a draw's secret or beacon.
@@ -93,13 +94,13 @@ struct Crowd: Participant {
         let user = random.next(below: 8) == 0 ? place.user + 1 : place.user
         let seat = random.next(in: 0...(NodeSale.seatCount - 1))
         let hold = place.sale.hold(
-            [seat], user: "v\(user)", key: "v\(lastBits)", ttlSeconds: 1,
+            [seat], user: "v\(user)", key: "v\(step)", ttlSeconds: 1,
             ticket: random.next(below: 8) == 0 ? nil : place.ticket, number: number)
         submit(hold, .hold, &cluster)
     }
 
     /// The source of this step's ids. Its range is far from those of other participants.
-    private var number: Int { 1 << 40 + lastBits }
+    private var number: Int { 1 << 40 + step }
     private var bits: UInt128 { NodeSale.bits(number) }
 
     private mutating func submit(
@@ -121,11 +122,11 @@ struct Crowd: Participant {
             ):
                 places.append(Place(sale: sale, user: user, ticket: view.ticket))
             case (.hold, .outcome(.hold(let hold, .first))?):
-                lastBits += 1
+                step += 1
                 recentHolds = recentHolds.suffix(3) + [hold.id]
                 if random.next(below: 4) == 0 { break }
                 let payment = NewPayment(
-                    hold: hold.id, key: "v\(lastBits)", .token("tok_visa"), paymentBits: bits,
+                    hold: hold.id, key: "v\(step)", .token("tok_visa"), paymentBits: bits,
                     orderBits: bits)
                 submit(.purchase(payment), nil, &cluster)
             case (_, _?): break

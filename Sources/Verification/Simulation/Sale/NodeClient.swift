@@ -45,7 +45,8 @@ struct NodeClient {
         "tok_visa", "tok_visa", "tok_visa", "tok_declined", "tok_slow_100", "tok_slow_1000",
         "tok_never", "tok_invalid",
     ]
-    /// Tokens that need the simulator's provider and the current version.
+    /// Tokens for refunds that fail, and for payments that the buyer must approve at their bank.
+    /// `NodeProvider` explains each token.
     private static let newTokens = ["tok_refund_fails", "tok_3ds_30", "tok_3ds_1500", "tok_3ds_"]
 
     private let number: Int
@@ -64,7 +65,7 @@ struct NodeClient {
     private var orders: [OrderID] = []
     /// The last known prices of its holds.
     private var amounts: [HoldID: Int64] = [:]
-    /// Payments that it collects itself.
+    /// Payments for which it takes the money as a seller, and must report the result.
     private var ownPayments: [PaymentID] = []
     /// The hold that it reads next, to check that every node reflects the last answer.
     private var readBack: HoldID?
@@ -102,6 +103,7 @@ struct NodeClient {
         guard let answered = pending.take() else { return think() }
         switch answer {
         case .outcomeUnknown, .notLeader, .unavailable:
+            // `act` retries a request that is still pending.
             pending = answered
             // A short delay, well below its timeout.
             return UInt64(random.next(in: 5...60)) * 1_000_000
@@ -148,7 +150,7 @@ struct NodeClient {
         let isMisrouted = intent.isRead || random.next(below: 1_000) < misroutedPermille
         let node = isMisrouted ? any : cluster.leader ?? any
         requestCount += 1
-        // The number makes the request's new ids unique among all clients.
+        // There are fewer than 100 clients, so this makes the request's new ids unique.
         let request = cluster.submit(operation(intent, requestCount * 100 + number), to: node)
         pending = PendingRequest(intent: intent, request: request, count: count)
     }
@@ -199,6 +201,7 @@ struct NodeClient {
     private mutating func intent(_ sales: ArraySlice<NodeSale>) -> Intent {
         if let hold = readBack.take() { return .read(hold, .linearizable) }
         let hold = holds.isEmpty ? nil : holds.suffix(4).pick(&random)
+        // The choices from 24 on add sellers' requests and the rarer payment tokens.
         switch (random.next(below: blocksSeats ? 32 : 24), hold) {
         case (8...11, let hold?) where paysInWindow:
             return .purchase(hold, key: nextKey(), .token(""))

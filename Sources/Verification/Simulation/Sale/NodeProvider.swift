@@ -6,7 +6,7 @@ import Primitives
 /// A simulated payment provider outside the cluster, with its own records. Its charges and refunds
 /// are the truth that the cluster's orders are compared with.
 ///
-/// Tokens work as with the simulated provider. `tok_declined` is declined for insufficient funds,
+/// A payment's token decides its outcome. `tok_declined` is declined for insufficient funds,
 /// `tok_slow_MS` succeeds after that time, `tok_never` is never decided, and `tok_invalid` creates
 /// no payment. `tok_3ds_MS` requires an action, which the buyer takes after that time.
 /// `tok_refund_fails` can't be refunded. Any other token succeeds. Without a token, the buyer pays
@@ -60,7 +60,7 @@ package struct NodeProvider: Sendable {
     /// Answers a call that arrives at `now`, in nanoseconds.
     package mutating func perform(_ call: ProviderCall, at now: UInt64) -> ProviderResult {
         log.append(call)
-        if isTroubled, let result = trouble(with: call.request) { return result }
+        if isTroubled, let result = simulateTrouble(with: call.request) { return result }
         switch call.request {
         case .create(let payment):
             if payment.token == "tok_invalid" { return .refused(reason: "no such token") }
@@ -92,7 +92,7 @@ package struct NodeProvider: Sendable {
     }
 
     /// Simulates the problems of `isTroubled`. Returns nil if the call proceeds as usual.
-    private mutating func trouble(with request: ProviderCall.Request) -> ProviderResult? {
+    private mutating func simulateTrouble(with request: ProviderCall.Request) -> ProviderResult? {
         switch request {
         case .create(let payment), .confirm(let payment), .fetch(let payment), .cancel(let payment):
             // Every seventh id already has a payment, with another currency or another amount.
@@ -118,7 +118,8 @@ package struct NodeProvider: Sendable {
             status: status)
     }
 
-    /// Whether the provider finds the payment. A real node's requests name it by its reference.
+    /// Whether the provider finds the payment. A real node's requests name it by its reference, the
+    /// provider's id, so that must match too.
     private func knows(_ payment: PaymentDetails) -> Bool {
         payments[payment.id].map { $0.reference == payment.reference } ?? false
     }
@@ -184,14 +185,18 @@ package struct NodeProvider: Sendable {
             if !hasForgottenRefunds { payments[refund.payment]?.refunded += refund.amount }
         }
         return .refunded(
-            reference: hasForgottenRefunds ? complete(refund, settled) : "r\(refunds.count)")
+            reference: hasForgottenRefunds
+                ? refundAfterRestore(refund, settled) : "r\(refunds.count)")
     }
 
-    /// Refunds what is still missing after a restore, by the rule of the real payment program. It
-    /// pretends that all or half of each payment's first refund was made before the restore, under
-    /// the same id or another one.
+    /// Refunds what is still missing after a restore, by the real gateway's rule
+    /// (`RefundTerms.step`). A cluster that was restored from a backup may have forgotten earlier
+    /// refunds, so it sends those that it knows (`settled`). It pretends that all or half of each
+    /// payment's first refund was made before the restore, under the same id or another one.
     /// - Returns: the refund's reference.
-    private mutating func complete(_ refund: RefundView, _ settled: [SettledRefund]?) -> String {
+    private mutating func refundAfterRestore(_ refund: RefundView, _ settled: [SettledRefund]?)
+        -> String
+    {
         var made = refundsByPayment[refund.payment, default: []]
         defer { refundsByPayment[refund.payment] = made }
         func make(_ id: String, _ amount: Int64) {
@@ -293,7 +298,8 @@ extension NodeProvider.Payment {
         if token.isEmpty { return 1_500_000_000 }
         guard token.hasPrefix("tok_3ds_") else { return nil }
         // If no number follows the prefix, the buyer effectively never acts.
-        return (UInt32(token.dropFirst(8)).map { UInt64($0) } ?? .max / 4_000_000) * 1_000_000
+        let milliseconds = UInt32(token.dropFirst(8)).map { UInt64($0) } ?? .max / 4_000_000
+        return milliseconds * 1_000_000
     }
 
     fileprivate func shown(_ id: PaymentID) -> ProviderPayment {

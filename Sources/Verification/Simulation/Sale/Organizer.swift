@@ -55,9 +55,9 @@ struct Organizer: Participant {
     }
 }
 
-/// A simulated organizer who postpones a sold show without a new date, and ends that pause some
-/// seconds later, often when the show is old enough to be archived. It never touches the first
-/// event, which the run needs.
+/// A simulated organizer who postpones an event that has buyers, without a new date, and ends that
+/// pause some seconds later, often when the event is old enough to be archived. It never touches
+/// the first event, which the run needs.
 struct Postponer: Participant {
     let interval = Milliseconds(900)
 
@@ -78,6 +78,7 @@ struct Postponer: Participant {
             inventory.counts(of: $0.event)?.booked ?? 0 > 0
         }) {
             var change = AmendEvent(event: sale.event)
+            // The event's date passes a second later, while it is paused.
             (change.startsAt, change.status) = (inventory.clock + .seconds(1), .paused)
             cluster.submit(.amendEvent(change), by: &random)
             postponed = sale.event

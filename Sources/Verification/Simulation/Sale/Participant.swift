@@ -17,7 +17,8 @@ struct Inbox {
     /// The orders that waited for a seller's report, as they were then.
     private(set) var unpaidOrders: [OrderView] = []
     private(set) var owed: [OpenRefund] = []
-    /// The provider's failed refunds, as they were first listed. A dispute may have changed them.
+    /// The provider's failed refunds, as they were first listed. A cashier who pays one out from
+    /// this outdated list may name an amount that a dispute has changed since.
     private(set) var owedEarlier: [OpenRefund] = []
 
     mutating func expect(_ request: RequestID) { awaited.append(request) }
@@ -52,7 +53,8 @@ struct Inbox {
 }
 
 extension NodeCluster {
-    /// Sends a participant's write through a client or an edge, or else usually to the leader.
+    /// Sends a participant's write, usually to the leader. With `playsCalls`, it goes through a
+    /// model of a client library or a proxy instead (see `Callers`).
     @discardableResult
     mutating func submit(_ operation: WriteOperation, by random: inout PRNG) -> RequestID {
         submit(.write(operation), by: &random)

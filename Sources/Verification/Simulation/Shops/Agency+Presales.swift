@@ -2,7 +2,7 @@ import Inventory
 import NodeCore
 import Primitives
 
-// The presales of the simulated ticket agency. With the variant `variedTills`, each show has an
+// The presales of the simulated ticket agency. With the variant `variedTills`, each event has an
 // allotment (seats that are set aside under a name) called "club". Its opening hours change while
 // the cashiers sell its seats.
 extension Agency {
@@ -23,8 +23,8 @@ extension Agency {
         switch random.next(below: 16) {
         case 0: (terms.closesAt, terms.afterClosing) = (WallTime(1), .public)
         case 1...5: terms.closesAt = WallTime(1)
-        // Only from feature level 13, because before that a hold with one public seat could get
-        // around the opening time.
+        // Only from feature level 13 on. Earlier levels let a hold take presale seats before their
+        // opening if it also has a public seat, which the audit would report.
         case 6...8 where level >= .v13: terms.opensAt = NodeCluster.epoch + .seconds(86_400)
         default: break
         }

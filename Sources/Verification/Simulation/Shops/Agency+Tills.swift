@@ -5,6 +5,9 @@ import Primitives
 // The simulated agency's cashiers, who work at a theatre's tills and in its own checkout. They
 // reserve seats to be paid later, set prices, hand orders over and pay refunds out. They act on the
 // last answers that they have seen, so they often race each other.
+//
+// `inbox` has those answers: the latest holds, orders and open refunds (`owed`). An order's address
+// is its holder's email address.
 extension Agency {
     static let organization = "theatre"
     /// A free type for sellers only.
@@ -12,11 +15,11 @@ extension Agency {
     static let addresses = ["ann@example.org", "anne@example.org", "an@example.org"]
     static let shop = Requester(
         name: "shop", organization: organization, maySell: true, mayOrganize: false)
-    /// The key of another organization, which must not reach the theatre's shows.
+    /// The API key of another organization, which must not reach the theatre's events.
     static let rival = Requester(
         name: "director", organization: "circus", maySell: true, mayOrganize: true)
 
-    /// Varies the show with this number. Every fifth is the rival's, every seventh is sold in
+    /// Varies the event with this number. Every fifth is the rival's, every seventh is sold in
     /// francs, and every third begins without ticket types.
     static func prepare(_ event: inout CreateEvent, number: Int) {
         event.owner = number % 5 == 4 ? rival.owner : shop.owner
@@ -74,12 +77,13 @@ extension Agency {
                 list =
                     list.filter { $0.provider == PaymentRow.external }.suffix(4) + inbox.owedEarlier
             }
+            // Bounced refunds are left to the leader, as `Books.bouncedRefunds` explains.
             guard let refund = any(of: list[...]),
                 !log.bouncedRefunds.contains(refund.id)
             else { return [] }
             writes = (0..<random.next(in: 1...2)).map { _ in payout(of: refund) }
         case (30...33, _, _, _): return [read()]
-        // Cancels the show before the newest one.
+        // Cancels the event before the newest one.
         case (34, _, _, _) where sales.count > 2 && random.next(below: 5) == 0:
             var change = AmendEvent(event: sales.dropFirst().dropLast().last?.event ?? sale.event)
             change.status = .cancelled
@@ -119,7 +123,8 @@ extension Agency {
 
     private mutating func anyPrice() -> Int64 { [0, 1_200, 3_100].pick(&random) }
 
-    /// Exchanges a seat for itself, which could refund its whole price.
+    /// Exchanges a seat for itself at a new price. With a price of zero, that refunds the seat, so
+    /// only the order's seller may do it (see `ShopCheck`).
     private mutating func repricing(of order: OrderView) -> WriteOperation {
         let seats = order.seats.prefix(1).map(NodeSale.name)
         var options = NewHoldOptions()
@@ -131,7 +136,7 @@ extension Agency {
     }
 
     /// Returns a purchase as a pay-later order, through the shop's own checkout, or by card. The
-    /// card terminal only takes euros, even for a show in francs.
+    /// card terminal only takes euros, even for an event in francs.
     mutating func checkout(of hold: HoldView) -> WriteOperation {
         let forms: [PurchaseForm] = [
             .paying(seconds: 1, isPayLater: true), .paying(seconds: 9_000, isPayLater: true),

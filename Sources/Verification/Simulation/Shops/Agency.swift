@@ -4,7 +4,7 @@ import Primitives
 
 /// A simulated ticket agency: two sellers with issued API keys, and their organizer. They sell
 /// named tickets of several types, exchange them within and between events, cancel for a fee,
-/// correct orders, and erase their buyers. Keys are replaced, and the old ones are still tried.
+/// correct orders, and erase their buyers. API keys are replaced, and the old ones are still tried.
 struct Agency: Participant {
     var interval: Milliseconds { Milliseconds(hasTills ? 20 : 40) }
     static let salesMax = 3
@@ -13,7 +13,8 @@ struct Agency: Participant {
 
     /// Whether every second step is a cashier's action from `Agency+Tills.swift`.
     private let hasTills: Bool
-    /// Whether the tills also sell presales, leave out optional fields, and keep older lists.
+    /// Whether the tills also sell presales, leave out optional fields, and pay refunds out from
+    /// outdated lists.
     let hasVariedTills: Bool
     private var lastPresale: EventID?
     var random: PRNG
@@ -92,7 +93,8 @@ struct Agency: Participant {
         .by(anyKey(), hasVariedTills ? varied(operation) : operation)
     }
 
-    /// Names the presale, and leaves out each optional field in one call of three.
+    /// Adds the presale's name to a hold that needs it, and leaves out each optional field in one
+    /// request of three.
     private mutating func varied(_ operation: WriteOperation) -> WriteOperation {
         func omits() -> Bool { random.next(below: 3) == 0 }
         func omitFields(_ annotations: inout Annotations?) {
@@ -181,6 +183,7 @@ struct Agency: Participant {
             hold: HoldID(beside: order.id, bits: bits), user: nil)
         return .correctOrder(
             OrderCorrection(
+                // Four steps share an idempotency key, so some corrections reuse one.
                 order: order.id, key: "a\(step / 4)",
                 [.reissue(reissue), .refund(333)].pick(&random)))
     }

@@ -2,11 +2,11 @@ import Inventory
 import NodeCore
 import Primitives
 
-/// A simulated buyer who buys a seat by card, exchanges it for other shows, and then cancels it.
+/// A simulated buyer who buys a seat by card, exchanges it for other events, and then cancels it.
 ///
-/// For example, they buy a seat for show A, exchange it for B and then for C, and cancel. The money
-/// is still in A's payment, so the refund passes from C through B to A. These events are purged at
-/// different times, which is what this client tests.
+/// For example, they buy a seat for event A, exchange it for B and then for C, and cancel. The
+/// money is still in A's payment, so the refund passes from C through B to A. These events are
+/// purged at different times, which is what this client tests.
 struct ExchangeChainClient: Participant {
     let interval = Milliseconds(50)
     private var random: PRNG

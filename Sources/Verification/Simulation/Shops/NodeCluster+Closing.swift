@@ -16,9 +16,9 @@ extension NodeCluster {
         }
     }
 
-    /// Restarts the nodes that lack the payment program or an upgrade. Only that program can end
-    /// the provider's open payments, and the books only balance once an upgraded cluster has
-    /// recorded the won disputes.
+    /// Restarts the nodes that lack the payment program or an upgrade, and `start` gives them both.
+    /// Only that program can end the provider's open payments, and the books only balance once an
+    /// upgraded cluster has recorded the won disputes.
     mutating func restartOutdatedNodes() {
         losesPaymentProgram = false
         for id in ids where self[id].isUp {
@@ -36,11 +36,12 @@ extension NodeCluster {
         let (inventory, node) = (safety.sale.inventory, leader ?? NodeID(1))
         let bounced = safety.sale.bouncedRefunds
         for refund in inventory.dueRefunds() where !bounced.contains(refund.id) {
-            // A forgotten event's dispute is an unmatched webhook, which a person has to settle.
+            // The refund waits for a dispute's result. If its event is purged, the webhook with
+            // that result matches no payment, so a person has to settle the refund.
             let isUnmatched =
                 inventory.openRefund(refund.id)?.wait == .dispute
                 && inventory.payment(refund.payment).flatMap { inventory.order($0.order) } == nil
-            // The provider also refuses the refunds that a chargeback doesn't cover.
+            // After a partial chargeback, `NodeProvider` refuses to refund the rest.
             let isRefused =
                 provider.hasPartialDisputes
                 && provider.payments[refund.payment]?.chargedBack ?? 0 > 0

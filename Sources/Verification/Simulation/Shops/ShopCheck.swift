@@ -14,7 +14,8 @@ struct ShopCheck {
     private var sellers: [HoldID: Set<String>] = [:]
     private var purchases: [PaymentID: Purchase] = [:]
     private var holdsOfOrders: [OrderID: HoldID] = [:]
-    /// When each name was acknowledged, and when each user's last acknowledged erasure began.
+    /// When the hold with each ticket holder's name was acknowledged. `erased` has the start of
+    /// each user's last acknowledged erasure, which must remove all earlier names.
     private var named: [String: UInt64] = [:]
     private var erased: [UInt128: UInt64] = [:]
     private var holds: [HoldID] = []
@@ -24,7 +25,7 @@ struct ShopCheck {
     private struct Purchase {
         let hold: HoldID
         /// The API keys that may have taken its money.
-        var tills: Set<String>
+        var takers: Set<String>
         var isPayLater = false
         var mayBeCash = false
     }
@@ -40,7 +41,9 @@ struct ShopCheck {
                 checkKey(requester, of: call, inventory)
                 checkPrices(of: write, call.success)
                 // An organizer may do anything. Other keys need the right to this particular write.
-                if requester.mayOrganize || mayAsk(write, requester, call, inventory) { continue }
+                if requester.mayOrganize || isPermitted(write, requester, call, inventory) {
+                    continue
+                }
                 violations.append(Violation(.keysBind, "\(requester.owner) has done \(write)"))
             case .write(let write): checkPrices(of: write, call.success)
             case .read(.by(let requester, _), _): checkKey(requester, of: call, inventory)
@@ -61,7 +64,7 @@ struct ShopCheck {
         case (.by(let requester, .settlePayment(let report)), _) where report.isPaid:
             if report.method == "cash" { purchases[report.payment]?.mayBeCash = true }
             guard let purchase = purchases[report.payment], purchase.isPayLater else { break }
-            purchases[report.payment]?.tills.insert(requester.owner)
+            purchases[report.payment]?.takers.insert(requester.owner)
             sellers[purchase.hold]?.insert(requester.owner)
         case (.by(_, .hold(let hold)), let outcome):
             holds.append(HoldID(beside: hold.event, bits: hold.holdBits))
@@ -71,8 +74,8 @@ struct ShopCheck {
         case (.by(_, .giveOrder(let change)), _):
             named[change.annotations?.holder?.name ?? ""] = nil
         case (.keys(.issue(let key)), _?): keyIssuedAt[key.id] = call.endedAt
-        // A revocation counts only if the key's creation was acknowledged first. Until then, a
-        // repeated attempt may issue the key again.
+        // A revocation counts only if the key's creation was acknowledged before it was sent. Until
+        // then, a repeated attempt may issue the key again.
         case (.keys(.revoke(let revocation)), _?)
         where keyIssuedAt[revocation.key] ?? .max <= call.calledAt:
             revoked[revocation.key] = revoked[revocation.key] ?? call.endedAt
@@ -82,7 +85,7 @@ struct ShopCheck {
     }
 
     private mutating func record(_ payment: NewPayment, by seller: String) {
-        var purchase = Purchase(hold: payment.hold, tills: [seller])
+        var purchase = Purchase(hold: payment.hold, takers: [seller])
         switch payment.form {
         case .paid(let method, _, _, _): purchase.mayBeCash = method == "cash"
         case .paying(_, let isPayLater): purchase.isPayLater = isPayLater
@@ -93,7 +96,7 @@ struct ShopCheck {
         sellers[payment.hold, default: []].insert(seller)
     }
 
-    /// Checks that the key wasn't revoked, and has only reached its own organization's shows.
+    /// Checks that the API key wasn't revoked, and has only reached its own organization's events.
     private mutating func checkKey(
         _ key: Requester, of call: NodeHistory.Call, _ inventory: Inventory
     ) {
@@ -111,7 +114,7 @@ struct ShopCheck {
     }
 
     /// Whether a seller's key may have had the right to this write.
-    private func mayAsk(
+    private func isPermitted(
         _ write: WriteOperation, _ key: Requester, _ call: NodeHistory.Call, _ inventory: Inventory
     ) -> Bool {
         // Whether this key took part in the order's sale. An unknown order passes.
@@ -123,14 +126,15 @@ struct ShopCheck {
         case (.correctOrder(let correction), _): return maySell(correction.order)
         case (.giveOrder, .order(let order, _)?):
             return order.payments.contains(where: \.isPayLater) || maySell(order.id)
-        // Any till may pay out cash. Other refunds need a key that took the money.
+        // Any key may pay out the refund of a cash payment. Other refunds need a key that took the
+        // money.
         case (.payOutRefund(let refund, _, _, _), _):
             let purchase = inventory.refund(refund).flatMap { purchases[$0.payment] }
-            return purchase.map { $0.mayBeCash || $0.tills.contains(key.owner) } ?? true
+            return purchase.map { $0.mayBeCash || $0.takers.contains(key.owner) } ?? true
         // Only a payment's own seller may report it as failed, unless it is a pay-later order's.
         case (.settlePayment(let report), _) where !report.isPaid && key.issuedKey != nil:
             return purchases[report.payment].map {
-                $0.isPayLater || $0.tills.contains(key.owner)
+                $0.isPayLater || $0.takers.contains(key.owner)
             } ?? true
         // Only the old order's seller may set the prices of an exchange.
         case (_, .hold(let hold, _)?) where key.issuedKey != nil:

@@ -73,6 +73,7 @@ struct WishOrganizer: Participant {
         let order = [WishOrder.arrival, .lot, .lot].pick(&random)
         let round: UInt64? = order == .lot ? [nil, nil, nil, 1, 1, 1, 1, 0].pick(&random) : nil
         var change = AmendEvent(event: event)
+        // A draw waits 60 s for round 0, whose value never comes, so the event must start later.
         change.startsAt = now + .seconds(round == 0 ? 65 : Int64(random.next(in: 4...12)))
         change.prices = prices()
         if order == .lot || random.next(below: 3) == 0 {

@@ -14,13 +14,13 @@ struct Wishers: Participant {
     private var awaited: [RequestID] = []
     /// The last known state of the wishes that aren't known to be over.
     private var wishes: [WishView] = []
-    private var lastBits = 0
+    private var idCount = 0
 
     /// Whether they cancel the orders that they got. This is off in seeds for the linearizability
     /// checker. Its histories have no answers about wishes, so it couldn't explain how a wisher has
     /// learned the order's id.
     private let cancelsOrders: Bool
-    /// Whether some wishes come from people who have used up their `unpaid_seats`.
+    /// Whether some wishes come from people who have used up their quota, `unpaid_seats`.
     private let hasQuotas: Bool
 
     init(seed: UInt64) {
@@ -53,7 +53,7 @@ struct Wishers: Participant {
         var wish = MakeWish(
             event: sale.event, user: "u\(random.next(in: 1...Self.users))", pick: pick,
             validUntil: random.next(below: 4) == 0 ? end : nil, randomBits: bits())
-        wish.isBeyondQuota = hasQuotas && lastBits % 3 == 0
+        wish.isBeyondQuota = hasQuotas && idCount % 3 == 0
         return wish
     }
 
@@ -70,7 +70,7 @@ struct Wishers: Participant {
             let token = ["tok_visa", "tok_visa", "tok_declined", "tok_slow_1000"].pick(&random)
             let bits = bits()
             let payment = NewPayment(
-                hold: offer.hold, key: "x\(lastBits)", .token(token), paymentBits: bits,
+                hold: offer.hold, key: "x\(idCount)", .token(token), paymentBits: bits,
                 orderBits: bits)
             cluster.submit(.purchase(payment), by: &random)
         case 5: withdraw(wish, &cluster)
@@ -104,7 +104,7 @@ struct Wishers: Participant {
 
     /// Returns the random part of a new id. Its range is far from those of the plain buyers.
     private mutating func bits() -> UInt128 {
-        lastBits += 1
-        return NodeSale.bits(1 << 42 + lastBits)
+        idCount += 1
+        return NodeSale.bits(1 << 42 + idCount)
     }
 }

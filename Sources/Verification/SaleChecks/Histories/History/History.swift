@@ -5,8 +5,9 @@ package import Primitives
 ///
 /// A history must be complete. It has every write by every client to the events that it names, from
 /// the first write on, including unanswered ones. No seats are taken off sale during it. It lasts
-/// no longer than `replay_window_seconds`, after which the cluster may forget. A wish's offer
-/// counts as a request for its hold. `HistoryReader` reads the file format.
+/// no longer than `replay_window_seconds`, after which the cluster may forget ended holds. If the
+/// cluster offers a hold to a waiting buyer, that counts as the buyer's request for it.
+/// `HistoryReader` reads the file format.
 package struct History: Hashable, Sendable {
     /// How far the log's clock may be from the recorder's.
     package var clockTolerance: Milliseconds
@@ -57,7 +58,7 @@ package struct History: Hashable, Sendable {
         case readSeats(event: String, Consistency, Outcome<[SeatView]>)
     }
 
-    /// Local reads may be stale and are not judged.
+    /// Local reads may be stale, so they aren't checked.
     package enum Consistency: String, Hashable, Sendable, CaseIterable {
         case linearizable
         case local
@@ -86,7 +87,7 @@ extension History {
         }
     }
 
-    /// `POST /reservations/{id}/commit`.
+    /// A purchase, which the API calls a commit: `POST /reservations/{id}/commit`.
     package struct PurchaseRequest: Hashable, Sendable {
         package var hold: String
         package var key: String

@@ -3,7 +3,8 @@
 /// request to pay for a hold.
 struct HoldState: Hashable {
     var status = Status.absent
-    /// Which request was accepted, as an index into the distinct request bodies that used the key.
+    /// Which request was accepted. Clients may wrongly send different request bodies with one key,
+    /// and this is an index into those bodies.
     var body: UInt8 = 0
     /// Whether its one extension has been used.
     var isExtended = false
@@ -11,7 +12,7 @@ struct HoldState: Hashable {
     var isCancelled = false
     /// A bit for each seat of the body that has not been dropped.
     var kept: UInt64 = 0
-    /// A bit for each of the key's amendments that has been made.
+    /// A bit for each requested change of the hold (amendment) that has been made.
     var amended: UInt64 = 0
     /// The state of each payment.
     var payments = Payments()
@@ -31,7 +32,7 @@ struct HoldState: Hashable {
         case expired
     }
 
-    /// A hold's payments, one for each commit key.
+    /// A hold's payments, one for each idempotency key of its commits.
     struct Payments: Hashable {
         /// The payments' states, packed as four bits each, sixteen in each 64-bit word.
         private var words = SIMD4<UInt64>.zero

@@ -29,7 +29,8 @@ struct Lifetimes {
             }
             guard let claim = step.claim, claim != .absent else { continue }
             createdBy[hold] = min(createdBy[hold], step.returned)
-            // A late payment may bring back a hold that has ended.
+            // `firstPayment` is `.max` if nobody pays for the hold. Only then is its end final,
+            // because a late payment may book a hold that has ended.
             if claim.impliesHoldEnded, lookahead.firstPayment[hold] == .max {
                 endedBy[hold] = min(endedBy[hold], step.returned)
             }
@@ -42,10 +43,13 @@ struct Lifetimes {
     /// Whether the hold may explain the seat's state in the step's answer.
     func mayExplain(_ observed: ObservedSeat, of step: Step, _ hold: Int32) -> Bool {
         guard earliestCreation[Int(hold)] <= step.returned else { return false }
-        // A lapsed hold stays on seat maps for an unknown time.
+        // The hold's end is no limit in two cases. Seat maps show a hold past its deadline (lapsed)
+        // for an unknown time, and a late payment may book it again.
         guard !observed.kinds.contains(.lapsed), lookahead.firstPayment[Int(hold)] == .max else {
             return true
         }
+        // The hold had lost the seat by the time that it had ended, or that another answer found
+        // the seat free. It can't explain a request that was sent after that.
         let foundFree = lookahead.nextFreeReturn(
             of: observed.seat, calledAfter: createdBy[Int(hold)])
         return min(endedBy[Int(hold)], foundFree) >= step.call

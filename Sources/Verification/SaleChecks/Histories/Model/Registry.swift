@@ -7,7 +7,8 @@ import Primitives
 /// Some contradictions need no search, and are found here. For example, two answers may show
 /// different hold ids for one key.
 struct Registry {
-    /// Keys are scoped to event and user, seats to their event.
+    /// A hold's idempotency key, which is scoped to event and user. Each key stands for at most one
+    /// hold, so a key's index in `keys` also numbers its hold.
     struct KeyName: Hashable {
         var event: String
         var user: String
@@ -29,6 +30,7 @@ struct Registry {
     struct Key {
         var name: KeyName
         var requests: [History.HoldRequest] = []
+        /// The same requests in numeric form, in the same order.
         var bodies: [Body] = []
         var holdID: (id: String, operation: Int)?
         /// The index of the request that was accepted, from the first answer that shows a hold.
@@ -42,6 +44,7 @@ struct Registry {
         /// Whether any request asks to extend the hold.
         var hasExtensionRequest = false
         var order: (id: String, operation: Int)?
+        /// The distinct idempotency keys of the requests to pay for the hold.
         var purchaseKeys: [String] = []
         var amendments: [AmendmentName] = []
         /// The reason, if any, why this key's history exceeds the checker's limits.
@@ -107,8 +110,8 @@ struct Registry {
             keyOfHold[answer.view.hold] = key
         }
         if answer.isReplayed == false {
-            if let maker = keys[key].creator {
-                contradict([maker, operation], "one key was accepted twice")
+            if let creator = keys[key].creator {
+                contradict([creator, operation], "one key was accepted twice")
             }
             keys[key].creator = operation
             keys[key].didCreatorShowDeadline = answer.view.expiresAt != nil
@@ -135,12 +138,14 @@ struct Registry {
         }
         let seats = request.seats.map { enterSeat($0, of: request.event) }
         guard count < Int(UInt8.max) else {
-            // There is no room for another body. Its seats are added to the first one, so that
-            // other requests for them are left unjudged too.
+            // There is no room for another body. Its seats are added to the first body.
+            // `LinearizabilityCheck` skips a key with `exceededLimit` together with all requests
+            // that share its seats, and so covers these too.
             keys[key].bodies[0].seats += seats
             return 0
         }
-        // The log's clock may be behind when the hold is made, and ahead when it lapses.
+        // The shortest possible lifetime. The cluster's clock may be behind by the tolerance when
+        // the hold is made, and ahead by as much when it expires.
         let ttl = request.ttl.map { $0.nanoseconds - 2 * tolerance.nanoseconds } ?? 0
         keys[key].requests.append(request)
         keys[key].bodies.append(Body(seats: seats, ttl: ttl))
@@ -257,8 +262,8 @@ extension Registry.Key {
         let times = deadlines.map(\.time).sorted()
         switch times.count {
         case 0: return (nil, nil)
-        // A single deadline may be either one, unless it can't have been extended or the hold's
-        // creator saw it.
+        // If answers show one deadline, it is the first one if nobody asked for an extension, or if
+        // the answer that created the hold showed it. Otherwise it may be either.
         case 1: return hasExtensionRequest && !didCreatorShowDeadline ? (nil, nil) : (times[0], nil)
         default: return (times[0], times[1])
         }

@@ -1,6 +1,10 @@
 /// The linearizability checker's rules for one hold: how requests and the payment provider's
 /// reports change it, and which answers are true of it. They follow the API's contract, and share
 /// no code with the inventory. `SaleState` decides whether seats are free.
+///
+/// A hold is *lapsed* once its deadline has passed, and `expired` once the cluster has recorded
+/// that. `HoldFacts.mayEnd` is false while an answer elsewhere in the history shows a change that
+/// the hold hasn't had yet. `kept` has a bit for each seat that the hold still has.
 extension HoldState {
     /// The hold's state after a request sent at `call`, or nil if the request has no effect.
     func after(_ effect: Effect, of facts: HoldFacts, askedAt call: Int64) -> HoldState? {
@@ -16,7 +20,8 @@ extension HoldState {
             guard status == .held, facts.mayEnd(state) else { return nil }
             state.status = .released
         case .amend(let amendment):
-            // Each idempotency key amends once, and a hold is extended only once.
+            // `ofKey` has the bits of all amendments with this idempotency key, of which only one
+            // may apply. A hold is extended only once.
             guard status == .held, amended & amendment.ofKey == 0,
                 !(amendment.extends && isExtended)
             else { return nil }
@@ -68,6 +73,7 @@ extension HoldState {
             state.payments[payment] = .paid
             state.status = .booked
         case .givenBack:
+            // The payment that the seats are locked for always books them, so it isn't given back.
             guard canStillBePaid(payment), !(isOpen && status == .paying) else { return nil }
             state.payments[payment] = .paid
         }
@@ -87,18 +93,18 @@ extension HoldState {
         case .seen(let observed):
             // A nil field wasn't shown in the answer, and matches anything. Amendments are bit
             // masks: all required ones must have been made, and none of the excluded ones.
-            observed.statuses.contains(status) && kept == observed.kept ?? kept
-                && body == observed.body ?? body
-                && isExtended == observed.isExtended ?? isExtended
-                && amended & observed.amendment == observed.amendment
-                && amended & observed.notAmended == 0
+            observed.statuses.contains(status) && kept == (observed.kept ?? kept)
+                && body == (observed.body ?? body)
+                && isExtended == (observed.isExtended ?? isExtended)
+                && (amended & observed.amendment) == observed.amendment
+                && (amended & observed.notAmended) == 0
         case .absent: status == .absent
         case .otherBody(let body): status != .absent && self.body != body
         case .extended: isExtended && status == .held
         case .unordered: payments.isEmpty
         case .cancelled: isCancelled
         case .payment(let claim, let payment, let kept):
-            fulfils(claim, payments[payment]) && self.kept == kept ?? self.kept
+            fulfils(claim, payments[payment]) && self.kept == (kept ?? self.kept)
         }
     }
 
@@ -115,7 +121,8 @@ extension HoldState {
             let isUnended = status == .held || status == .paying || status == .lapsed
             return payment == .declined || isSettled && isUnended
         case .otherUnderWay: return status == .paying && payment == .none
-        // Another payment may have paid, and the order been cancelled, while this one is open.
+        // This payment may even be open still, if an earlier one has succeeded late and the order
+        // was then cancelled.
         case .released: return status == .released && payment != .declined
         case .expired:
             return StatusSet.expired.contains(status) && (payment == .none || isSettled)

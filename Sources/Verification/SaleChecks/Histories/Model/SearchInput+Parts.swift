@@ -1,5 +1,5 @@
 // Cuts the linearizability checker's input into smaller ones: by seats, by holds, by answers or by
-// time.
+// time. A step is one request with its answer.
 //
 // A linearization is an order of events that explains all answers. If the whole input has one, so
 // does each part: take the whole's, and omit what the part omits. A part without a linearization
@@ -19,6 +19,7 @@ extension SearchInput {
             for observed in step.observedSeats { groups.unite(Int(first.seat), Int(observed.seat)) }
             if let hold = step.hold { groups.unite(seats.count + Int(hold), Int(first.seat)) }
         }
+        // Each set becomes a component, in which seats and holds are numbered from 0 again.
         var indexByRoot: [Int: Int] = [:]
         var components: [SearchInput] = []
         func component(of member: Int) -> Int {
@@ -41,6 +42,8 @@ extension SearchInput {
             components[componentIndex].holds.append(facts.renumbered { seatNumbers[Int($0)] })
         }
         for step in steps {
+            // A step without a hold is a read of a seat map. `Translation` keeps it only if it
+            // shows a seat.
             let member = step.hold.map { seats.count + Int($0) } ?? Int(step.observedSeats[0].seat)
             components[component(of: member)].steps.append(
                 step.renumbered(hold: { holdNumbers[Int($0)] }, seat: { seatNumbers[Int($0)] }))

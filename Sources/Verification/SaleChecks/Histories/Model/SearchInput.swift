@@ -8,7 +8,9 @@ struct SearchInput {
     var steps: [Step] = []
 }
 
-/// The facts about one idempotency key and its hold that are true throughout the history.
+/// The facts about one idempotency key and its hold that are true throughout the history. A hold
+/// *lapses* when the cluster's clock passes its deadline. That clock may differ from the history's
+/// by the clock tolerance.
 struct HoldFacts: Hashable {
     /// Its index in the table of keys.
     var key: Int32
@@ -54,10 +56,10 @@ extension HoldFacts {
         }
     }
 
-    /// Whether the hold may end in this state. A hold whose second deadline was seen must have been
-    /// extended, a declined payment must have begun, and a missing seat must have been dropped,
-    /// even if no answer said so. Without this check, the search would only find that out at the
-    /// very end.
+    /// Whether the hold may end in this state. An ended hold can't change, so it must first have
+    /// had every change that any answer shows: its extension, the start of its payments, and the
+    /// loss of seats. Without this check, the search would find such a dead end only when it
+    /// reaches that answer.
     func mayEnd(_ state: HoldState) -> Bool {
         (state.isExtended || extendedLapsesFrom == nil)
             && state.payments.haveBegun(begunPayments) && state.kept & droppedSeats == 0
@@ -65,7 +67,7 @@ extension HoldFacts {
 
     /// When the hold lapses at the earliest.
     func lapseTime(of state: HoldState) -> Int64 {
-        // A hold that may not end yet lapses later than any answered request returns.
+        // This time is later than every answer, so the hold doesn't lapse in this state.
         guard mayEnd(state) else { return Step.never - 1 }
         let first = lapsesFrom ?? state.since + bodies[Int(state.body)].ttl
         return state.isExtended ? extendedLapsesFrom ?? first : first

@@ -39,6 +39,8 @@ struct ObservedSeat: Hashable {
 
 /// A request's effect on its hold, if the hold's state allows it.
 enum Effect: Hashable {
+    /// The hold is created. `body` says which of the distinct requests with its idempotency key
+    /// this is.
     case accept(body: UInt8)
     case release
     case amend(Amendment)
@@ -48,12 +50,14 @@ enum Effect: Hashable {
     case cancel
 }
 
+/// A requested change of a hold: an extension, fewer seats, or both.
 struct Amendment: Hashable {
     /// Its bit in `HoldState.amended`.
     var bit: UInt64
     /// The bits of all amendments with its idempotency key, including its own. At most one applies.
     var ofKey: UInt64
     var extends: Bool
+    /// A bit for each seat that it gives back.
     var dropped: UInt64
 }
 
@@ -61,9 +65,9 @@ struct Amendment: Hashable {
 enum Claim: Hashable {
     /// The hold as an answer showed it, or as a refusal implies.
     case seen(ObservedHold)
-    /// The key was unknown.
+    /// No hold existed for the request's idempotency key or id.
     case absent
-    /// Another body was accepted with the same key.
+    /// A different request was accepted with the same idempotency key.
     case otherBody(than: UInt8)
     /// The one extension had been used, and the hold was held.
     case extended
@@ -78,12 +82,13 @@ enum Claim: Hashable {
 /// A hold as an answer shows it. Nil fields aren't shown.
 struct ObservedHold: Hashable {
     var statuses: StatusSet
+    /// A bit for each requested seat that the hold still has.
     var kept: UInt64?
     /// Nil if unknown. The deadline reveals whether the hold was extended.
     var isExtended: Bool?
-    /// An amendment that was made before.
+    /// The bit of an amendment that must have been made.
     var amendment: UInt64 = 0
-    /// Amendments that had not been made.
+    /// The bits of amendments that must not have been made.
     var notAmended: UInt64 = 0
     /// The body that was accepted.
     var body: UInt8?

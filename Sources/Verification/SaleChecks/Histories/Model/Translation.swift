@@ -5,7 +5,11 @@ import Primitives
 /// effect.
 ///
 /// For example, a request for seats is refused because A-2 is held. It has no effect,
-/// and claims that at one moment its key had no hold, A-1 was for sale and A-2 was held.
+/// and claims that at one moment its idempotency key had no hold, A-1 was for sale and A-2 was
+/// held.
+///
+/// `Registry` has numbered the holds' idempotency keys. Each key stands for at most one hold, so
+/// `hold` and `key` are both indexes into `registry.keys`.
 struct Translation {
     private(set) var registry: Registry
     private(set) var input = SearchInput()
@@ -40,7 +44,8 @@ struct Translation {
         for step in input.steps {
             guard let hold = step.hold.map(Int.init), let payment = step.claim?.begunPayment
             else { continue }
-            // A user's commit key identifies one payment per event, regardless of the hold.
+            // A purchase's idempotency key identifies one payment per user and event, regardless of
+            // the hold.
             var name = registry.keys[hold].name
             name.key = registry.keys[hold].purchaseKeys[Int(payment)]
             let first = firstUses[name, default: (hold, Int(step.operation))]
@@ -56,7 +61,7 @@ struct Translation {
         let key = registry.keys[number]
         // The hold's first deadline and its extended one, as far as answers have shown them.
         let terms = key.terms
-        // If no answer shows the extension, only the longest requested one is known.
+        // If no answer shows the extended deadline, assume the longest requested extension.
         let longest = key.amendments.compactMap(\.request.extend).max() ?? .zero
         let lastDeadline = terms.extended ?? terms.first.map { $0 + longest }
         return HoldFacts(
@@ -155,6 +160,8 @@ struct Translation {
             // A success shows that the hold is live, because an ended hold is answered with 410.
             observed.statuses.formIntersection(.live)
             step.claim = .seen(observed)
+            // If an answer says that it created the hold, only that request did. Otherwise, any
+            // success may have, unless it is marked as a replay.
             let mayHaveMade =
                 creatorOperation == nil
                 ? answer.isReplayed != true : creatorOperation == Int(step.operation)
@@ -227,8 +234,9 @@ struct Translation {
             observed.notAmended = amendment.ofKey
             step.claim = .seen(observed)
         }
-        // Only for a plain extension does this refusal prove an earlier one. For other requests, it
-        // may be about the list of seats, or about too many amendments.
+        // A hold can be extended only once, so `limit_exceeded` for a plain extension proves an
+        // earlier extension. For other requests, the code may be about the list of seats, or about
+        // too many amendments.
         if case .refused(.said(.limitExceeded), _) = outcome, request.extend != nil,
             request.key == nil, request.releases == nil
         {
@@ -258,7 +266,7 @@ struct Translation {
 
     // MARK: parts
 
-    /// The claim that a refusal makes about the request's hold.
+    /// The claim about the request's hold: `ok` for a success, or else what the refusal implies.
     private func claim(_ ending: Ending, ok: Claim?) -> Claim? {
         switch ending {
         case .ok: ok
@@ -368,7 +376,7 @@ extension History.Outcome {
 }
 
 extension PaymentClaim {
-    /// The claim that a commit's refusal makes.
+    /// The claim that a purchase's refusal makes.
     fileprivate init?(_ code: History.Refusal.Code) {
         switch code {
         case .holdExpired: self = .expired
@@ -380,7 +388,7 @@ extension PaymentClaim {
         }
     }
 
-    /// Whether a commit with this answer may have begun the payment itself.
+    /// Whether a purchase with this answer may have begun the payment itself.
     fileprivate var mayHaveBegunPayment: Bool {
         switch self {
         case .booked, .underWay, .declined, .released, .expired: true

@@ -15,7 +15,7 @@ struct Difference: Hashable {
     /// The seats that have become free, each with the earliest time at which that can have
     /// happened.
     var freeSince: [SeatEntry] = []
-    /// The steps whose answers this alternative explains.
+    /// The indexes of the steps (requests) whose answers this alternative explains.
     var done: [Int32] = []
 
     mutating func sort() {
@@ -43,8 +43,9 @@ struct Difference: Hashable {
 }
 
 extension Difference {
-    /// Drops each difference that equals another one except for later times. The earlier times
-    /// allow more, because the earlier a seat was free, the earlier the next hold on it can lapse.
+    /// Drops each difference that equals another one except for later times. Earlier times explain
+    /// everything that later ones do, because they are only lower bounds: the earlier a seat was
+    /// free, the earlier the next hold on it can have begun, and can expire.
     static func undominated(_ differences: [Difference]) -> [Difference] {
         var groups: [Difference: [Difference]] = [:]
         var order: [Difference] = []
@@ -58,6 +59,8 @@ extension Difference {
         return order.flatMap { groups[$0] ?? [] }
     }
 
+    /// The difference without its times. `since` is the earliest time at which a hold can have been
+    /// created.
     private var timeless: Difference {
         Difference(
             holds: holds.map { entry in

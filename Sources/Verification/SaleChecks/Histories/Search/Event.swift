@@ -1,5 +1,6 @@
 /// Something that can happen next in the order of events that the linearizability checker builds.
-/// The payloads are the indexes of steps (for `answer` and `effect`) or of holds.
+/// The payloads are the indexes of operations (for `answer` and `effect`) or of holds. The code
+/// calls an operation, which is a request with its answer, a *step*.
 enum Event: Hashable {
     /// An answered operation takes effect as its answer says.
     case answer(Int32)
@@ -20,7 +21,8 @@ enum Possibility {
     /// Not until the state of the hold or seat changes.
     case blocked(Resource)
     case impossible
-    /// Undecided until the search tries each alternative of this subproblem (`Subproblems`).
+    /// It depends on a part of the state for which several alternatives are still open. The payload
+    /// is that part's id in `Subproblems`.
     case depends(on: Int32)
 }
 

@@ -1,12 +1,15 @@
 /// Facts about a whole history, computed once, so that the linearizability checker's search can
 /// rule out dead ends early. For example, it needn't try to give a seat to a hold if a later answer
 /// finds that seat free before the hold can have ended.
+///
+/// A step is one operation. Its *call* is the time of its request, and its *return* is the time of
+/// its answer.
 struct Lookahead {
     /// Holds that appear in no answer, only in unanswered requests.
     let isUnanswered: [Bool]
-    /// Unanswered holds with the same seats and duration, keyed by the first one's number and
-    /// listed in call order. They are interchangeable, and the earliest is best because it can
-    /// lapse first.
+    /// Groups of unanswered holds with the same seats and duration, in call order and keyed by the
+    /// group's first hold. They are interchangeable, so `Search.firstAccepts` only tries the
+    /// earliest, which can expire first.
     let duplicates: [Int32: [Int32]]
     /// For each hold, its key in `duplicates`, or -1 if it has none.
     let firstDuplicate: [Int32]
@@ -14,7 +17,7 @@ struct Lookahead {
     let isMapped: [Bool]
     /// Holds that somebody began to pay for, by seat.
     let payers: [[Int32]]
-    /// For each hold, the earliest call that pays for it.
+    /// For each hold, the earliest call that pays for it, or `.max` if none does.
     let firstPayment: [Int64]
     /// The earliest call of anything that can end the hold or drop seats, by hold.
     private let earliestEndingCall: [Int64]
@@ -104,7 +107,7 @@ struct Lookahead {
         var freeObservations: [[FreeObservation]] = Array(repeating: [], count: input.seats.count)
         for step in input.steps where step.isAnswered {
             var seats = step.observedSeats.filter { $0.kinds.isSubset(of: .forSale) }.map(\.seat)
-            // Only this operation can have created the hold, so the seats were free.
+            // If only this operation can have created the hold, it found the seats free.
             if let hold = step.hold, case .accept = step.effect, creatorCounts[Int(hold)] == 1 {
                 seats += input.seats(of: step)
             }
@@ -127,6 +130,7 @@ struct Lookahead {
     /// The earliest return of an operation that was called after `time` and found the seat free.
     func nextFreeReturn(of seat: Int32, calledAfter time: Int64) -> Int64 {
         let freeObservations = freeObservations[Int(seat)]
+        // Binary search for the first observation that was called after `time`.
         var (low, high) = (0, freeObservations.count)
         while low < high {
             let middle = (low + high) / 2

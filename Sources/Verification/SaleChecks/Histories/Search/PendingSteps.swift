@@ -1,11 +1,12 @@
 /// The requests (steps) that are in flight at the current moment of the linearizability checker's
 /// search, indexed by the hold and the seats that they concern.
 struct PendingSteps {
-    /// Answered steps whose answer has not been explained for certain, by hold and by seat.
+    /// The steps whose answers the search still has to explain, by hold and by seat.
     private(set) var ofHold: [[Int32]]
     private(set) var ofSeat: [[Int32]]
     private(set) var all: [Int32] = []
-    /// Steps that may take effect separately from an answer, by hold, in call order.
+    /// Steps that may take effect separately from an answer, by hold, in call order. These are
+    /// requests whose answers were lost, and requests that begin a payment.
     private(set) var effects: [[Int32]]
     /// The subset of `effects` that would create a hold, by seat.
     private(set) var takers: [[Int32]]
@@ -25,7 +26,7 @@ struct PendingSteps {
         for seat in input.seats(of: step) { ofSeat[Int(seat)].append(Int32(number)) }
     }
 
-    /// Adds a called step that may take effect.
+    /// Adds a called step to `effects`, if it belongs there.
     mutating func openEffect(_ number: Int, _ input: SearchInput) {
         let step = input.steps[number]
         guard let hold = step.hold, let effect = step.effect, !step.takesEffectAtAnswer else {

@@ -2,6 +2,9 @@ import Primitives
 
 /// The state of all holds and seats at one moment of the linearizability checker's search. Every
 /// change can be undone, so that the search can backtrack.
+///
+/// A *lapsed* hold is past its deadline, but its expiry isn't recorded yet. It still owns its seats
+/// on seat maps, although another hold may take them.
 struct SaleState {
     private let facts: [HoldFacts]
     private(set) var holds: [HoldState]

@@ -1,6 +1,6 @@
-// Lists the events that the linearizability checker's search can try next. If a hold's state isn't
-// decided yet, these functions set `missing`, so that the search starts again with each alternative
-// for that hold.
+// Lists the events that the linearizability checker's search can try next. A hold isn't *resolved*
+// while several alternatives for its state are open. These functions then set `missing` and return
+// nothing, and `Search.explain` starts again with each alternative.
 
 extension Search {
     /// Everything that can happen.
@@ -43,8 +43,10 @@ extension Search {
         }
     }
 
-    /// The earliest lost request that would create the hold, for each body. Among duplicates, only
-    /// the first one that doesn't exist yet counts.
+    /// The unanswered requests that may create the hold, without repeats of the same request.
+    ///
+    /// Duplicates are holds that no answer shows, with the same seats and duration. They are
+    /// interchangeable, so only the first one that doesn't exist yet may be created.
     private func firstAccepts(of hold: Int32) -> [Event] {
         let first = lookahead.firstDuplicate[Int(hold)]
         let hasDuplicateGroup = first >= 0

@@ -1,5 +1,6 @@
 // Applies events to the state of the linearizability checker's search, and detects the dead ends
-// that they lead to.
+// that they lead to. An event is one change of a hold, such as its creation, release or expiry. A
+// step is a request with its answer. A hold is *live* while nobody else can take its seats.
 
 extension Search {
     /// Executes the event. Returns false if it is impossible or leads to a dead end.
@@ -41,8 +42,8 @@ extension Search {
         return missing == Subproblems.none
     }
 
-    /// Returns the seats that the change affects: the hold's own, and all seats of the lapsed holds
-    /// that it displaces.
+    /// Returns the seats that the change affects: the hold's own, and all seats of the holds that
+    /// it displaces. Taking one seat of a hold that is past its deadline ends that whole hold.
     func seatsTouched(_ hold: Int32, _ next: HoldState) -> [Int32] {
         var seats = input.holds[Int(hold)].seats(of: sale.holds[Int(hold)])
         for seat in input.holds[Int(hold)].seats(of: next) where !seats.contains(seat) {
@@ -57,6 +58,7 @@ extension Search {
         return seats
     }
 
+    /// Marks the pending answers about the hold or the seats as explained, if they are true now.
     private func finishAllTrue(_ hold: Int32, _ seats: [Int32]) {
         for step in pending.ofHold[Int(hold)] { finishIfTrue(step) }
         for seat in seats {

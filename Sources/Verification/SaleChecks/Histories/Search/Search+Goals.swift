@@ -48,6 +48,8 @@ extension Search {
         }
         for number in pending.takers[Int(seat)] {
             guard let hold = input.steps[Int(number)].hold else { continue }
+            // If the hold's state is undecided, `silentEvents` sets `missing`. That restarts the
+            // search, so call it only if that is worth the cost.
             guard isResolved(hold: hold) || isWorthJoining(subproblems.ofHold[Int(hold)]) else {
                 continue
             }
@@ -63,7 +65,8 @@ extension Search {
         }
     }
 
-    /// Adds an event that no answer waits for, or the events that it depends on.
+    /// Adds an event that has no answer of its own, such as an expiry. If it is blocked, the
+    /// thorough pass adds the events that may unblock it.
     private func propose(_ event: Event, _ candidates: inout CandidateEvents) {
         switch possibility(of: event) {
         case .changes(let next): consider(event, next, &candidates)
@@ -73,7 +76,8 @@ extension Search {
         }
     }
 
-    /// Whether to try each alternative of this subproblem for an event that may not be needed.
+    /// Whether to join this subproblem, which means to try each of its alternatives, for an event
+    /// that may not be needed.
     private func isWorthJoining(_ subproblem: Int32) -> Bool {
         mode == .exhaustive || effort == .most
             || subproblems.combinationCount(with: subproblem) <= alternativesMax
@@ -105,6 +109,7 @@ extension Search {
         sale.rewind(to: mark)
     }
 
+    /// A hold or a seat whose current state the answer of a step (a request) relies on.
     private struct Need: Equatable {
         var step: Int32
         var resource: Resource
@@ -147,7 +152,8 @@ extension Search {
         if case .accept = step.effect { return kinds(of: seat).isSubset(of: .forSale) }
         let kinds = kinds(of: seat)
         return step.observedSeats.contains { observed in
-            // A lapsed hold's expiry can still be recorded before the map is read.
+            // A seat whose hold is past its deadline counts as free too, because that hold's expiry
+            // can still be recorded before the seat map is read.
             observed.seat == seat
                 && (kinds.isSubset(of: observed.kinds)
                     || kinds.isSubset(of: .forSale) && observed.kinds.contains(.free))

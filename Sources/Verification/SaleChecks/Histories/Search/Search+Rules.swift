@@ -1,6 +1,10 @@
 // The part of the linearizability checker's search that decides whether an answer is true, and
 // whether an event is possible, in the current state. Either may depend on a subproblem: a part of
-// the state for which several alternatives are still open.
+// the state for which several alternatives are still open. It is *resolved* while the search tries
+// one of them.
+//
+// A step is a request with its answer. Its *effect* is what the request may do to its hold, and its
+// *claim* is what the answer says about that hold.
 
 extension Search {
     /// The seat's possible states.
@@ -40,6 +44,8 @@ extension Search {
         }
     }
 
+    /// Whether the event can happen now, and the hold's state after it. Each call counts against
+    /// the search's budget.
     func possibility(of event: Event) -> Possibility {
         spend()
         // Only the answer of a seat map has no hold.
@@ -66,8 +72,9 @@ extension Search {
             guard state.status == .held, facts.lapseTime(of: state) <= now else {
                 return .impossible
             }
-            // Skips the state `lapsed` if no answer can tell it from `expired`. Only seat maps and
-            // repeated requests to pay reveal whether the expiry was recorded.
+            // A hold past its deadline is `lapsed` until the cluster records its expiry. Skip that
+            // state if no answer can tell it from `expired`. Only seat maps and repeated requests
+            // to pay reveal whether the expiry was recorded.
             let isExpiryObservable =
                 !state.payments.isEmpty
                 || facts.seats(of: state).contains { lookahead.isMapped[Int($0)] }
@@ -81,7 +88,7 @@ extension Search {
             return .changes(next)
         case .provider(let report, let payment, _):
             guard let next = state.after(report, on: payment) else { return .impossible }
-            return report == .booked ? taking(next, for: hold) : .changes(next)
+            return report == .booked ? possibilityOfTakingSeats(next, for: hold) : .changes(next)
         }
     }
 
@@ -115,11 +122,11 @@ extension Search {
             next.since = input.holds[Int(hold)].seats(of: next)
                 .reduce(call) { max($0, sale.freeSince[Int($1)]) }
         }
-        return taking(next, for: hold)
+        return possibilityOfTakingSeats(next, for: hold)
     }
 
     /// Whether all of the hold's seats are for sale, or already belong to it.
-    private func taking(_ next: HoldState, for hold: Int32) -> Possibility {
+    private func possibilityOfTakingSeats(_ next: HoldState, for hold: Int32) -> Possibility {
         let seats = input.holds[Int(hold)].seats(of: next)
         for seat in seats where sale.owners[Int(seat)] != hold {
             if kinds(of: seat).isDisjoint(with: .forSale) { return .blocked(.seat(seat)) }

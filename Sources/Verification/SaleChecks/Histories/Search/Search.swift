@@ -12,6 +12,9 @@
 /// explanations are valid, because each alternative was executed by the rules, but getting stuck
 /// proves nothing. `exhaustive` tries every event at every return and drops none, so if it gets
 /// stuck, there is no linearization. It is meant for small inputs.
+///
+/// `input.steps` are the history's operations. The steps in `stepsTaken`, `stepsMax` and the like
+/// are something else: units of work, about one for each event that is tried.
 final class Search {
     enum Mode {
         case directed
@@ -42,11 +45,13 @@ final class Search {
     /// The time of the return that is being explained.
     private(set) var now = Int64.min
     var effort = Effort.least
-    /// A subproblem whose alternatives must be tried (joined) before the search can go on.
+    /// A subproblem is a part of the state with several open alternatives. If an event or an answer
+    /// depends on one, the other `Search` files name it here. `explain` then *joins* it: it starts
+    /// again, and tries each of its alternatives.
     var missing = Subproblems.none
     private(set) var stepsTaken = 0
     private let stepsMax: Int
-    /// Explanations of the present return, in the order found.
+    /// The alternatives that explain the current return, in the order found.
     private var outcomes: [Difference] = []
     private var stepsAtReturn = 0
     private var visited: Set<Difference> = []
@@ -109,8 +114,8 @@ final class Search {
         stepsTaken += count
         stepsAtReturn += count
     }
-    /// Whether to look no further at the present return.
-    private var isEnough: Bool {
+    /// Whether to look no further at the current return.
+    private var shouldStopExploring: Bool {
         isOutOfSteps
             || mode == .directed
                 && (stepsAtReturn > Search.stepsAtReturnMax || outcomes.count >= outcomesMax)
@@ -131,7 +136,7 @@ final class Search {
                 if missing != Subproblems.none { subproblems.join(missing) }
                 missing = Subproblems.none
                 exploreAll(goal)
-            } while missing != Subproblems.none && !isEnough
+            } while missing != Subproblems.none && !shouldStopExploring
         }
         guard !isOutOfSteps, !outcomes.isEmpty else { return false }
         keepOutcomes()
@@ -148,14 +153,14 @@ final class Search {
             spend(choice.count)
             explore(goal)
             sale.rewind()
-            if missing != Subproblems.none || isEnough { return }
+            if missing != Subproblems.none || shouldStopExploring { return }
         }
     }
 
     /// Tries the possible events from this state until the goal's answer is true.
     private func explore(_ goal: Int) {
         finishIfTrue(Int32(goal))
-        guard missing == Subproblems.none, !isEnough else { return }
+        guard missing == Subproblems.none, !shouldStopExploring else { return }
         let difference = sale.difference()
         guard visited.insert(difference).inserted else { return }
         guard !sale.isDone[goal] else { return outcomes.append(difference) }
@@ -180,9 +185,9 @@ final class Search {
         outcomes.removeAll()
     }
 
-    /// Drops the less likely outcomes. If outcomes differ only in lost requests whose holds have
-    /// ended, the repeats rank after all others. Otherwise, an outcome is likelier the fewer lost
-    /// requests it needs and the more answers it explains.
+    /// Drops the less likely outcomes. Some outcomes differ only in holds that no answer shows and
+    /// that have ended again. The first of these keeps its rank, and the others go last. Otherwise,
+    /// an outcome is likelier the fewer lost requests it needs and the more answers it explains.
     private func keepLikeliestOutcomes() {
         var countsByEffect: [Difference: Int] = [:]
         let ranked = outcomes.enumerated().map { offset, outcome in

@@ -19,12 +19,14 @@ struct Subproblems {
     static let none: Int32 = -1
 
     private(set) var all: [Int32: Subproblem] = [:]
+    /// The subproblem of each hold, seat and step (a request with its answer), or `none`.
     private(set) var ofHold: [Int32]
     private(set) var ofSeat: [Int32]
     private(set) var ofStep: [Int32]
     /// For each seat in a subproblem, the union of its states over all alternatives.
     private(set) var kinds: [SeatKinds]
-    /// The subproblems being multiplied. The sale's state shows one alternative of each.
+    /// The subproblems whose combinations the search is trying. `SaleState` then shows one
+    /// alternative of each.
     private(set) var joined: [Int32] = []
     private var lastID = Subproblems.none
 
@@ -35,7 +37,8 @@ struct Subproblems {
         kinds = Array(repeating: .free, count: input.seats.count)
     }
 
-    /// Whether the sale's state is accurate for this subproblem's members.
+    /// Whether `SaleState` shows the actual state of this subproblem's members. It does if they are
+    /// certain (`none`), or if the subproblem is joined.
     func isResolved(_ subproblem: Int32) -> Bool {
         subproblem == Subproblems.none || joined.contains(subproblem)
     }
@@ -49,12 +52,14 @@ struct Subproblems {
         }
     }
 
-    /// Returns up to `countMax` combinations of one alternative from each joined subproblem. Likely
-    /// alternatives come first, and so do their combinations.
+    /// Returns up to `countMax` combinations of one alternative from each joined subproblem.
+    /// `Search` lists the likelier alternatives first, so a combination with a smaller sum of
+    /// indexes is likelier, and comes first too.
     func combinations(countMax: Int) -> (choices: [[Difference]], isComplete: Bool) {
         let alternatives = joined.compactMap { all[$0]?.alternatives }
         var choices: [[Difference]] = []
-        for unlikeliness in 0...alternatives.reduce(0, { $0 + $1.count - 1 }) {
+        let indexSumMax = alternatives.reduce(0) { $0 + $1.count - 1 }
+        for unlikeliness in 0...indexSumMax {
             Subproblems.append(alternatives[...], unlikeliness, [], to: &choices, countMax)
             if choices.count > countMax { return (choices.dropLast(), false) }
         }
@@ -72,9 +77,11 @@ struct Subproblems {
             return
         }
         let rest = subproblems.dropFirst()
-        let least = max(0, unlikeliness - rest.reduce(0) { $0 + $1.count - 1 })
-        for index in least..<max(least, min(subproblem.count, unlikeliness + 1))
-        where choices.count <= countMax {
+        // This index must make up what the other subproblems can't, and must not exceed the sum.
+        let restSumMax = rest.reduce(0) { $0 + $1.count - 1 }
+        let least = max(0, unlikeliness - restSumMax)
+        let end = min(subproblem.count, unlikeliness + 1)
+        for index in least..<max(least, end) where choices.count <= countMax {
             append(rest, unlikeliness - index, choice + [subproblem[index]], to: &choices, countMax)
         }
     }

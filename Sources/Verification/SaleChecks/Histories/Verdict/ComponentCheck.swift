@@ -11,7 +11,8 @@ struct ComponentCheck {
     }
 
     private let input: SearchInput
-    /// The step budget for all searches together.
+    /// The budget for all searches together, in search steps (events tried). These are unrelated to
+    /// `input.steps`, which are the requests.
     private let stepsMax: Int
     private(set) var stepsTaken = 0
 
@@ -118,10 +119,10 @@ struct ComponentCheck {
         return Contradiction(answers, unexplained: core.steps[step])
     }
 
-    /// Shrinks the list while the test stays true, by dropping large chunks and then smaller ones
-    /// (after Zeller and Hildebrandt's ddmin, 2002).
+    /// Shrinks the list while `stillFails` stays true, by dropping large chunks and then smaller
+    /// ones (after Zeller and Hildebrandt's ddmin, 2002).
     private mutating func minimised(
-        _ elements: [Int32], _ isEnough: (inout ComponentCheck, [Int32]) -> Bool
+        _ elements: [Int32], _ stillFails: (inout ComponentCheck, [Int32]) -> Bool
     ) -> [Int32] {
         var kept = elements
         var size = (elements.count + 1) / 2
@@ -129,7 +130,7 @@ struct ComponentCheck {
             var start = 0
             while start < kept.count, !isOutOfSteps {
                 let rest = Array(kept[..<start] + kept[min(start + size, kept.count)...])
-                if isEnough(&self, rest) { kept = rest } else { start += size }
+                if stillFails(&self, rest) { kept = rest } else { start += size }
             }
             size = size == 1 ? 0 : (size + 1) / 2
         }

@@ -22,6 +22,7 @@ package enum LinearizabilityCheck {
             let components = translation.input.components
             counts.components = components.count
             for component in components {
+                // A component can't be checked if one of its holds exceeds the checker's limits.
                 let excesses = component.holds.compactMap {
                     translation.registry.keys[Int($0.key)].exceededLimit
                 }
@@ -92,7 +93,7 @@ package struct Verdict: Hashable, Sendable {
 
 /// Operations whose answers can't all be true.
 package struct Contradiction: Hashable, Sendable {
-    /// Their indexes in `History.operations`, in call order.
+    /// Their indexes in `History.operations`, in ascending order.
     package let operations: [Int]
     /// Why the answers can't all be true.
     package let reason: String
