@@ -76,6 +76,16 @@ package enum APIWishState: String {
     case waiting, offered, over
 }
 
+/// The `provider` of a payment or a refund, if it isn't the name of a payment provider.
+private enum APISpecialProvider: String {
+    case external
+}
+
+/// The `reason` why an order has ended. Only those that a command or a daemon acts on are listed.
+private enum APIOrderEndReason: String {
+    case exchanged
+}
+
 extension JSONValue {
     /// A member as an enum's case. Nil if the member is missing, or has an unknown value.
     package func decode<Value: RawRepresentable<String>>(
@@ -93,8 +103,8 @@ extension JSONValue {
 
     /// For a payment or a refund: whether a seller has taken the money, and not the cluster's
     /// payment provider.
-    package var isExternal: Bool { self["provider"]?.text == "external" }
+    package var isExternal: Bool { decode("provider") == APISpecialProvider.external }
 
     /// For an order: whether it has ended because its seats were exchanged.
-    package var wasExchanged: Bool { self["reason"]?.text == "exchanged" }
+    package var wasExchanged: Bool { decode("reason") == APIOrderEndReason.exchanged }
 }

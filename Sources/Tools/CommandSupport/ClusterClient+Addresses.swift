@@ -78,6 +78,6 @@ extension ClusterClient.Answer {
     /// Whether a node has answered that it did nothing. A proxy's own 503 promises nothing, and is
     /// recognized by its missing `code`.
     fileprivate var promisesNoEffect: Bool {
-        status == 503 && document?["code"] != nil && fields.text("holdfast-lost-attempt") == nil
+        status == 503 && problem?.hasCode == true && fields.text("holdfast-lost-attempt") == nil
     }
 }

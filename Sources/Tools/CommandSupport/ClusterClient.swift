@@ -17,9 +17,8 @@ package final class ClusterClient {
         package var fields: HTTPFields
         /// Whether an earlier attempt of the same call may have had an effect.
         package var isAfterLostAttempt = false
-        var isInProgress: Bool {
-            status == 409 && document?["code"]?.text == "idempotency_in_progress"
-        }
+        /// Whether the leader is still working on an earlier attempt of the same request.
+        var isInProgress: Bool { status == 409 && problem?.isInProgress == true }
         package var location: String? { fields.text("location") }
         package var document: JSONValue? { try? JSONValue(parsing: bytes) }
     }
@@ -72,7 +71,8 @@ package final class ClusterClient {
     }
 
     /// The addresses at which the caller can make the same calls. The first one is in use. A call
-    /// fails early if its node is silent or has no leader, and another of these is left to ask.
+    /// fails early if its node is silent or has no leader, and another of these is left to ask. A
+    /// node is *silent* if a `SilenceWatch` finds that its machine doesn't respond at all.
     package var nodes: [String] = []
     /// When each node was last found silent, by its origin.
     var silences: [String: MonotonicTime] = [:]
@@ -86,7 +86,8 @@ package final class ClusterClient {
     /// The longest wait for a quota that has been reported to the user.
     private var reportedQuotaWait = Milliseconds(0)
 
-    /// The last `https` client. It is reused, because a TLS handshake is slow.
+    /// The last HTTP client whose connection may be reused. That is done for `https`, because a TLS
+    /// handshake is slow, and with `keepsPlainConnections`.
     var kept: (origin: String, address: SocketAddress?, bodyBytesMax: Int, client: HTTPClient)?
     private var keepsPlainConnections = false
     /// Whether the key has been sent over TLS. If so, redirects to plain HTTP aren't followed.
@@ -184,7 +185,7 @@ package final class ClusterClient {
     /// The leader's status if the node names a leader that responds, and otherwise its own.
     package func clusterStatus(at url: String) throws(CommandError) -> ClusterStatus {
         let status = try status(of: url)
-        guard status.role != "leader", let leader = status.leaderURL else { return status }
+        guard status.role != .leader, let leader = status.leaderURL else { return status }
         return (try? self.status(of: leader, with: .none)) ?? status
     }
 
@@ -249,8 +250,9 @@ package final class ClusterClient {
             var attempt = call
             // Other nodes may still name a leader that has just died, so don't wait long for a
             // silent leader. If they still name it after an election's time, it is only slow.
+            let isRedirected = target != call.url
             attempt.isDispensable =
-                target != call.url && silence(of: target) ?? .zero < Self.electionTimeMax
+                isRedirected && (silence(of: target) ?? .zero) < Self.electionTimeMax
             switch try exchange(attempt, at: target) {
             case .answer(let received):
                 answer = received
@@ -260,9 +262,9 @@ package final class ClusterClient {
                 // After a redirect, start again at the first node if that is safe. Retry the first
                 // node itself only if no other node is left to ask.
                 let triesAgain =
-                    target == call.url
-                    ? wasSent && call.retryPolicy == .always && !hasAlternative(to: target)
-                    : !wasSent || call.isIdempotent
+                    isRedirected
+                    ? !wasSent || call.isIdempotent
+                    : wasSent && call.retryPolicy == .always && !hasAlternative(to: target)
                 guard triesAgain, loop.now < end else {
                     throw wasSent ? failure.naming(call) : failure
                 }
@@ -277,7 +279,7 @@ package final class ClusterClient {
                 redirects += 1
                 target = answer.location ?? call.url
                 guard !wouldExposeKey(target) else {
-                    // The path may have an order's id, which opens its tickets.
+                    // Print only the origin, because an order's id in the path is a secret.
                     let leader = target.split(separator: "/").prefix(2).joined(separator: "//")
                     throw CommandError(
                         "the leader is at \(leader), which has no TLS. Pass that address with "
@@ -335,8 +337,8 @@ package final class ClusterClient {
 
     func refusal(_ answer: Answer, of call: Call) -> CommandError {
         let needsKey = answer.status == 401 || answer.status == 403
-        // Try another node if this one has no leader. It may have been removed, and lack newer
-        // keys.
+        // API keys are issued through the log, so a node that was removed lacks the newer ones.
+        // If this node has no leader, let the caller try another.
         if needsKey, hasAlternative(to: call.url), let node = HTTPURL(call.url)?.origin,
             isUnready(node)
         {
@@ -345,7 +347,7 @@ package final class ClusterClient {
         var failure = CommandError(
             answer.explanation(of: call)
                 + (needsKey ? " Pass the file with \(keyHolder)'s key with --key-file." : ""))
-        failure.problemCode = answer.document?["code"]?.text
+        failure.problemCode = answer.problem?.code
         failure.isNodeUnavailable = answer.status >= 500
         return failure.isNodeUnavailable ? failure.naming(call) : failure
     }

@@ -3,14 +3,47 @@ import HTTPProtocol
 /// A node's answer to `GET /cluster/status`, decoded as far as the commands need it: the node's
 /// role, the leader and the members.
 package struct ClusterStatus {
+    /// A node's role in Raft. Its description is the API's text.
+    package enum Role: Hashable, CustomStringConvertible {
+        case leader, follower, candidate, learner
+        /// A role that only a later version knows. It keeps its text, because the table prints it.
+        case unknown(String)
+
+        init(_ text: String) {
+            let known: [Self] = [.leader, .follower, .candidate, .learner]
+            self = known.first { $0.description == text } ?? .unknown(text)
+        }
+
+        package var description: String {
+            switch self {
+            case .leader: "leader"
+            case .follower: "follower"
+            case .candidate: "candidate"
+            case .learner: "learner"
+            case .unknown(let text): text
+            }
+        }
+    }
+
     package struct Member {
         package var id: String
-        package var role: String
+        package var role: Role?
+        /// The member's two addresses, or `-` if the node doesn't report them.
         package var url: String
         package var raftAddress: String
+        /// The highest log index that the member is known to have.
         package var match: Int64?
         package var isHealthy: Bool
-        package var votes: Bool { role != "learner" }
+        package var votes: Bool { role != .learner }
+
+        fileprivate init(_ member: JSONValue) {
+            id = member["node_id"]?.text ?? ""
+            role = member["role"]?.text.map(Role.init)
+            url = member["http_url"]?.text ?? "-"
+            raftAddress = member["raft_address"]?.text ?? "-"
+            match = member["match_index"]?.integer
+            isHealthy = member["healthy"] == .boolean(true)
+        }
     }
 
     /// Something that doesn't work, although the node answers.
@@ -22,7 +55,7 @@ package struct ClusterStatus {
     package let bytes: [UInt8]
     package let cluster: String
     package let node: String
-    package let role: String
+    package let role: Role
     package let term: Int64
     package let leader: String?
     package let leaderURL: String?
@@ -32,8 +65,8 @@ package struct ClusterStatus {
     package let shards: Int64?
     /// Whether the node has been removed from the cluster.
     package let isRemoved: Bool
-    /// The member that has bootstrapped the cluster. It is equal on all nodes of one cluster, and
-    /// on no others. Nil before the bootstrap.
+    /// Identifies the member that has bootstrapped the cluster. It is equal on all nodes of one
+    /// cluster, and on no others. Nil before the bootstrap.
     package let bootstrapNode: String?
     /// The node's program version, for people. Nil if an older version doesn't report it.
     package let program: String?
@@ -51,7 +84,7 @@ package struct ClusterStatus {
             case .array(let members)? = document["members"]
         else { return nil }
         self.bytes = bytes
-        (self.cluster, self.node, self.role) = (cluster, node, role)
+        (self.cluster, self.node, self.role) = (cluster, node, Role(role))
         (self.term, self.commit) = (term, commit)
         shards = document["shards"]?.integer
         bootstrapNode = document["founder"]?.text
@@ -59,20 +92,9 @@ package struct ClusterStatus {
         awaitsBootstrap = document["founder"] == .null && !members.isEmpty
         leader = document["leader_id"]?.text
         leaderURL = document["leader_url"]?.text
-        self.members = members.map { member in
-            Member(
-                id: member["node_id"]?.text ?? "", role: member["role"]?.text ?? "",
-                url: member["http_url"]?.text ?? "-",
-                raftAddress: member["raft_address"]?.text ?? "-",
-                match: member["match_index"]?.integer,
-                isHealthy: member["healthy"] == .boolean(true))
-        }
-        if case .array(let impairments)? = document["impairments"] {
-            self.impairments = impairments.map {
-                Impairment(code: $0["code"]?.text ?? "", detail: $0["detail"]?.text ?? "")
-            }
-        } else {
-            impairments = []
+        self.members = members.map(Member.init)
+        impairments = document.list("impairments").map {
+            Impairment(code: $0["code"]?.text ?? "", detail: $0["detail"]?.text ?? "")
         }
         paymentProvider = document["payment_provider"]?.text
         program = document["program"].flatMap(Self.describe)
@@ -106,7 +128,7 @@ package struct ClusterStatus {
         let head = ["NODE", "ROLE", "HEALTHY", "MATCH", "URL", "RAFT"]
         let rows = members.map { member in
             [
-                member.id, member.role, member.isHealthy ? "yes" : "no",
+                member.id, member.role?.description ?? "", member.isHealthy ? "yes" : "no",
                 member.match.map { "\($0)" } ?? "-", member.url, member.raftAddress,
             ]
         }

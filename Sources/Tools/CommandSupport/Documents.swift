@@ -3,30 +3,56 @@ package import Primitives
 
 // Helpers with which commands and daemons read the API's JSON documents and write request bodies.
 
+/// The body of a refusal (RFC 9457). Any member may be missing, because the answer may be from a
+/// proxy and not from a node.
+struct APIProblem {
+    /// It stays a text here, because the enum `ProblemCode` is in a module that this one lacks.
+    let code: String?
+    /// Whether there is a `code` of any JSON type.
+    let hasCode: Bool
+    let isInProgress: Bool
+    let detail: String?
+    /// For people: what is wrong with each field, and the state of each seat that wasn't free.
+    let fieldErrors: [(field: String, message: String)]
+    let conflicts: [(seat: String, state: String)]
+
+    init(_ problem: JSONValue) {
+        (code, hasCode) = (problem["code"]?.text, problem["code"] != nil)
+        isInProgress = code == "idempotency_in_progress"
+        detail = problem["detail"]?.text
+        fieldErrors = problem.list("errors").map {
+            ($0["field"]?.text ?? "", $0["message"]?.text ?? "")
+        }
+        conflicts = problem.list("conflicts").map {
+            ($0["seat_id"]?.text ?? "", $0["state"]?.text ?? "")
+        }
+    }
+}
+
 extension ClusterClient.Answer {
+    /// Nil if the body isn't JSON.
+    var problem: APIProblem? { document.map(APIProblem.init) }
+
     /// The refusal's explanation, in one sentence.
     package var detail: String {
-        document?["detail"]?.text ?? "the node responded with status \(status)"
+        problem?.detail ?? "the node responded with status \(status)"
     }
 
-    /// The delay before a retry. If an edge gives a date instead, the delay is one second.
+    /// The delay before a retry. If a proxy gives a date instead, the delay is one second.
     package var retryAfter: Milliseconds {
         .seconds(min(max(fields.text("retry-after").flatMap { Int64($0) } ?? 1, 1), 86_400))
     }
 
     /// The detail, plus the errors in individual fields or seats of the call.
     package func explanation(of call: ClusterClient.Call) -> String {
-        guard let document else { return detail }
+        guard let problem else { return detail }
         let sent = (try? JSONValue(parsing: call.body))?.list("seat_ids") ?? []
-        let fieldErrors = document.list("errors").map { error in
-            let field = error["field"]?.text ?? ""
+        let fieldErrors = problem.fieldErrors.map { field, message in
             // `seat_ids[2]` means little to a user who typed the seats' names.
             let seat = sent.indices.first { field == "seat_ids[\($0)]" }.flatMap { sent[$0].text }
-            return "\(seat ?? field) \(error["message"]?.text ?? "")"
+            return "\(seat ?? field) \(message)"
         }
-        let seats = document.list("conflicts").map { conflict in
-            "\(conflict["seat_id"]?.text ?? "") is \(conflict["state"]?.text ?? "")"
-        }
+        let seats = problem.conflicts.map { "\($0.seat) is \($0.state)" }
         // Skips anything that the detail already says.
         let more = (fieldErrors + seats).filter { !detail.contains($0) }
         return ([detail] + more.map { "  \($0)" }).joined(separator: "\n")
@@ -63,13 +89,6 @@ extension JSONValue {
 
     package func time(_ key: String) -> WallTime? {
         self[key]?.text.flatMap { WallTime(rfc3339: Array($0.utf8)) }
-    }
-
-    /// Whether `holdfast order import` has booked the order without `--mail`. An exchange shows the
-    /// payment of the order that it replaces, but its tickets are new.
-    package var isImportedWithoutMail: Bool {
-        self["payment"]?["method"]?.text == ImportMark.method && self["exchange"] == nil
-            && self["metadata"]?[ImportMark.mailKey] == nil
     }
 
     /// Whether the order's guest is yet to pay at a till.

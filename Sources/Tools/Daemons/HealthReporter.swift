@@ -74,11 +74,11 @@ final class HealthReporter: Sendable {
     private func keepReporting() {
         guard let client = makeClient() else { return }
         // `holdfast offsite` reads the backup's settings, so the warning names that file.
-        let (option, owner) =
+        let (option, settingsOwner) =
             [.backup, .offsite].contains(program) ? ("its URLs", .backup) : ("`--url`", program)
-        let list = client.watchNodeList(
+        let nodeListWatch = client.watchNodeList(
             of: "holdfast \(program.rawValue)",
-            in: "\(option) in /etc/holdfast-\(owner.rawValue)/settings", group: group
+            in: "\(option) in /etc/holdfast-\(settingsOwner.rawValue)/settings", group: group
         ) { report($0, as: .warning) }
         var sent: (state: State?, at: MonotonicTime) = (nil, .zero)
         while true {
@@ -88,7 +88,7 @@ final class HealthReporter: Sendable {
             else {
                 continue
             }
-            if state == .well, let incident = list?.incident { state = .failing(incident) }
+            if state == .well, let incident = nodeListWatch?.incident { state = .failing(incident) }
             if state == .well, now > recordedAt + Self.iterationMax {
                 state = .failing("`holdfast \(program.rawValue)` makes no progress. See its log.")
             }

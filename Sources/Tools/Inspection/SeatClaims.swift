@@ -22,7 +22,7 @@ struct SeatClaims {
     private let archivedAt: WallTime?
     /// The item for a hold's expiry, which no command of the log names.
     static let expired = "expired"
-    private let image: SeatImage
+    private let seatImage: SeatImage
 
     /// The seat must belong to the event, and the image to the event's shard.
     init(of seat: SeatIndex, _ event: EventID, in image: ShardImage) {
@@ -31,31 +31,31 @@ struct SeatClaims {
         let holds = image.holds.filter {
             $0.eventNumber == number && $0.requestedSeats.contains(seat)
         }
-        let all = image.orders.filter { $0.eventNumber == number }
+        let eventOrders = image.orders.filter { $0.eventNumber == number }
         // Find the exchanges within this event, and then those to another event (*moves*).
         exchanges =
-            all.compactMap { row in
+            eventOrders.compactMap { row in
                 guard let time = row.confirmedAt,
                     let terms = image.terms.holds.first(where: { $0.holdNumber == row.holdNumber }),
                     terms.exchangedSeats.contains(seat),
-                    let former = all.first(where: { $0.number == terms.exchangedOrder })
+                    let former = eventOrders.first(where: { $0.number == terms.exchangedOrder })
                 else { return nil }
                 return (time, former)
             }
-            + all.compactMap { row in
+            + eventOrders.compactMap { row in
                 row.terms?.moves.first { $0.seats.contains(seat) }?.movedAt.map { ($0, row) }
             }
         let exchanged = exchanges.map(\.order.number)
         // Match orders by their seats and not by their holds, because a hold may have dropped the
         // seat before it was paid.
-        let orders = all.filter {
+        let orders = eventOrders.filter {
             $0.seats.contains(seat) || $0.cancelledSeats.contains(seat)
                 || exchanged.contains($0.number)
         }
-        let allNumbers = Set(all.map(\.number))
-        paidHolds = Set(all.map(\.hold))
+        let eventOrderNumbers = Set(eventOrders.map(\.number))
+        paidHolds = Set(eventOrders.map(\.hold))
         eventPayments = Set(
-            image.payments.filter { allNumbers.contains($0.orderNumber) }.map(\.id))
+            image.payments.filter { eventOrderNumbers.contains($0.orderNumber) }.map(\.id))
         let orderNumbers = Set(orders.map(\.number))
         let payments = image.payments.filter { orderNumbers.contains($0.orderNumber) }
         let paymentNumbers = Set(payments.map(\.number))
@@ -68,7 +68,7 @@ struct SeatClaims {
         eventNumber = number
         archivedAt = row?.archivedAt
         let images = image.seats.first { $0.eventNumber == number }?.images ?? []
-        self.image = images.isEmpty ? .initial : images[Int(seat.rawValue)]
+        seatImage = images.isEmpty ? .initial : images[Int(seat.rawValue)]
     }
 
     /// The seat's current state, and the rows that claim it.
@@ -76,8 +76,8 @@ struct SeatClaims {
         if let archivedAt {
             return [Item("archived").with("since", archivedAt)] + orders.map { formatter.item($0) }
         }
-        let seat = formatter.item(image, of: seat, eventNumber)
-        let claim = holds.first { $0.number == image.holdNumber }
+        let seat = formatter.item(seatImage, of: seat, eventNumber)
+        let claim = holds.first { $0.number == seatImage.holdNumber }
         guard let hold = claim else { return [seat] }
         let orders = orders.filter { $0.holdNumber == hold.number }
         let payments = payments.filter { row in orders.contains { $0.number == row.orderNumber } }

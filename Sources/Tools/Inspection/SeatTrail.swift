@@ -14,10 +14,12 @@ struct SeatTrail {
     private let seats: SeatNames
     /// The last entry that is known to be committed.
     private let committed: LogIndex
-    /// Holds that ended by this time may be forgotten.
+    /// Holds that ended by this time may have lost their rows, because the cluster keeps an ended
+    /// hold only for its replay window.
     private var forgottenUpTo = WallTime.zero
     /// The indexes in `moments` of holds that have no row.
     private var holdsWithoutRow: [Int] = []
+    /// The ids that concern the seat at the current entry.
     private var holds: Set<HoldID>
     private var payments: Set<PaymentID>
     private var orders: Set<OrderID>
@@ -146,6 +148,7 @@ struct SeatTrail {
             let isHeld =
                 claims.holds.contains { $0.id == hold.hold } || claims.paidHolds.contains(hold.hold)
             if isHeld { return "held" }
+            // A retry has a new hold id, but the user and the idempotency key of the first attempt.
             let repeated = claims.holds.first {
                 $0.user == hold.user && $0.key == hold.key && $0.createdAt <= time
             }
@@ -178,7 +181,7 @@ struct SeatTrail {
     /// All moments in order. They come from the log, except for expiries and anything older than
     /// the log, which come from the rows.
     func timeline(_ formatter: RowFormatter) -> [SeatHistory.Moment] {
-        let others = claims.moments(formatter).filter { !seen.contains($0.item.name(fields: 1)) }
+        let fromRows = claims.moments(formatter).filter { !seen.contains($0.item.name(fields: 1)) }
             .map { time, item in
                 SeatHistory.Moment(
                     time: time, index: cause(of: item, at: time) ?? entries[time] ?? nil,
@@ -191,8 +194,8 @@ struct SeatTrail {
                 "outcome", isRemembered ? "refused" : "refused, or ended and forgotten since")
         }
         // An expiry precedes the command that takes its seat. Everything else follows its command.
-        let ends = others.filter { $0.item.what == SeatClaims.expired }
-        let all = ends + moments + others.filter { $0.item.what != SeatClaims.expired }
+        let expiries = fromRows.filter { $0.item.what == SeatClaims.expired }
+        let all = expiries + moments + fromRows.filter { $0.item.what != SeatClaims.expired }
         return all.enumerated().sorted { one, other in
             // Several entries may have the same time.
             (one.element.time, one.element.index ?? .zero, one.offset)

@@ -12,7 +12,7 @@ struct StoredState {
     let layout: DirectoryLayout
     private(set) var inventory: Inventory
     private(set) var log: LogReader<PosixDisk>
-    /// In the order of the inventory's shards.
+    /// Each shard's rows in memory, in the order of the inventory's shards.
     private var tables: [RowTables]
 
     /// The last applied entry, which is known to be committed.
@@ -78,7 +78,7 @@ struct StoredState {
         of images: [ShardImage], in layout: DirectoryLayout
     ) throws(InspectionError) -> Inventory {
         var inventory = Inventory(shardCount: images.count - 1)
-        // The system shard comes first, because events refer to venues.
+        // The last image is the system shard's. Restore it first, because events refer to venues.
         for image in images.reversed() {
             do {
                 try inventory.restore(image)

@@ -16,7 +16,7 @@ struct Verification: Hashable, Sendable {
 
     /// One line of the report.
     struct Check: Hashable, Sendable {
-        /// `identity`, `system`, `00`…, `log` or `state`.
+        /// Such as `identity`, `system`, a shard's number (`00`), `log`, `money` or `state`.
         var name: String
         var finding: Finding
     }

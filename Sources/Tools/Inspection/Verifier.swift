@@ -65,7 +65,7 @@ private struct Verifier {
 
     private func path(of shard: ShardID) -> String { "\(shardDirectory)/\(shard.name).sqlite" }
 
-    /// Checks files whose owner is recorded only in the system shard's file.
+    /// Checks files whose owner (their cluster and node) is recorded only in the system shard.
     mutating func verifyFiles() {
         do {
             verify(filesOf: try StoreIdentity(statedBy: path(of: .system)))
@@ -77,7 +77,7 @@ private struct Verifier {
 
     mutating func verify(filesOf owner: StoreIdentity) {
         var inventory = Inventory(shardCount: owner.shardCount)
-        // The system shard comes first, because events refer to venues.
+        // The system shard is the last of `shards`. Check it first, because events refer to venues.
         for shard in [.system] + owner.shards.dropLast() {
             record(shard.name, check(shard, owner, &inventory))
         }

@@ -16,7 +16,7 @@ final class Theatre {
     private let folder: TemporaryDirectory
     private var outbox: Outbox
     private var known: KnownStartsFile
-    private var told = SentMailCache()
+    private var sentMail = SentMailCache()
     private var cursor = ""
     private var (counter, seatsSold) = (0, 0)
     /// As if the program were restarted after each letter.
@@ -142,25 +142,25 @@ final class Theatre {
         var again = cursor
         let jobs = try changes(after: &cursor).flatMap(MailJob.all)
         #expect(try changes(after: &again).flatMap(MailJob.all) == jobs)
-        for job in jobs where job.subject.isEmpty {
+        for job in jobs where job.isAboutWholeShow {
             try lookup.expandToOrders(job) { try outbox.add($0) }
         }
-        try outbox.add(jobs.filter { !$0.subject.isEmpty })
+        try outbox.add(jobs.filter { !$0.isAboutWholeShow })
         var letters: [Letter] = []
         for job in outbox.due(at: .zero) {
             let facts = try lookup.facts(for: job, starts: known.starts, unsent: outbox.jobs)
             func writer() -> LetterWriter {
                 LetterWriter(
-                    job: job, facts: facts, sentMail: told, shopURL: "", now: stage.now.wall)
+                    job: job, facts: facts, sentMail: sentMail, shopURL: "", now: stage.now.wall)
             }
             do {
                 let letter = try writer().letter()
                 try known.record(writer().knownStarts(after: letter), at: .zero)
                 if let letter {
-                    told.record(letter, for: job)
+                    sentMail.record(letter, for: job)
                     #expect(try writer().letter()?.text == letter.text)
                     letters.append(letter)
-                    if forgetsEachLetter { told = SentMailCache() }
+                    if forgetsEachLetter { sentMail = SentMailCache() }
                 }
                 try outbox.remove(job)
             } catch is LetterWriter.TooEarly {}

@@ -46,7 +46,8 @@ package struct ClusterDefaults {
                 parameter.name != nil || !hasURLWord
             else { return nil }
             guard options.isDisjoint(with: ["--url", "--key-file"]) else {
-                if !options.contains(parameter.name ?? "") { overridden.append(variable) }
+                let isTyped = parameter.name.map(options.contains) ?? false
+                if !isTyped { overridden.append(variable) }
                 return nil
             }
             used.append((variable, value))

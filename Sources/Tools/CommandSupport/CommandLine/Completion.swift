@@ -63,8 +63,12 @@ extension Subcommand {
         if !isOption, let next { return next.completions(of: word) }
         guard !areOptionsOver else { return [] }
         return (options + [.option("--help", "print the help")])
-            .filter { $0.isRepeatable || !typed.contains($0.name ?? "") }
-            .map { "\($0.name ?? ""):\($0.help.split(separator: ". ").first ?? "")" }
+            .compactMap { option -> String? in
+                guard let name = option.name, option.isRepeatable || !typed.contains(name)
+                else { return nil }
+                let firstSentence = option.help.split(separator: ". ").first ?? ""
+                return "\(name):\(firstSentence)"
+            }
             .filter { $0.hasPrefix(word) }
     }
 

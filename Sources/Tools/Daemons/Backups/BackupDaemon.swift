@@ -19,6 +19,7 @@ struct BackupDaemon: ~Copyable {
     private let keyFile: String?
     private let bytesPerSecond: Int?
     private var retention: Retention
+    /// Reads the folder back from time to time, as a restore would.
     private var survey = FolderSurvey()
     /// The thread that downloads a snapshot, so that the log is copied meanwhile.
     private var download: (url: String, file: String, thread: Thread, result: Mailbox<Download>)?
@@ -65,7 +66,8 @@ struct BackupDaemon: ~Copyable {
                 try removeOldFiles()
                 health.record(nodes.incident ?? snapshotIncident)
             }
-            let pause = bytes ?? 0 >= Self.backlogBytes ? Self.backlogPause : Self.pause
+            let hasBacklog = (bytes ?? 0) >= Self.backlogBytes
+            let pause = hasBacklog ? Self.backlogPause : Self.pause
             SystemClock.sleep(until: SystemClock.monotonicNow() + pause)
         }
     }
@@ -89,6 +91,7 @@ struct BackupDaemon: ~Copyable {
         let history = "history=\(source.history.rawValue)"
         // If the folder's last entries are unknown, begin one entry earlier to get the last one.
         guard let tail = folder.tail else { return "\(history)&after=\(max(last.rawValue, 1) - 1)" }
+        // Claim that entries are saved only once a survey has shown that they can be restored.
         let saved = survey.hasPassed ? folder.saved : .zero
         let proof = "&entries=\(tail.count)&checksum=\(LogFile.checksum(of: tail))"
         return
@@ -191,6 +194,7 @@ struct BackupDaemon: ~Copyable {
             // Wait at least four times as long as the attempt took, up to 256 seconds.
             let backoffSecondsMin = min(
                 now.milliseconds(since: downloadBeganAt).rawValue / 250, 256)
+            // Retry the first failure at once if another node can be asked. Then double the pause.
             let hasSpare = failure.isNodeUnavailable && failedDownloads == 0 && nodes.count > 1
             let seconds = hasSpare ? 0 : max(Int64(1) << min(failedDownloads, 5), backoffSecondsMin)
             report("the snapshot failed: \(failure.reason); retrying in \(seconds) s", as: .error)
@@ -212,8 +216,8 @@ struct BackupDaemon: ~Copyable {
         var retention = retention
         try folder.removeFiles { retention.horizon(snapshots: $0, at: now) }
         self.retention = retention
-        // Run less often if this took long. A month has tens of thousands of files, and the log
-        // isn't copied while they are listed.
+        // Wait 10 s, plus one second for each millisecond that this took. A month has tens of
+        // thousands of files, and the log isn't copied while they are listed.
         nextCleanupAt =
             start + .seconds(10 + SystemClock.monotonicNow().milliseconds(since: start).rawValue)
     }
@@ -244,6 +248,7 @@ struct Retention {
     /// The earliest time that the folder must still restore.
     /// - Parameter snapshots: their times, oldest first.
     mutating func horizon(snapshots: [WallTime], at now: Instant) -> WallTime {
+        // When a claim's probation is over, trust the time that it implies, and make a new claim.
         if claim.map({ now.monotonic >= $0.madeAt + Self.probation }) ?? true {
             trustedUntil = claim.map { $0.time + Self.probation } ?? .zero
             claim = (now.wall, now.monotonic)
@@ -251,9 +256,13 @@ struct Retention {
         // A cluster's first snapshot may have no time.
         let times = snapshots.filter { $0 > .zero && $0 < now.wall } + [now.wall]
         // Add up the untrusted time: the part of each gap between snapshots that exceeds `stepMax`.
-        let doubted = zip(times, times.dropFirst()).reduce(Milliseconds.zero) { sum, step in
-            sum + max(.zero, step.1 - max(step.0, trustedUntil) - Self.stepMax)
+        var doubted = Milliseconds.zero
+        for (earlier, later) in zip(times, times.dropFirst()) {
+            let gap = later - max(earlier, trustedUntil)
+            doubted = doubted + max(.zero, gap - Self.stepMax)
         }
-        return now.wall + (.zero - kept - (kept == .zero ? .zero : doubted))
+        // The folder keeps its days plus the untrusted time, unless it is to keep no days at all.
+        let margin = kept == .zero ? .zero : doubted
+        return now.wall + (.zero - kept - margin)
     }
 }

@@ -119,8 +119,9 @@ struct FolderWriter: ~Copyable {
         try disk.write(open.handle, at: open.bytes, records)
         try disk.sync(open.handle)
         open.bytes += records.count
-        let last = ((tail ?? []) + page.entries).suffix(LogQuery.tailEntriesMax)
-        tail = Array(last[(last.lastIndex { $0.kind == .commands } ?? last.startIndex)...])
+        let recent = ((tail ?? []) + page.entries).suffix(LogQuery.tailEntriesMax)
+        let tailStart = recent.lastIndex { $0.kind == .commands } ?? recent.startIndex
+        tail = Array(recent[tailStart...])
         (file, next) = (open, page.next)
     }
 

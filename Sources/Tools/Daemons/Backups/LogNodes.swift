@@ -82,6 +82,7 @@ final class LogNodes {
         // Take the first node that isn't resting, and put it at the back afterwards.
         var node = nodes.remove(at: nodes.firstIndex { $0.restsUntil <= start } ?? 0)
         defer { nodes.append(node) }
+        // A client that knows other nodes gives up early on a silent one.
         node.client.nodes = answering
         var elapsed: Int64 { SystemClock.monotonicNow().milliseconds(since: start).rawValue }
         do throws(CommandError) {

@@ -1,3 +1,4 @@
+import CommandSupport
 import HTTPProtocol
 import Primitives
 
@@ -7,10 +8,31 @@ struct ChangePage {
     struct Change {
         /// The same whenever and wherever the change is read.
         let id: String
+        /// A text and a JSON tree, because webhooks pass on even what this version doesn't know.
         let type: String
         let document: JSONValue
+        let at: WallTime?
+        /// The ids that tie this change to others: its order, the orders before and after it in an
+        /// exchange, and its payments. The payments link a longer chain of exchanges, because all
+        /// its orders show the first one's payments. Empty if the change isn't about an order.
+        let relatedIDs: [String]
         /// Where to continue once the change is dealt with.
         var cursor: String
+
+        fileprivate init(id: String, type: String, document: JSONValue, cursor: String) {
+            (self.id, self.type, self.document, self.cursor) = (id, type, document, cursor)
+            at = document.time("at")
+            guard let order = document["order"], order["order_id"]?.text != nil else {
+                relatedIDs = []
+                return
+            }
+            let orders = [
+                order["order_id"], order["moved_to"], order["exchange"]?["order_id"],
+                document["moved_to"], document["refunded_order_id"],
+            ]
+            let payments = order.list("payments").map { $0["payment_id"] }
+            relatedIDs = (orders + payments).compactMap { $0?.text }
+        }
     }
 
     private(set) var changes: [Change] = []

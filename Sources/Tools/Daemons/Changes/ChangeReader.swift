@@ -72,14 +72,14 @@ final class ChangeReader {
     private func page(_ parameters: [String]) throws(CommandError) -> ChangePage? {
         let query = (parameters + (group.map { ["group=\($0)"] } ?? [])).joined(separator: "&")
         let path = query.isEmpty ? "/changes" : "/changes?\(query)"
-        return try read(path, "a list of changes", unless: ["changes_gone"]) { ChangePage($0) }
+        return try read(path, "a list of changes", unless: [.changesGone]) { ChangePage($0) }
     }
 
-    /// The thing as it is now. Nil if the cluster no longer has it.
+    /// Reads the current document at a path, such as an order. Nil if the cluster no longer has it.
     func document(_ path: String) throws(CommandError) -> JSONValue? {
         try read(
             "\(path)\(path.contains("?") ? "&" : "?")consistency=linearizable", "a document",
-            unless: ["not_found", "event_archived"]
+            unless: [.notFound, .eventArchived]
         ) { answer in
             let isProblem = answer?["code"] != nil
             return isProblem ? nil : answer
@@ -87,20 +87,22 @@ final class ChangeReader {
     }
 
     /// Tries until a node answers.
-    /// - Returns: nil if it answers with one of these codes.
+    /// - Parameter wanted: what the answer should be, for the log.
+    /// - Returns: nil if the node answers with one of the `problemCodes`.
     func read<Value>(
-        _ path: String, _ wanted: String, unless problemCodes: [String],
+        _ path: String, _ wanted: String, unless problemCodes: [ProblemCode],
         _ parse: (JSONValue?) -> Value?
     ) throws(CommandError) -> Value? {
         var failures = 0
         while true {
             let call = ClusterClient.Call(
                 method: .get, url: nodes[0] + path, bodyBytesMax: Self.answerBytesMax,
-                handledStatuses: problemCodes.contains("not_found") ? [404, 410] : [410])
+                handledStatuses: problemCodes.contains(.notFound) ? [404, 410] : [410])
             var reason = "\(nodes[0]) didn't answer with \(wanted)"
             do throws(CommandError) {
                 let document = try client.answer(to: call).document
-                if problemCodes.contains(document?["code"]?.text ?? "") { return nil }
+                let code = document?.decode("code", as: ProblemCode.self)
+                if let code, problemCodes.contains(code) { return nil }
                 if let value = parse(document) {
                     if failures > 0 { report("reading changes from \(nodes[0])") }
                     return value
@@ -110,7 +112,8 @@ final class ChangeReader {
                 reason = error.reason
             }
             client.switchToNextNode()
-            // Pause only after a full round, in which every node has failed.
+            // Pause only after a full round, in which every node has failed. The pauses double,
+            // like those between a webhook's attempts.
             let (rounds, tried) = (failures + 1).quotientAndRemainder(dividingBy: nodes.count)
             let isMidRound = tried > 0
             let span = isMidRound ? .zero : WebhookReply.pause(after: rounds - 1)

@@ -44,6 +44,7 @@ enum ChangeCursor: Equatable {
     init?(line: String) {
         let fields = line.split(separator: " ").map(String.init)
         guard fields.count >= 3 else { return nil }
+        // The line is `first ID`, `after END` or `after END since START`, and then a checksum.
         let (value, start) = (fields[1], fields[fields.count - 2])
         // Encode each possible cursor and compare it with the line, which also verifies the
         // checksum.

@@ -13,9 +13,9 @@ final class FactsReader {
     private let sender: MailSender
     private let languages: Languages
     /// A cache of venues by their ids, because a stadium's document has megabytes.
-    private var venues: [String: Show.Venue] = [:]
+    private var venues: [String: APIVenue] = [:]
     /// A cache of the shop's name, contact and colour, by event.
-    private var shops: [String: JSONValue] = [:]
+    private var shops: [String: APIShop] = [:]
     private var shows: [String: Show] = [:]
 
     private static let linkedOrdersMax = 200
@@ -38,11 +38,11 @@ final class FactsReader {
         var facts = Facts()
         shows = [:]
         if job.kind == .offer {
-            guard let show = try show(job.event),
-                let wish = try read("/events/\(show.id)/wishes/\(job.subject)")
+            guard let show = try show(job.event), let id = job.subject,
+                let wish = try read("/events/\(show.id)/wishes/\(id)").map(APIWish.init)
             else { return facts }
             facts.wish = (wish, show)
-            facts.offerEnd = wish.time("expires_at").map { LocalTime($0, in: show.zone) }
+            facts.offerEnd = wish.expiresAt.map { LocalTime($0, in: show.zone) }
             return facts
         }
         // Read the job's orders, and follow their exchanges to all linked orders.
@@ -50,7 +50,7 @@ final class FactsReader {
         while let next = unread.popFirst() {
             guard let id = next, facts[id] == nil else { continue }
             guard facts.orders.count < Self.linkedOrdersMax,
-                let order = try booking(read("/orders/\(id)?expand=history"))
+                let order = try booking(read("/orders/\(id)?expand=history").map(APIOrder.init))
             else {
                 facts.isComplete = false
                 continue
@@ -65,11 +65,11 @@ final class FactsReader {
             unread += [order.formerID, order.nextID] + order.removals.map(\.movedTo)
         }
         guard let order = facts[job.subject] else { return facts }
-        if job.kind == .payer {
+        if job.kind == .payer, let holdID = order.document.hold {
             // The hold keeps the user who bought the order, so it shows whether the order changed
             // hands.
-            let hold = try read("/reservations/\(order.hold ?? "")")
-            facts.isHandedOver = hold.map { Holder($0).user != order.holder.user } ?? false
+            let hold = try read("/reservations/\(holdID)").map(APIHold.init)
+            facts.isHandedOver = hold.map { $0.holder.user != order.holder.user } ?? false
         }
         if [.payLater, .release, .lostPayLater].contains(job.kind) {
             try addOtherDates(of: order, to: &facts)
@@ -96,39 +96,34 @@ final class FactsReader {
 
     private func show(_ id: String) throws -> Show? {
         if let show = shows[id] { return show }
-        guard let event = try read("/events/\(id)"), let venueID = event["venue_id"]?.text,
-            let start = event.time("starts_at")
-        else { return nil }
-        if venues[venueID] == nil {
-            venues[venueID] = try read("/venues/\(venueID)").map(Show.Venue.init)
+        guard let event = try read("/events/\(id)").flatMap(APIEvent.init) else { return nil }
+        if venues[event.venue] == nil {
+            venues[event.venue] = try read("/venues/\(event.venue)").map(APIVenue.init)
         }
-        if shops[id] == nil { shops[id] = try read("/shop?event_id=\(id)") }
-        let zone = event["time_zone"]?.text
-        shows[id] = venues[venueID].flatMap {
-            Show(
-                event, LocalTime(start, in: zone), $0,
-                Seller(shops[id] ?? .null, sender, $0, languages))
+        if shops[id] == nil { shops[id] = try read("/shop?event_id=\(id)").map(APIShop.init) }
+        shows[id] = venues[event.venue].flatMap { venue in
+            Show(event, venue, Seller(shops[id], sender, venue, languages))
         }
-        shows[id]?.localEnd = event.time("ends_at").map { LocalTime($0, in: zone) }
         return shows[id]
     }
 
-    private func booking(_ document: JSONValue?) throws -> Booking? {
-        guard let document, let event = document["event_id"]?.text else { return nil }
-        return try show(event).map { Booking(document, $0) }
+    private func booking(_ order: APIOrder?) throws -> Booking? {
+        guard let order, let event = order.event else { return nil }
+        return try show(event).map { Booking(order, $0) }
     }
 
-    /// Adds the subscription's other dates that are reserved for the same address.
+    /// Adds the subscription's other dates that are reserved for the same address. A till reserves
+    /// the dates in turn, so a later date that is only `held` is about to be reserved.
     private func addOtherDates(of order: Booking, to facts: inout Facts) throws {
         var isAfterOwnDate = false
         for id in order.subscription {
-            if id.text == order.hold {
+            if id.text == order.document.hold {
                 isAfterOwnDate = true
-            } else if let hold = try read("/reservations/\(id.text)") {
-                if isAfterOwnDate, hold.holdStatus == .held { facts.awaitsDates = true }
-                guard let event = hold["event_id"]?.text else { continue }
+            } else if let hold = try read("/reservations/\(id.text)").map(APIHold.init) {
+                if isAfterOwnDate, hold.status == .held { facts.awaitsDates = true }
+                guard let event = hold.event else { continue }
                 let pending = try orders(at: event, .pending, of: order.holder)
-                guard let date = try booking(pending.first { $0["hold_id"]?.text == id.text }),
+                guard let date = try booking(pending.first { $0.hold == id.text }),
                     date.isReserved, date.subscription == order.subscription,
                     date.show.currency.code == order.show.currency.code
                 else { continue }
@@ -139,26 +134,26 @@ final class FactsReader {
 
     /// The orders with the holder's address.
     private func orders(at event: String, _ status: APIOrderStatus, of holder: Holder) throws
-        -> [JSONValue]
+        -> [APIOrder]
     {
         guard let address = holder.address else { return [] }
-        var found: [JSONValue] = []
+        var found: [APIOrder] = []
         try readOrders(
             of: event, query: "status=\(status.rawValue)&q=\(percentEncoded(address.text))"
         ) {
-            found += $0.filter { Holder($0).has(address) }
+            found += $0.filter { $0.holder.has(address) }
         }
         return found
     }
 
-    private func readOrders(of event: String, query: String, _ take: ([JSONValue]) throws -> Void)
+    private func readOrders(of event: String, query: String, _ take: ([APIOrder]) throws -> Void)
         throws
     {
         let orders = "/events/\(event)/orders?\(query)"
         var path: String? = orders
-        while let next = path, let page = try read(next) {
-            try take(page.list("data"))
-            path = page["next_cursor"]?.text.map { "\(orders)&cursor=\(percentEncoded($0))" }
+        while let next = path, let page = try read(next).map(APIOrderPage.init) {
+            try take(page.orders)
+            path = page.nextCursor.map { "\(orders)&cursor=\(percentEncoded($0))" }
         }
     }
 }

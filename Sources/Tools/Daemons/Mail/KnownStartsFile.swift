@@ -11,6 +11,10 @@ import SystemIO
 /// The show's length and a digest of its venue follow in a second line, `KEY MILLISECONDS DIGEST`,
 /// which version 0.4.0 skips.
 struct KnownStartsFile {
+    private enum Mark: String {
+        case shown, announced
+    }
+
     private(set) var starts: [String: KnownStart] = [:]
     private let path: String
     private var disk = PosixDisk()
@@ -38,10 +42,10 @@ struct KnownStartsFile {
                 starts[fields[0]]?.details = .init(
                     length: Milliseconds(time), venueDigest: fields[2])
             }
-            guard fields.count == 4, ["shown", "announced"].contains(fields[3]) else { continue }
+            guard fields.count == 4, let mark = Mark(rawValue: fields[3]) else { continue }
             starts[fields[0]] = KnownStart(
                 time: WallTime(time), zone: fields[2] == "-" ? nil : fields[2],
-                isAnnounced: fields[3] == "announced")
+                isAnnounced: mark == .announced)
         }
         try rewrite(at: now)
     }
@@ -74,7 +78,7 @@ struct KnownStartsFile {
     }
 
     private static func line(key: String, start: KnownStart) -> [UInt8] {
-        let state = start.isAnnounced ? "announced" : "shown"
+        let state = (start.isAnnounced ? Mark.announced : .shown).rawValue
         let details = start.details.map { "\(key) \($0.length.rawValue) \($0.venueDigest)\n" } ?? ""
         return Array("\(key) \(start.time.rawValue) \(start.zone ?? "-") \(state)\n\(details)".utf8)
     }

@@ -20,7 +20,7 @@ struct MailAccount {
     /// When the server last took a message.
     private var sentAt = MonotonicTime.zero
     /// The orders and wishes whose messages the server has refused since then, up to `refusalsMax`.
-    private var refusals: Set<String> = []
+    private var refusals: Set<String?> = []
     /// How long `sendmail` may take. It grows for a slow server, because each attempt that is cut
     /// short may be delivered (RFC 5321 §4.5.3.2.6).
     private(set) var timeout = timeoutMin
@@ -66,7 +66,7 @@ struct MailAccount {
     /// Decides whether the account is to blame for the failure, so that all mail must wait. If
     /// other messages have gone out since this one first failed, the message is usually to blame.
     mutating func takesBlame(
-        for failure: MailError, of subject: String, firstFailedAt: MonotonicTime
+        for failure: MailError, of subject: String?, firstFailedAt: MonotonicTime
     ) -> Bool {
         if failure.cause == .timeout { timeout = min(timeout + timeout, Self.timeoutMax) }
         switch failure.cause {

@@ -30,7 +30,8 @@ struct MailDaemon {
     private let sender: MailSender
     private let lookup: FactsReader
     private let shopURL: String
-    /// The path of an empty file that exists once the mail server has accepted a message.
+    /// The path of an empty file that exists once the mail server has accepted a message. Until
+    /// then, `MailAccount` blames a refusal on the account's settings.
     private let sentMark: String
     /// The start time of its show that each buyer was last told.
     private var knownStarts: KnownStartsFile
@@ -40,7 +41,7 @@ struct MailDaemon {
 
     /// The deliveries for which `sendmail` is still running.
     private var inFlight: [MailJob: Delivery] = [:]
-    /// When offers were sent in the last hour, by event and address.
+    /// When offers were sent in the last hour: by `[event, address]`, and then by the job's id.
     private var offers: [[String]: [String: MonotonicTime]] = [:]
 
     /// How long to wait for `sendmail` before going on to the next job.
@@ -135,8 +136,8 @@ struct MailDaemon {
                 now: SystemClock.wallNow())
             guard let letter = try writer.letter() else {
                 try knownStarts.record(writer.knownStarts(after: nil), at: SystemClock.wallNow())
-                let holder = facts[job.subject]?.holder ?? Holder(facts.wish?.document ?? .null)
-                if holder.hasUnfitAddress {
+                let holder = facts[job.subject]?.holder ?? facts.wish?.document.holder
+                if holder?.hasUnfitAddress == true {
                     report("\(job.name) is dropped, because no server would take its address")
                 }
                 return try outbox.remove(job)
@@ -144,7 +145,7 @@ struct MailDaemon {
             sentMail.record(letter, for: job)
             let delivery = Delivery(
                 recipient: letter.recipient,
-                orderNumber: facts[job.subject]?.document.line("number"),
+                orderNumber: facts[job.subject]?.document.number,
                 starts: writer.knownStarts(after: letter))
             try send(letter, for: job, as: delivery)
         } catch let early as LetterWriter.TooEarly {

@@ -1,5 +1,4 @@
 import CommandSupport
-import HTTPProtocol
 import Inventory
 import Primitives
 
@@ -49,18 +48,20 @@ struct MailJob: Hashable {
     var id: String
     var kind: Kind
     var event: String
-    /// The id of the order or the wish that the mail is about. Empty while the job is about a whole
+    /// The id of the order or the wish that the mail is about. Nil while the job is about a whole
     /// show.
-    var subject: String
+    var subject: String?
     var at: WallTime
-    /// The amount that is due back, or a show's former start in milliseconds.
+    /// For `newDate`, the show's former start in milliseconds. For a refund, the amount that is
+    /// still due. The two share one field of `fileName`.
     var number: Int64 = 0
     /// The order that has taken seats of the subject, or whose refund the subject pays.
     var otherOrder: String?
+    /// The id of the refund that the mail is about.
     var refund: String?
 
     /// Whether the job is yet to be copied for each order of its show.
-    var isAboutWholeShow: Bool { subject.isEmpty }
+    var isAboutWholeShow: Bool { subject == nil }
 
     /// Whether the job reports that a refund has been paid, so that nothing is due.
     var isAboutArrival: Bool { refund != nil && number == 0 }
@@ -73,6 +74,7 @@ struct MailJob: Hashable {
     /// Whether the time or the place of its show has changed.
     var isAboutShowChange: Bool { kind == .newDate || kind == .newDetails }
 
+    /// Whether the job is about this refund.
     func concerns(_ other: Refund) -> Bool {
         if let refund { return other.id == refund }
         // The version of commit 6a18edf saved jobs for all refunds, with an amount and without an
@@ -87,66 +89,64 @@ struct MailJob: Hashable {
 extension MailJob {
     /// The jobs that a change causes. A job about a whole show has no subject yet, and
     /// `FactsReader` later copies it for each order.
-    static func all(for change: ChangePage.Change) -> [MailJob] {
-        let (document, order) = (change.document, change.document["order"])
-        guard let at = document.time("at"),
-            let event = (order ?? document["event"])?["event_id"]?.text
-        else { return [] }
+    static func all(for feedChange: ChangePage.Change) -> [MailJob] {
+        guard let change = APIChange(feedChange.document) else { return [] }
+        let order = change.order
         var job = MailJob(
-            id: change.id, kind: .tickets, event: event,
-            subject: (order?["order_id"] ?? document["wish"]?["wish_id"])?.text ?? "", at: at,
-            otherOrder: document["moved_to"]?.text)
-        switch ChangeType(rawValue: change.type) {
+            id: feedChange.id, kind: .tickets, event: change.event, subject: change.subject,
+            at: change.at, otherOrder: change.movedTo)
+        switch change.type {
         case .orderConfirmed where order?.isImportedWithoutMail == true: return []
         case .orderConfirmed: break
         case .ticketsRequested: job.kind = .copy
-        case .orderChanged where job.otherOrder != nil,
-            .orderCancelled where job.otherOrder != nil:
+        case .orderChanged where change.movedTo != nil,
+            .orderCancelled where change.movedTo != nil:
             job.kind = .replacement
-        case .orderChanged where document["tickets_changed"] != nil: job.kind = .newTickets
-        case .orderChanged where order?.money("refunded") != 0: job.kind = .refund
-        case .orderCancelled where order?.time("confirmed_at") != nil: job.kind = .cancellation
+        case .orderChanged where change.hasNewTickets: job.kind = .newTickets
+        case .orderChanged where order?.refunded != 0: job.kind = .refund
+        case .orderCancelled where order?.confirmedAt != nil: job.kind = .cancellation
         case .orderReserved: job.kind = .payLater
         case .orderReleased: job.kind = .release
         case .refundDue, .refundSucceeded, .refundFailed: return job.forRefund(in: change)
-        case .wishOffered where document["wish"]?["holder"]?["email"] != nil: job.kind = .offer
-        case .eventChanged where document["event"]?.eventStatus == .cancelled:
+        case .wishOffered where change.wisher?.hasEmail == true: job.kind = .offer
+        case .eventChanged where change.eventStatus == .cancelled:
             // The event's id is the job's id, so that there is only one such job. If the daemon is
             // behind, the show's earlier changes have this status too.
-            (job.kind, job.id) = (.lostPayLater, event)
-        case .eventChanged where document["former_starts_at"] == nil:
-            guard document["ends_at_changed"] ?? document["venue_changed"] != nil else { return [] }
+            (job.kind, job.id) = (.lostPayLater, change.event)
+        case .eventChanged where !change.hasNewStart:
+            guard change.hasNewEndOrVenue else { return [] }
             job.kind = .newDetails
         case .eventChanged:
-            guard let former = document.time("former_starts_at") else { return [] }
+            guard let former = change.formerStart else { return [] }
             (job.kind, job.number) = (.newDate, former.rawValue)
         default: return []
         }
         // Skip an order without an address. A refund's job stays, because it may be owed to a
         // former holder who has one.
         if job.kind == .refund { return [job] }
-        return order != nil && order?["holder"]?["email"] == nil ? [] : [job]
+        return order?.holder.hasEmail == false ? [] : [job]
     }
 
     /// The jobs for a refund's change: one for the refunded order, and one for the paying order if
     /// an exchange has made that another order.
-    private func forRefund(in change: ChangePage.Change) -> [MailJob] {
-        let (document, type) = (change.document, ChangeType(rawValue: change.type))
-        let isDue = type == .refundDue
-        let addresses = ["order", "creditor"].compactMap { document[$0]?["holder"]?["email"] }
+    private func forRefund(in change: APIChange) -> [MailJob] {
+        let isDue = change.type == .refundDue
+        let mayHaveReader =
+            change.order?.holder.hasEmail == true || change.creditor?.hasEmail == true
+            || change.order?.hasMoved == true
         // Skip the result of a refund that was settled at the moment when it became due.
-        guard let refund = document["refund"], isDue || refund.time("created_at") != at,
-            !addresses.isEmpty || document["order"]?["moved_to"] != nil
+        guard let refund = change.refund, isDue || refund.createdAt != at, mayHaveReader
         else { return [] }
-        let other = document["refunded_order_id"]?.text
         var job = self
-        job.refund = refund["refund_id"]?.text
-        job.number = type == .refundSucceeded ? 0 : refund.money("amount")
+        job.refund = refund.id
+        job.number = change.type == .refundSucceeded ? 0 : refund.amount
+        let kindIfDue: Kind = refund.isSurplus ? .refund : .debt
+        job.kind = isDue ? kindIfDue : .settlement
+        guard let refundedOrder = change.refundedOrder else { return [job] }
         var toPayer = job.copy(for: subject)
-        (toPayer.kind, toPayer.otherOrder) = (.payer, other)
-        job.kind = !isDue ? .settlement : Refund(refund).isSurplus ? .refund : .debt
-        job.subject = other ?? subject
-        return other == nil ? [job] : [job, toPayer]
+        (toPayer.kind, toPayer.otherOrder) = (.payer, refundedOrder)
+        job.subject = refundedOrder
+        return [job, toPayer]
     }
 
     /// The statuses of the orders that a job about a whole show may concern. An order can only
@@ -155,34 +155,33 @@ extension MailJob {
 
     /// A copy of this job about a whole show, for one order. Nil if the order has no address, or
     /// isn't concerned.
-    func addressed(to order: JSONValue) -> MailJob? {
-        guard let id = order["order_id"]?.text, order["holder"]?["email"] != nil else { return nil }
+    func addressed(to order: APIOrder) -> MailJob? {
+        guard let id = order.id, order.holder.hasEmail else { return nil }
         if kind == .lostPayLater {
-            return order.isPayLater || order.isLapsedPayLaterOrder ? copy(for: id) : nil
+            return order.isPayLater || order.isLapsedPayLater ? copy(for: id) : nil
         }
-        guard order.isPayLater || order.time("confirmed_at") != nil else { return nil }
+        guard order.isPayLater || order.confirmedAt != nil else { return nil }
         // Write only to orders from before the show's change. An order's age is that of its first
         // payment, because a pay-later order may have been changed or paid since.
-        let bookedAt =
-            order.list("payments").first?.time("created_at") ?? order.time("confirmed_at")
+        let bookedAt = order.payments.first?.createdAt ?? order.confirmedAt
         return bookedAt.map { $0 <= at } == true ? copy(for: id) : nil
     }
 
-    /// A further message about the same change.
-    private func copy(for id: String) -> MailJob {
+    /// A further job about the same change, with an id of its own.
+    private func copy(for order: String?) -> MailJob {
         var job = self
-        job.subject = id
-        job.id = "msg_\(Hex.encode(SHA256.first128(Array("\(self.id) \(id)".utf8))))"
+        job.subject = order
+        job.id = "msg_\(Hex.encode(SHA256.first128(Array("\(id) \(order ?? "")".utf8))))"
         return job
     }
 
     /// The name of the job's empty file in the outbox. It encodes the whole job, so a crash can't
-    /// leave half of it.
+    /// leave half of it. A field that is nil is written as an empty text.
     var fileName: String {
         let hasOptionalFields = otherOrder != nil || refund != nil
-        let more = hasOptionalFields ? [otherOrder ?? "", refund ?? ""] : []
-        return ([id, kind.rawValue, event, subject, "\(at.rawValue)", "\(number)"] + more)
-            .joined(separator: ".")
+        let more = hasOptionalFields ? [otherOrder, refund] : []
+        let fields: [String?] = [id, kind.rawValue, event, subject, "\(at.rawValue)", "\(number)"]
+        return (fields + more).map { $0 ?? "" }.joined(separator: ".")
     }
 
     init?(fileName: String) {
@@ -192,10 +191,10 @@ extension MailJob {
             let at = Int64(parts[4]),
             let number = Int64(parts[5])
         else { return nil }
+        let optionals = parts.map { $0.isEmpty ? nil : $0 }
         self.init(
-            id: parts[0], kind: kind, event: parts[2], subject: parts[3], at: WallTime(at),
+            id: parts[0], kind: kind, event: parts[2], subject: optionals[3], at: WallTime(at),
             number: number)
-        let more = parts.dropFirst(6).map { $0.isEmpty ? nil : $0 }
-        if !more.isEmpty { (otherOrder, refund) = (more[0], more[1]) }
+        if parts.count == 8 { (otherOrder, refund) = (optionals[6], optionals[7]) }
     }
 }

@@ -17,7 +17,7 @@ struct Outbox {
     private let folder: String
     private var disk = PosixDisk()
     private var jobs: [MailJob: Attempts] = [:]
-    private var bySubject: [String: [MailJob]] = [:]
+    private var bySubject: [String?: [MailJob]] = [:]
 
     private static let pauseSecondsMax: Int64 = 900
     /// The pauses before a permanent refusal is retried. Servers sometimes refuse by mistake, while
@@ -37,7 +37,7 @@ struct Outbox {
 
     var isEmpty: Bool { jobs.isEmpty }
 
-    func jobs(about order: String) -> [MailJob] { bySubject[order] ?? [] }
+    func jobs(about subject: String?) -> [MailJob] { bySubject[subject] ?? [] }
 
     /// The jobs are durable when this returns.
     mutating func add(_ new: [MailJob]) throws(DiskError) {
@@ -53,7 +53,8 @@ struct Outbox {
         try disk.sync(directory: folder)
     }
 
-    /// The jobs to try now. First attempts come before retries, and urgent jobs before the others.
+    /// The jobs to try now. First attempts come before retries, then urgent jobs, then older ones.
+    /// Among the jobs of one moment, new tickets come first.
     func due(at now: MonotonicTime) -> [MailJob] {
         func sortKey(_ job: MailJob, _ attempts: Attempts) -> (Int, Int, WallTime, Int, String) {
             (

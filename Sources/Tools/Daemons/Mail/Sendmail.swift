@@ -124,7 +124,7 @@ extension MailError {
         }
         let text = words.joined(separator: " ")
         func says(_ parts: String...) -> Bool { parts.contains { text.lowercased().contains($0) } }
-        // A reply whose code begins with 4 is temporary.
+        // msmtp quotes a reply as `server message: 451 …`. A code that begins with 4 is temporary.
         let isFinal = !says("message: 4")
         let known = KnownRefusal.all.first { $0.phrases.contains { says($0) } }
         let cause: Cause =

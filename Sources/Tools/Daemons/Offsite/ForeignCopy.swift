@@ -38,7 +38,8 @@ struct ForeignCopy {
     }
 
     /// Whether the machine has stopped copying, and this machine's `snapshot` replaces its copy.
-    /// Age alone says nothing, because all copies of a cluster without changes grow old.
+    /// Age alone says nothing, because all copies of a cluster without changes grow old. So the
+    /// other machine must also lack `snapshot`, and have only files that are older than it.
     func isRetired(beside snapshot: Originals.File, at now: WallTime) -> Bool {
         times[snapshot.name] == nil
             && areOlder(landmarks, than: min(snapshot.time, now + (.zero - Self.silenceMax)))

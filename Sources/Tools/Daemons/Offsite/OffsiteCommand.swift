@@ -133,7 +133,7 @@ struct OffsiteVerdict {
     var completeAt = WallTime.zero
     private let startedAt: MonotonicTime
     private var failures = 0
-    private var reason = ""
+    private var lastFailure: String?
 
     /// How many runs in a row may fail without a report. An operator can't repair a single failed
     /// request.
@@ -151,13 +151,14 @@ struct OffsiteVerdict {
 
     /// - Parameter failure: nil if the run has succeeded.
     mutating func runEnded(failure: String?) {
-        (failures, reason) = failure.map { (failures + 1, $0) } ?? (0, "")
+        failures = failure == nil ? 0 : failures + 1
+        lastFailure = failure
     }
 
     /// Calls `report` with the problem, or with nil if there is evidence that all is well.
     func reportState(at now: Instant, _ report: (String?) -> Void) {
-        if isFailing {
-            report("The copy off site fails. \(Self.advice): \(reason)")
+        if isFailing, let lastFailure {
+            report("The copy off site fails. \(Self.advice): \(lastFailure)")
         } else if abs((now.wall - completeAt).rawValue) <= Self.lagMax.rawValue {
             report(nil)
         } else if now.monotonic > startedAt + Self.startupGrace {

@@ -94,6 +94,7 @@ final class OffsiteCopier {
                 switch (remoteFolder, times[name]) {
                 case (.now, nil): memory.current[name] = nil
                 case (.now, let time?): memory.current[name]?.time = time
+                // Without a time, the file is gone, and so its entry is removed.
                 case (.removed, let time): memory.removed[name] = time.map { .some($0) }
                 }
             }
@@ -164,6 +165,8 @@ final class OffsiteCopier {
 
     /// Compares copies with their originals. Wrong copies are set aside, so that the planner sends
     /// the originals again.
+    /// - Parameter trustsChecksums: whether to skip the download of a copy that was sent with the
+    ///   checksum that its original has now.
     private func compare(_ files: [Originals.File], _ originals: Originals, trustsChecksums: Bool)
         throws
     {

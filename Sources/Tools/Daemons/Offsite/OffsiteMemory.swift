@@ -24,12 +24,13 @@ struct OffsiteMemory {
     let remote: String
     /// The history of the folder when the remote was listed.
     var history = Copy.unknownHistory
+    /// When the remote was last listed. Here and in `erasedAt`, zero makes the work due at once.
     var listedAt = WallTime.zero
     /// When the old versions of deleted files, which some storage only hides, were last erased.
     var erasedAt = WallTime.zero
     /// The remote has every file that was closed before this time.
     var completeAt = WallTime.zero
-    /// The name at which the spot checks continue.
+    /// Each run reads a few files back, in the order of their names. This is the last of them.
     var lastChecked = "0"
     /// The files in `now`, by name.
     var current: [String: Copy] = [:]

@@ -16,7 +16,7 @@ struct Originals {
         let time: WallTime
     }
 
-    /// Sorted by name, which is the order of the log.
+    /// Sorted by name. That is the order of the log, because each name begins with a log index.
     let files: [File]
     /// The newest snapshot that can be opened.
     let snapshot: File
@@ -44,7 +44,7 @@ struct OffsitePlanner {
     enum Step {
         /// Lists the whole remote.
         case list
-        /// Asks whether the remote still has these files, which shows a remote that was changed.
+        /// Asks whether the remote still has these files, to notice if somebody has changed it.
         case probe([String])
         case send([Originals.File], isOrdered: Bool)
         /// Finds out whether the remote's files of the same names are copies of these.
@@ -56,8 +56,8 @@ struct OffsitePlanner {
         /// Moves files from `now` to `removed`.
         case setAside([String])
         case delete([String], in: Remote.Folder)
-        /// Deletes the files of retired machines that no restore to the horizon needs, and then the
-        /// versions that the remote has only hidden.
+        /// Deletes expired files of machines that have stopped copying, and then the old versions
+        /// that storage such as B2 keeps of deleted files. With a horizon of zero, no file expires.
         case erase(horizon: WallTime)
     }
 
@@ -77,6 +77,7 @@ struct OffsitePlanner {
     mutating func nextStep(
         from folder: Originals, _ memory: inout OffsiteMemory, horizon: WallTime, at now: WallTime
     ) -> Step? {
+        // Listing and erasing are due once a day. A time in the future is from a wrong clock.
         func isDue(_ last: WallTime) -> Bool { last > now || now - last >= Retention.day }
         if memory.history != folder.history || memory.listedAt == .zero
             || !hasListed && isDue(memory.listedAt)
@@ -95,7 +96,8 @@ struct OffsitePlanner {
         if !unsent.isEmpty { return Self.sending(unsent, from: folder, memory) }
         let isErasing = isDue(memory.erasedAt)
         // With an expiry of zero, nothing is deleted.
-        let expiry = Self.mayBeNeeded(memory, beside: folder, horizon, at: now) ? .zero : horizon
+        let keepsAll = Self.mayHoldLostCluster(memory, beside: folder, horizon, at: now)
+        let expiry = keepsAll ? .zero : horizon
         if let step = Self.removal(from: folder, memory, before: expiry, isErasing: isErasing) {
             return step
         }
@@ -133,7 +135,7 @@ struct OffsitePlanner {
 
     /// Whether the remote has a snapshot from before the folder began, and the folder is new. That
     /// may be the only copy of a lost cluster, which nobody has restored yet.
-    private static func mayBeNeeded(
+    private static func mayHoldLostCluster(
         _ memory: OffsiteMemory, beside folder: Originals, _ horizon: WallTime, at now: WallTime
     ) -> Bool {
         let own = folder.files.filter { Originals.isSnapshot($0.name) }
@@ -143,6 +145,7 @@ struct OffsitePlanner {
             }
     }
 
+    /// Whether all snapshots in the folder are recent, as they are on a newly installed machine.
     private static func isNew(_ folder: Originals, _ horizon: WallTime, at now: WallTime) -> Bool {
         folder.files.filter { Originals.isSnapshot($0.name) }
             .allSatisfy { $0.time > horizon && now - $0.time < newFolderAgeMax }
@@ -168,8 +171,10 @@ struct OffsitePlanner {
             return .date(names, in: .now)
         }
         let replaced = gone.filter { _, copy in
-            copy.time ?? .zero <= folder.snapshot.time
-                || ![folder.history, OffsiteMemory.Copy.unknownHistory].contains(copy.history)
+            let predatesSnapshot = (copy.time ?? .zero) <= folder.snapshot.time
+            let isOfOtherHistory =
+                copy.history != folder.history && copy.history != OffsiteMemory.Copy.unknownHistory
+            return predatesSnapshot || isOfOtherHistory
         }
         if let names = batch(replaced.keys) {
             let old = names.filter { replaced[$0]?.time ?? .zero < horizon }
@@ -201,8 +206,14 @@ extension OffsiteMemory {
         let sharedCount = snapshots.count { originals[$0] != nil }
         // If no snapshot is shared, any file may be from another history. If the remote has further
         // snapshots, only the newest log may be.
-        let doubted =
-            sharedCount == 0 ? folder.files : sharedCount < snapshots.count ? folder.tail : []
+        let doubted: [Originals.File] =
+            if sharedCount == 0 {
+                folder.files
+            } else if sharedCount < snapshots.count {
+                folder.tail
+            } else {
+                []
+            }
         let doubtedNames = Set(doubted.map(\.name))
         let known = current
         current = [:]
@@ -223,6 +234,8 @@ extension OffsiteMemory {
 
 extension OffsiteMemory.Copy {
     /// For a copy that differs from its original: whether the original may be the damaged one.
+    /// That is so if the copy is at least as long, and the original isn't known to have the
+    /// checksum that was sent. A copy from another history is simply another file.
     func mayBeBetter(than file: Originals.File, _ checksum: String, of history: String) -> Bool {
         self.history == history
             ? self.checksum != checksum && bytes >= file.bytes

@@ -53,7 +53,7 @@ struct Remote {
         try list("s", of: names, in: folder).compactMapValues { Int($0) }
     }
 
-    /// On S3, each time costs a request.
+    /// When the files were written. On S3, that costs a request for each file.
     func times(of names: [String], in folder: Folder) throws -> [String: WallTime] {
         try list("t", of: names, in: folder).mapValues {
             WallTime(rfc3339: "\($0.prefix(10))T\($0.dropFirst(11).prefix(8))Z".utf8) ?? .zero
@@ -84,7 +84,7 @@ struct Remote {
             let isDamaged = outcome.log.contains { entry in
                 entry.contains(name) && Self.signsOfDamage.contains { entry.contains($0) }
             }
-            // rclone's `--combined` report marks each file with its first character.
+            // In rclone's `--combined` report, a line's first character is the result.
             if line.hasPrefix("=") { verdicts[name] = .same }
             if line.hasPrefix("+") { verdicts[name] = .missing }
             if line.hasPrefix("*") || isDamaged { verdicts[name] = .different }
@@ -154,6 +154,8 @@ struct Remote {
         return String(line[start...].dropLast()).replacing("\\\"", with: "\"")
     }
 
+    /// One field of each file, by the file's path.
+    /// - Parameter field: a letter of `rclone lsf --format`: `s` for the size, `t` for the time.
     private func list(_ field: String, of names: [String]?, in folder: Folder) throws
         -> [String: String]
     {

@@ -23,7 +23,7 @@ final class StandbyBoard {
 
     init(_ arguments: ParsedArguments) throws { reader = try ChangeReader(arguments) }
 
-    /// Nil if no node shows the board.
+    /// Posts this standby's report, and returns the board. Nil if no node shows the board.
     func exchange(_ own: StandbyReport) throws -> Dispatcher.BoardView? {
         var isUnsupported = false
         for _ in reader.nodes {
@@ -79,10 +79,24 @@ final class StandbyBoard {
         }
         let get = ClusterClient.Call(
             method: .get, url: "\(node)/health\(query)", bodyBytesMax: 16 << 20)
-        guard let health = (try? client.send(get, with: .key))?.document,
-            ["ok", "failing"].contains(health["status"]?.text ?? "")
+        guard let health = (try? client.send(get, with: .key))?.document.flatMap(APIHealth.init)
         else { return .unavailable }
-        return .reports(health.list("webhook_senders").compactMap { StandbyReport($0) })
+        return .reports(health.standbys)
+    }
+}
+
+/// A node's answer to `GET /health`.
+private struct APIHealth {
+    private enum Status: String {
+        case ok, failing
+    }
+
+    let standbys: [StandbyReport]
+
+    /// Nil for any other document, such as an error.
+    init?(_ health: JSONValue) {
+        guard health.decode("status", as: Status.self) != nil else { return nil }
+        standbys = health.list("webhook_senders").compactMap { StandbyReport($0) }
     }
 }
 

@@ -84,6 +84,10 @@ struct WebhookOptions {
     /// standbys it may have, so any restore may have lost changes that were delivered.
     var isCursorExact: Bool { atOnce == 1 && !isStandby }
 
+    private enum AfterRestore: String {
+        case stop, `continue`
+    }
+
     init(_ arguments: ParsedArguments) throws {
         receiver = try arguments.required("--to")
         secretFile = try arguments.required("--secret-file")
@@ -95,11 +99,11 @@ struct WebhookOptions {
         guard let start = starts[arguments.value("--from") ?? "oldest"] else {
             throw UsageError("--from: must be oldest or latest")
         }
-        let choice = arguments.value("--after-restore") ?? "stop"
-        guard ["stop", "continue"].contains(choice) else {
+        guard let choice = AfterRestore(rawValue: arguments.value("--after-restore") ?? "stop")
+        else {
             throw UsageError("--after-restore: must be stop or continue")
         }
-        (self.url, self.start, continuesAfterRestore) = (url, start, choice == "continue")
+        (self.url, self.start, continuesAfterRestore) = (url, start, choice == .continue)
         atOnce = try arguments.integer("--at-once", in: 1...1_000) ?? 1
         isStandby = arguments.has("--standby")
     }

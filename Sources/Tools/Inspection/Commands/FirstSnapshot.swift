@@ -10,9 +10,9 @@ struct FirstSnapshot {
     /// error to standard output.
     let isQuiet: Bool
 
-    /// How long the program may take to start and lock the folder.
+    /// How long the backup program may take to start and lock the folder.
     private static let startTimeout = Milliseconds.seconds(5)
-    /// How long the running program may receive nothing.
+    /// How long the running backup program may receive nothing.
     private static let silenceTimeout = Milliseconds.seconds(60)
 
     /// Returns at once if the folder has anything but drafts.

@@ -103,6 +103,7 @@ enum BasicCredentials {
             let group = bytes[start..<min(start + 3, bytes.count)]
             var bits = group.reduce(0) { $0 << 8 | Int($1) }
             bits <<= 8 * (3 - group.count)
+            // Three bytes give four digits of six bits each. A shorter group is padded with `=`.
             for index in 0..<4 {
                 text.append(
                     index <= group.count

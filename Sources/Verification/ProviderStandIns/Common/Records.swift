@@ -6,6 +6,7 @@ import Primitives
 /// An append-only list of rows with ids, in order of creation.
 struct Records<Row: Identifiable & Sendable>: Sendable where Row.ID == String {
     private(set) var rows: [Row] = []
+    /// Each row's index in `rows`, by its id.
     private var slots: [String: Int] = [:]
 
     mutating func append(_ row: Row) {

@@ -119,7 +119,7 @@ extension RazorpayAccount {
 
     // MARK: the shop
 
-    /// Captures an authorised payment, in full and only once. The shop must specify the order's
+    /// Captures an authorized payment, in full and only once. The shop must specify the order's
     /// amount, regardless of what the buyer paid.
     mutating func capture(
         _ id: String, _ fields: RazorpayFields, at now: WallTime

@@ -33,7 +33,7 @@ package struct RazorpayAccount: ProviderAccount {
 
     private let credentials: String
     let keySecret: String
-    private var keys = IdempotencyKeys()
+    private var idempotencyKeys = IdempotencyKeys()
     var ids = IDMaker(length: 14)
     var orders = Records<RazorpayOrder>()
     /// Ids of orders by their receipts.
@@ -113,7 +113,7 @@ package struct RazorpayAccount: ProviderAccount {
                 "The key must have at least 10 characters: letters, digits, hyphens, underscores.")
         }
         let content = "\(request.path) \(String(decoding: request.body, as: UTF8.self))"
-        switch keys.find(key, content, at: now) {
+        switch idempotencyKeys.find(key, content, at: now) {
         case .usedByOtherRequest:
             throw RazorpayProblem(400, "This key belongs to a request with another body.")
         case .inFlight: throw .conflict
@@ -122,7 +122,7 @@ package struct RazorpayAccount: ProviderAccount {
             if failure == .beforeEffect { return RazorpayProblem.failure.response }
             let answer = execute(endpoint, fields, nil, at: now)
             guard answer.status == 200 else { return answer }
-            keys.store(
+            idempotencyKeys.store(
                 answer, of: content, under: key, at: now, isSlow: failure == .stillInFlight)
             return failure == .afterEffect ? RazorpayProblem.failure.response : answer
         }

@@ -59,9 +59,10 @@ extension StripeAccount {
             throw .invalidParameter(
                 "query", "Searches are of the form metadata['key']:'value' here.")
         }
-        let oldest = call.time.rawValue - Self.searchLag.rawValue
+        let searchableUntil = call.time.rawValue - Self.searchLag.rawValue
         return try StripePage(call.parameters).json(intents, "/v1/payment_intents/search") {
-            $0.createdAt.rawValue <= oldest && $0.metadata[String(parts[1])] == String(parts[3])
+            $0.createdAt.rawValue <= searchableUntil
+                && $0.metadata[String(parts[1])] == String(parts[3])
                 ? $0.json : nil
         }
     }
@@ -80,6 +81,7 @@ private struct StripePeriod {
 
     init(_ parameters: StripeParameters) throws(StripeProblem) {
         guard let value = parameters["created"] else { return }
+        // A single time is a range that begins and ends there.
         var members = [JSONValue.Member("gte", value), JSONValue.Member("lte", value)]
         if case .object(let given) = value { members = given }
         for member in members {

@@ -2,8 +2,9 @@ import HTTPProtocol
 package import PaymentProviders
 package import Primitives
 
-/// A shop's account in our test double of Stripe. This file checks keys and rate limits, routes
-/// requests, and emits events. The extensions have the rules for payments, refunds and disputes.
+/// A shop's account in our test double of Stripe. This file checks API keys and rate limits,
+/// routes requests, and emits events. The extensions have the rules for payments, refunds and
+/// disputes.
 package struct StripeAccount: ProviderAccount {
     /// Work that runs later, on a timer.
     enum Task: Sendable {
@@ -16,10 +17,10 @@ package struct StripeAccount: ProviderAccount {
         case dispute(intent: String)
     }
 
-    private let key: String
+    private let apiKey: String
     private let limits: StripeLimits
     private var rates = RateLimits()
-    private var keys = IdempotencyKeys()
+    private var idempotencyKeys = IdempotencyKeys()
     private var permissions = StripePermissions()
     var ids = IDMaker(length: 24)
     var intents = Records<StripeIntent>()
@@ -39,16 +40,16 @@ package struct StripeAccount: ProviderAccount {
     package static let webhookPeriod = Milliseconds.seconds(3 * 24 * 3_600)
 
     init(key: String, limits: StripeLimits?) {
-        self.key = key
+        apiKey = key
         self.limits = limits ?? (key.hasPrefix("sk_live_") ? .live : .sandbox)
     }
 
-    var isLive: Bool { key.hasPrefix("sk_live_") }
+    var isLive: Bool { apiKey.hasPrefix("sk_live_") }
 
     // MARK: before a request is read
 
-    /// The static pages and scripts. At `/act/…`, only browsers get a page, on which the buyer
-    /// chooses. Programs have already chosen when they open the link.
+    /// The static pages and scripts. `/act/…` stands for the bank's authentication. A browser gets
+    /// a page there, on which the buyer passes or fails. Other clients go straight to `act`.
     package static func page(for request: WebRequest) -> WebResponse? {
         guard request.method == "GET" else { return nil }
         switch request.path {
@@ -84,9 +85,9 @@ package struct StripeAccount: ProviderAccount {
     package mutating func refusal(
         of request: WebRequest, inFlight: Int, at now: WallTime
     ) -> WebResponse? {
-        if !hasKey(request, key) {
+        if !hasKey(request, apiKey) {
             // The account's restricted key is the same, but begins with `rk_` instead of `sk_`.
-            guard hasKey(request, "r\(key.dropFirst())") else {
+            guard hasKey(request, "r\(apiKey.dropFirst())") else {
                 return StripeProblem.wrongKey.response
             }
             guard permissions.allow(request) else { return StripeProblem.notPermitted.response }
@@ -145,7 +146,8 @@ package struct StripeAccount: ProviderAccount {
         }
     }
 
-    /// Replays the stored response to a repeated key (docs.stripe.com/api/idempotent_requests).
+    /// Replays the stored response if the idempotency key was used before
+    /// (docs.stripe.com/api/idempotent_requests).
     private mutating func respond(
         to call: StripeCall, failure: Fault.Failure?
     ) throws(StripeProblem) -> WebResponse {
@@ -154,7 +156,7 @@ package struct StripeAccount: ProviderAccount {
             throw .invalidParameter(
                 "Idempotency-Key", "An idempotency key has up to 255 characters.")
         }
-        switch keys.find(key, call.fingerprint, at: call.time) {
+        switch idempotencyKeys.find(key, call.fingerprint, at: call.time) {
         case .usedByOtherRequest: throw .reusedKey
         case .inFlight: throw .conflict
         case .answered(var answer):
@@ -162,7 +164,7 @@ package struct StripeAccount: ProviderAccount {
             return answer
         case .new:
             let answer = execute(call, failure: failure)
-            keys.store(
+            idempotencyKeys.store(
                 answer, of: call.fingerprint, under: key, at: call.time,
                 isSlow: failure == .stillInFlight)
             return answer

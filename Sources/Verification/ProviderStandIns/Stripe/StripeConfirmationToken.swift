@@ -109,8 +109,13 @@ extension StripeAccount {
         }
         let type = parameters.text("type") ?? ""
         let number = parameters["card"]?["number"]?.text ?? ""
-        let known = type == "card" ? StripeTestMethod.behaviour(ofCard: number) : nil
-        guard let behaviour = type == "ideal" ? .authenticates(then: nil) : known else {
+        let behaviour: StripeTestMethod.Behaviour? =
+            switch type {
+            case "card": StripeTestMethod.behaviour(ofCard: number)
+            case "ideal": .authenticates(then: nil)
+            default: nil
+            }
+        guard let behaviour else {
             throw StripeProblem(
                 402, kind: .card, code: "incorrect_number", parameter: "number",
                 "There is no test card with this number.")

@@ -20,6 +20,8 @@ struct StripeDispute: Identifiable, Hashable, Sendable {
     let currency: String
     let createdAt: WallTime
     var state = State.needsResponse
+    /// A prevented dispute is a `block`, which leaves the money with the shop, or a `resolution`,
+    /// which returns it to the cardholder.
     var caseType = "chargeback"
 
     var hasTakenMoney: Bool { state == .lost || caseType == "resolution" }

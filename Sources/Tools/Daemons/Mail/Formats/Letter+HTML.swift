@@ -58,6 +58,7 @@ extension Letter {
     /// The CSS for the shop's colour as a background. The text is black or white, whichever has the
     /// higher contrast (WCAG 2, relative luminance).
     private var shopColors: String {
+        // The linear intensity of red, green or blue, whose byte begins at this bit.
         func light(_ shift: UInt32) -> Double {
             pow((Double(seller.color >> shift & 0xFF) / 255 + 0.055) / 1.055, 2.4)
         }

@@ -115,7 +115,7 @@ struct MailMessage {
     private static func multipart(_ subtype: String, _ parameters: String, _ parts: [Part]) -> Part
     {
         guard parts.count > 1 else { return parts[0] }
-        // Neither encoding can contain `=_`.
+        // The boundary can't occur in a part, because quoted-printable and Base64 never give `=_`.
         let boundary = "=_\(subtype)"
         return ["Content-Type: multipart/\(subtype); boundary=\"\(boundary)\"\(parameters)", ""]
             + parts.flatMap { ["--\(boundary)"] + $0 } + ["--\(boundary)--"]

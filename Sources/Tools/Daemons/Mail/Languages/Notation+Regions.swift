@@ -10,6 +10,7 @@ extension Notation {
     }
 
     private mutating func adaptTimes(to locale: String) {
+        // The arguments of `date` are the weekday, the day, the month and the year.
         switch locale {
         case "en-us", "en-ca": date = { "\($0), \($2) \($1), \($3) at" }
         case "en-au", "en-ie": date = { "\($0) \($1) \($2) \($3) at" }
@@ -27,6 +28,7 @@ extension Notation {
     }
 
     private mutating func adaptMoney(to locale: String) {
+        // Appending to `symbols` overrides a symbol, because a currency's last entry counts.
         switch locale {
         case "en-gb", "en-ie": symbols += " JPY=JP¥ USD=US$"
         case "en-ca": symbols += " CAD=$ JPY=JP¥ USD=US$"

@@ -50,7 +50,7 @@ struct Notation {
         }
         if parts.count > 1, Int(parts[1]) != 0 { number += decimalMark + parts[1] }
         let entry = symbols.split(separator: " ").last { $0.hasPrefix("\(currency.code)=") }
-        let symbol = entry.map { String($0.dropFirst(4)) } ?? currency.code
+        let symbol = entry.map { String($0.dropFirst("EUR=".count)) } ?? currency.code
         guard symbolPosition != .after else { return "\(number)\u{A0}\(symbol)" }
         let hasSpace = symbolPosition == .beforeSpace || symbol.last?.isLetter == true
         return symbol + (hasSpace ? "\u{A0}" : "") + number
@@ -67,6 +67,7 @@ struct Notation {
         guard let (morning, afternoon) = dayHalves else {
             return "\(time.hour)\(hourMark)\(minute)"
         }
-        return "\((time.hour + 11) % 12 + 1):\(minute) \(time.hour < 12 ? morning : afternoon)"
+        let hourFrom1To12 = (time.hour + 11) % 12 + 1
+        return "\(hourFrom1To12):\(minute) \(time.hour < 12 ? morning : afternoon)"
     }
 }

@@ -74,6 +74,8 @@ struct PageTexts {
         let path = "buyer/strings.\(language).js"
         let script = String(decoding: pages.first { $0.path == path }?.bytes ?? [], as: UTF8.self)
         let lines = script.split(separator: "\n")
+        // Returns a quoted text from the entry `key:`, which has at most three lines. Splitting at
+        // the quotes puts the quoted texts at the odd indexes, and `number` counts them from 0.
         func literal(_ key: String, number: Int = 0, quote: Character = "\"") -> String {
             let entry = lines.drop { !$0.hasPrefix("  \(key):") }.prefix(3).joined()
             let pieces = entry.split(separator: quote)
@@ -88,6 +90,7 @@ struct PageTexts {
 
     func name(of seat: Show.Seat) -> String {
         let values = ["section": seat.section, "row": seat.row ?? "", "seat": seat.label]
+        // The templates have gaps such as `${row}`, so each piece is a gap's name or plain text.
         let name = (seat.row == nil ? standingPlace : seatInRow).split { "${}".contains($0) }
             .map { values[String($0)].map(Self.isolated) ?? String($0) }.joined()
         return seat.isAccessible ? "\(name), \(accessible)" : name

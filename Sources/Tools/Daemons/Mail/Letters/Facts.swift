@@ -1,5 +1,4 @@
 import CommandSupport
-import HTTPProtocol
 import Inventory
 import Primitives
 
@@ -11,7 +10,8 @@ struct Facts {
     var orders: [String: Booking] = [:]
     /// False if one of those orders can't be read.
     var isComplete = true
-    var wish: (document: JSONValue, show: Show)?
+    /// For an offer: the buyer's entry on the waiting list, and when the offer ends.
+    var wish: (document: APIWish, show: Show)?
     var offerEnd: LocalTime?
     /// The show's start as each order's holder was last told it, by the order's id.
     var knownStarts: [String: (start: KnownStart, local: LocalTime)] = [:]
@@ -66,7 +66,7 @@ struct Facts {
     /// When the order took the former order's seats. Nil while an exchange between two shows is
     /// incomplete.
     func timeOfExchange(_ order: Booking, from former: Booking) -> WallTime? {
-        if former.show.id == order.show.id { return order.document.time("confirmed_at") }
+        if former.show.id == order.show.id { return order.document.confirmedAt }
         return former.removals.first { $0.movedTo == order.id }?.at
     }
 

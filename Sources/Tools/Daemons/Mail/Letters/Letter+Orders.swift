@@ -1,5 +1,4 @@
 import CommandSupport
-import HTTPProtocol
 import Inventory
 import Primitives
 
@@ -32,18 +31,18 @@ extension Letter {
     ///   - link: nil for no tickets.
     mutating func add(_ order: Booking, of holder: Holder? = nil, link: String?) {
         let (show, document) = (order.show, order.document)
-        let number = document.line("number").map { "\(wording.order) \($0)" }
+        let number = document.number.map { "\(wording.order) \($0)" }
         var section = section(about: show, [number, (holder ?? order.holder).name])
-        let fares = document.list("seats").map { seat in
-            let type = seat.line("ticket_type").map { show.typeNames[$0] ?? $0 }
-            let price = seat["amount"]?.integer.map { wording.price($0, in: show.currency) }
+        let fares = document.fares.map { fare in
+            let type = fare.ticketType.map { show.typeNames[$0] ?? $0 }
+            let price = fare.amount.map { wording.price($0, in: show.currency) }
             return [type, price].compactMap(\.self).joined(separator: ", ")
         }
         if order.isValid, let link {
             section.link = (wording.open, link)
-            section.tickets = zip(document.list("tickets"), fares).map { ticket, fare in
-                let seat = wording.name(ofSeat: ticket["seat_id"]?.text ?? "", at: show)
-                return Ticket(seat: seat, code: ticket.line("code") ?? "", fare: fare)
+            section.tickets = zip(document.tickets, fares).map { ticket, fare in
+                let seat = wording.name(ofSeat: ticket.seat, at: show)
+                return Ticket(seat: seat, code: ticket.code, fare: fare)
             }
         } else if order.isReserved {
             section.lines += zip(document.seatIDs, fares).map {
@@ -51,7 +50,7 @@ extension Letter {
             }
         }
         if section.link != nil || order.isReserved {
-            let total = wording.notation.text(of: document.money("amount"), in: show.currency)
+            let total = wording.notation.text(of: document.amount, in: show.currency)
             section.total =
                 "\(wording.page.total)\(wording.notation.colon) \(total)"
                 + (seller.priceNote.map { "\n\($0)" } ?? "")
@@ -77,7 +76,7 @@ extension Letter {
             let rest = refund.amount - refund.returned - refund.owed
             let parts: [(KeyPath<Wording.Money, Wording.Sentence>, Int64)] = [
                 (refund.sentenceIfReturned, refund.returned), (refund.sentenceIfOwed, refund.owed),
-                (\.chargedBack, order.document["dispute_lost"] == nil ? 0 : rest),
+                (\.chargedBack, order.document.hasLostDispute ? rest : 0),
             ]
             for (sentence, amount) in parts where amount > 0 {
                 if let index = sums.firstIndex(where: { $0.sentence == sentence }) {
@@ -109,7 +108,9 @@ extension Refund {
         case .provider: \.inProgress
         case .balance, .review, nil: \.delayed
         case .dispute: \.disputed
-        case .payout: isByProvider ? \.failed : isCash ? \.collect : \.owed
+        // If staff must pay out a refund that was meant for a card, the provider has failed.
+        case .payout where isByProvider: \.failed
+        case .payout: isCash ? \.collect : \.owed
         }
     }
 }

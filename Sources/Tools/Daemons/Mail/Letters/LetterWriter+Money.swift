@@ -1,5 +1,4 @@
 import CommandSupport
-import HTTPProtocol
 import Inventory
 import Primitives
 
@@ -48,6 +47,7 @@ extension LetterWriter {
         let isToCard = !paid.isPaidToSeller
         // A payee with the same user and no name may be the payer, with a corrected address.
         let mayBePayer = payee.user == payer.holder.user && payee.name == nil
+        // The refund couldn't go back to the payer's card, so staff pay it to the payee.
         let isBounced = refund.isByHand && !isPayerThePayee
         // A payer who is also the payee needs this letter only if the payee has no address.
         let needsLetter =
@@ -73,9 +73,7 @@ extension LetterWriter {
         let time = facts.timeOfExchange(order, from: former)
         if former.holder.has(letter.recipient) || former.holder.isSame(as: order.holder) {
             if time == nil { throw TooEarly(awaited: "the last step of an exchange") }
-            let id = order.document["payment"]?["payment_id"]
-            let paid = order.document.list("payments").first { $0["payment_id"] == id }
-            letter.add(letter.wording.money.surcharge, paid?.money("amount") ?? 0, order.show)
+            letter.add(letter.wording.money.surcharge, order.document.paymentAmount, order.show)
         }
         let refunds = former.refunds(forSeatsAt: time)
         if !refunds.isEmpty { try add(refunds, of: former, to: &letter) }

@@ -62,7 +62,7 @@ extension LetterWriter {
             if !pending(.newDetails, about: order).isEmpty { paragraphs.append(words.checkDetails) }
             return (heading, paragraphs)
         }
-        let count = paragraphs.count
+        let countAboutStart = paragraphs.count
         if former.length != show.length, heading != words.newDate {
             let times = words.notation.text(of: show.localStart, until: show.localEnd)
             paragraphs.append(words.newTimes(times))
@@ -70,7 +70,8 @@ extension LetterWriter {
         if former.venueDigest != KnownStart(show).details?.venueDigest {
             paragraphs.append(([words.newPlace] + show.venueLines).joined(separator: "\n"))
         }
-        if paragraphs.count > count, heading != words.newDate { heading = words.newDetails }
+        let hasNewDetails = paragraphs.count > countAboutStart
+        if hasNewDetails, heading != words.newDate { heading = words.newDetails }
         return (heading, paragraphs)
     }
 

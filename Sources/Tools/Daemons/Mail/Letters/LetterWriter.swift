@@ -1,5 +1,4 @@
 import CommandSupport
-import HTTPProtocol
 import Inventory
 import Primitives
 
@@ -29,9 +28,9 @@ struct LetterWriter {
         // If the subject isn't an order, it may be a wish (a place on the waiting list) with an
         // offer.
         guard let order = facts[job.subject] else { return offer() }
-        let isPurchase = job.kind == .tickets && order.document["exchange"] == nil
+        let isPurchase = job.kind == .tickets && order.document.exchange == nil
         // Most letters need the order's refunds, which nodes of earlier versions don't send.
-        guard order.hasHistory || isPurchase || job.kind == .copy || job.isAboutShowChange
+        guard order.document.hasHistory || isPurchase || job.kind == .copy || job.isAboutShowChange
         else {
             throw TooEarly(awaited: "the upgrade of the nodes")
         }
@@ -51,15 +50,15 @@ struct LetterWriter {
     }
 
     private func offer() -> Letter? {
-        guard let (wish, show) = facts.wish, wish.wishState == .offered,
-            let end = facts.offerEnd,
-            var letter = Letter(\.page.offered, to: Holder(wish), about: show)
+        guard let (wish, show) = facts.wish, wish.state == .offered,
+            let wishID = job.subject, let end = facts.offerEnd,
+            var letter = Letter(\.page.offered, to: wish.holder, about: show)
         else { return nil }
         let words = letter.wording
         letter.paragraphs = [words.payBy(words.notation.deadline(end)), words.ask]
         let seats = wish.seatIDs.map { words.name(ofSeat: $0, at: show) }
         letter.sections = [letter.section(about: show, seats)]
-        letter.sections[0].link = (words.pay, "\(shopURL)/#event/\(show.id)/wish/\(job.subject)")
+        letter.sections[0].link = (words.pay, "\(shopURL)/#event/\(show.id)/wish/\(wishID)")
         return letter
     }
 
@@ -121,6 +120,7 @@ struct LetterWriter {
             throw TooEarly(awaited: "the new tickets")
         }
         if hasNewReader(order) { return unlessAlreadySent(tickets(order)) }
+        // The seats count as passed on, unless the same person has them without any address.
         let isPassedOn =
             next.map { $0.holder.address != nil || !order.holder.isSame(as: $0.holder) } ?? false
         guard var letter = Letter(isPassedOn ? \.passedOn : \.changed, to: order) else {
@@ -152,7 +152,7 @@ struct LetterWriter {
         // A cancelled show refunds its orders, so an order without a refund has ended before it.
         let isRefunded =
             !order.hasNoRefund(forSeatsAt: job.at)
-            || order.document.money("refunded") >= order.document.money("amount")
+            || order.document.refunded >= order.document.amount
         let isDueToCancelledShow = order.show.isCancelled && isRefunded
         guard
             var letter = Letter(

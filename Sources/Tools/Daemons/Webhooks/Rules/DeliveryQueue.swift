@@ -1,4 +1,3 @@
-import HTTPProtocol
 import Primitives
 
 /// The changes that the webhook daemon has read and not yet delivered. The queue decides which of
@@ -12,7 +11,7 @@ import Primitives
 /// accepted too.
 struct DeliveryQueue {
     struct Attempt {
-        /// Counts the changes in the feed's order, and is never used again.
+        /// The changes are numbered in the feed's order. No number is given out twice.
         let number: Int
         let change: ChangePage.Change
         /// The number of earlier attempts.
@@ -28,7 +27,7 @@ struct DeliveryQueue {
         /// How many earlier changes this one waits for.
         var blockerCount = 0
         /// The later changes that wait for this one.
-        var followers: [Int] = []
+        var dependents: [Int] = []
     }
 
     /// The number of slots, which is the most deliveries in flight.
@@ -36,7 +35,9 @@ struct DeliveryQueue {
     /// The changes by their numbers, from the oldest one that isn't accepted.
     private var entries: [Int: Entry] = [:]
     private var numbers = 0..<0
+    /// How many of the entries the receiver hasn't accepted.
     private var pendingCount = 0
+    /// The number of the latest unaccepted change with each of the `relatedIDs`.
     private var latestByOrder: [String: Int] = [:]
     private var latestBarrier: Int?
     /// The changes that wait only for a free slot, in ascending order.
@@ -66,7 +67,7 @@ struct DeliveryQueue {
     func contains(_ number: Int) -> Bool { numbers.contains(number) }
 
     mutating func append(_ change: ChangePage.Change, cursor: String?) {
-        let (number, orders) = (numbers.upperBound, change.relatedOrders)
+        let (number, orders) = (numbers.upperBound, change.relatedIDs)
         var earlier = ([latestBarrier] + orders.map { latestByOrder[$0] }).compactMap(\.self)
         if orders.isEmpty {
             // A barrier waits for every change since the previous barrier.
@@ -75,7 +76,7 @@ struct DeliveryQueue {
         }
         for order in orders { latestByOrder[order] = number }
         let blockers = Set(earlier).filter { entries[$0]?.change != nil }
-        for blocker in blockers { entries[blocker]?.followers.append(number) }
+        for blocker in blockers { entries[blocker]?.dependents.append(number) }
         entries[number] = Entry(change: change, cursor: cursor, blockerCount: blockers.count)
         numbers = numbers.lowerBound..<number + 1
         pendingCount += 1
@@ -119,13 +120,13 @@ struct DeliveryQueue {
         guard let entry = entries[number], let change = entry.change else { return nil }
         entries[number]?.change = nil
         pendingCount -= 1
-        for order in change.relatedOrders where latestByOrder[order] == number {
+        for order in change.relatedIDs where latestByOrder[order] == number {
             latestByOrder[order] = nil
         }
-        for follower in entry.followers {
-            entries[follower]?.blockerCount -= 1
-            guard entries[follower]?.blockerCount == 0 else { continue }
-            ready.insert(follower, at: ready.firstIndex { $0 > follower } ?? ready.count)
+        for dependent in entry.dependents {
+            entries[dependent]?.blockerCount -= 1
+            guard entries[dependent]?.blockerCount == 0 else { continue }
+            ready.insert(dependent, at: ready.firstIndex { $0 > dependent } ?? ready.count)
         }
         // Remove the accepted changes from the front, and move the cursor past them.
         var cursor: String?
@@ -134,21 +135,5 @@ struct DeliveryQueue {
             entries[numbers.removeFirst()] = nil
         }
         return cursor
-    }
-}
-
-extension ChangePage.Change {
-    /// The ids that tie this change to others: its order, and the orders before and after it in an
-    /// exchange. All orders of a longer chain of exchanges show the first one's payments.
-    fileprivate var relatedOrders: [String] {
-        guard let order = document["order"], order["order_id"]?.text != nil else { return [] }
-        var ids = [
-            order["order_id"], order["moved_to"], order["exchange"]?["order_id"],
-            document["moved_to"], document["refunded_order_id"],
-        ]
-        if case .array(let payments)? = order["payments"] {
-            ids += payments.map { $0["payment_id"] }
-        }
-        return ids.compactMap { $0?.text }
     }
 }

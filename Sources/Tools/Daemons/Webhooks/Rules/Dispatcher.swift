@@ -7,7 +7,7 @@ import Primitives
 /// to stop. `WebhookDaemon` carries them out.
 ///
 /// No change is skipped, because `cursor` moves only past changes that the receiver has accepted,
-/// from this sender or from a trusted one.
+/// from this sender or from another one with the same receiver.
 ///
 /// With `--standby`, several senders run, and an `Election` chooses the one that sends. They see
 /// each other's reports and cursors on the *board*, which is a list in the nodes' `GET /health`.
@@ -44,7 +44,7 @@ struct Dispatcher {
     /// The cursor to save.
     private(set) var cursor: ChangeCursor
     private(set) var ending: Ending?
-    /// Where the queue ends.
+    /// The feed's position after the last change in the queue, where the next read begins.
     private var readCursor: ChangeCursor
     private var queue: DeliveryQueue
     /// The last change of the latest page, if that page was full. It stands in for the unread
@@ -76,9 +76,7 @@ struct Dispatcher {
     var isQueueEmpty: Bool { queue.isEmpty }
     /// For `/health`.
     var incident: String? { failing?.incident }
-    var oldestChangeTime: WallTime? {
-        (queue.oldest ?? lastOfBacklog)?.document.time("at")
-    }
+    var oldestChangeTime: WallTime? { (queue.oldest ?? lastOfBacklog)?.at }
 
     /// Begins no more attempts. The first reason counts.
     mutating func end(_ reason: Ending) { ending = ending ?? reason }
@@ -164,7 +162,8 @@ struct Dispatcher {
             // A sender that was stopped by another reports `left`. If it reported `stopped` too,
             // senders that restart would stop each other for ever.
             case .leaving?, .stopped?: .left
-            case nil: isSending ? (isStalled(at: now) ? .stalled : .sending) : .waiting
+            case nil where !isSending: .waiting
+            case nil: isStalled(at: now) ? .stalled : .sending
             }
         return StandbyReport(
             name: election.name, receiver: election.receiver, state: state, cursor: cursor.reported,

@@ -31,7 +31,8 @@ struct Election {
         (self.name, self.receiver, self.startedAt) = (name, receiver, startedAt)
     }
 
-    /// The reports of the other standbys that have the same receiver and history.
+    /// The reports of the other standbys that have the same receiver, and whose cursors aren't
+    /// from the other side of a restore.
     func peers(among reports: [StandbyReport], cursor: ChangeCursor) -> [StandbyReport] {
         reports.filter {
             $0.name != name && $0.receiver == receiver
@@ -48,6 +49,8 @@ struct Election {
     /// No node has shown the board. A sender goes on, and a waiting standby starts its wait anew.
     mutating func didMissBoard() { vacantSince = nil }
 
+    /// Updates `isSending` from a view of the board.
+    /// - Parameter isStalled: whether the receiver has stopped responding to this standby.
     mutating func observe(
         _ peers: [StandbyReport], hasCursor: Bool, isStalled: Bool, at now: MonotonicTime
     ) {
@@ -65,8 +68,10 @@ struct Election {
         }
         // The rank is the number of waiting standbys ahead of this one. Standbys without a cursor
         // come last, because they would replay the whole feed.
-        let rank = running.count {
-            $0.state == .waiting && ($0.cursor == nil ? 1 : 0, $0.name) < (hasCursor ? 0 : 1, name)
+        let rank = running.count { peer in
+            guard peer.state == .waiting else { return false }
+            let peerHasCursor = peer.cursor != nil
+            return peerHasCursor == hasCursor ? peer.name < name : peerHasCursor
         }
         let since = vacantSince ?? now
         let turns = Int64(1 + min(rank, Self.rankMax))
@@ -76,7 +81,8 @@ struct Election {
 }
 
 extension ChangeCursor {
-    /// What the report says that the receiver has accepted.
+    /// What the report says that the receiver has accepted. A standby whose first message isn't
+    /// accepted yet has no cursor, and reports that message's id (`msg_…`) instead.
     init(_ report: StandbyReport) {
         switch (report.start, report.cursor) {
         case (_, nil): self = .oldest
