@@ -29,8 +29,8 @@ struct CostTable {
         let hold = holds.sorted { $0.nanoseconds < $1.nanoseconds }[holds.count / 2]
         let calls = WorstCalls(size)
         rows = try Endpoint.allCases.flatMap { endpoint in
-            try calls.of(endpoint).enumerated().map { place, call in
-                let cost = try stage.send(call.request(1 + place))
+            try calls.of(endpoint).enumerated().map { position, call in
+                let cost = try stage.send(call.request(1 + position))
                 return Row(
                     call: call, cost: cost,
                     ratio: Int(cost.longestNanoseconds / max(1, hold.nanoseconds)))

@@ -106,8 +106,8 @@ struct Fixture: Sendable {
     private mutating func createListed(_ number: Int) {
         let event = EventID.derived(
             owner: Self.owner, key: "\(number)", in: .first, shardCount: shardCount)
-        let words = "Großes Köln-Konzert Nummer \(number) mit Überraschungsgästen aus Übersee "
-        let name = String((words + words + words).prefix(200))
+        let phrase = "Großes Köln-Konzert Nummer \(number) mit Überraschungsgästen aus Übersee "
+        let name = String((phrase + phrase + phrase).prefix(200))
         apply(.createEvent(newEvent(event, name, in: .small)), to: event)
     }
 

@@ -134,7 +134,7 @@ private struct KilledNode {
             if let digest = verification.digest, digest.value != recovered.inventory.digest {
                 return .differs("verify comes to another state")
             }
-            return judge(recovered)
+            return classify(recovered)
         } catch {
             // The reverse is allowed, because SQLite's check reads pages that no start reads.
             if verification.isSound { return .differs("verify finds nothing, a start \(error)") }
@@ -167,7 +167,7 @@ private struct KilledNode {
         return verification
     }
 
-    private mutating func judge(_ recovered: RecoveredNode<PosixDisk>) -> DamageOutcome {
+    private mutating func classify(_ recovered: RecoveredNode<PosixDisk>) -> DamageOutcome {
         do {
             guard let store = recovered.store.take() else { return .differs("no store") }
             let last = try history.check(recovered, store, after: .ofTheMedium, promises)

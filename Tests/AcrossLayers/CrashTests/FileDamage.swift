@@ -49,7 +49,7 @@ enum FileDamage: Hashable {
             bytes.replaceSubrange(first.prefix(count), with: Array(bytes[second.prefix(count)]))
             bytes.replaceSubrange(second.prefix(count), with: content)
         case .zeroed(let number):
-            for place in Self.block(number, bytes) { bytes[place] = 0 }
+            for position in Self.block(number, bytes) { bytes[position] = 0 }
         }
         return bytes
     }
@@ -108,8 +108,8 @@ enum DamageOutcome: Hashable, CustomStringConvertible {
         switch self {
         case .recovered: "recovered"
         case .shorter(let count): "\(count) entries are lost"
-        case .refused(let words, _): "refused: \(words)"
-        case .differs(let words): "DIFFERS: \(words)"
+        case .refused(let message, _): "refused: \(message)"
+        case .differs(let message): "DIFFERS: \(message)"
         }
     }
 }

@@ -22,7 +22,7 @@ struct History {
                 RowTables($0, emptyDigest: inventory.position(of: $0).digest)
             }
         ]
-        notePositions()
+        recordPositions()
     }
 
     /// Continues up to the entry at `index`.
@@ -31,29 +31,29 @@ struct History {
             let entry = workload.next()
             try inventory.replay(entry)
             var files = tables[tables.count - 1]
-            for place in shards.indices {
-                guard let delta = inventory.takeDelta(of: shards[place], idle: .writePosition)
+            for slot in shards.indices {
+                guard let delta = inventory.takeDelta(of: shards[slot], idle: .writePosition)
                 else {
                     continue
                 }
-                files[place].applyDelta(delta)
+                files[slot].applyDelta(delta)
             }
             entries.append(entry)
             tables.append(files)
-            notePositions()
+            recordPositions()
         }
     }
 
-    private mutating func notePositions() {
+    private mutating func recordPositions() {
         positions.append(shards.map { [inventory] in inventory.position(of: $0) })
     }
 
     /// The shard's rows after applying everything up to `index`, or nil past the history's end.
     func rows(of shard: ShardID, at index: LogIndex) -> ShardRows? {
-        guard let place = shards.firstIndex(of: shard), index.rawValue < tables.count else {
+        guard let slot = shards.firstIndex(of: shard), index.rawValue < tables.count else {
             return nil
         }
-        return ShardRows(tables[Int(index.rawValue)][place].image())
+        return ShardRows(tables[Int(index.rawValue)][slot].image())
     }
 
     /// Every shard's position after applying everything up to `index`.

@@ -53,10 +53,10 @@ enum DoomedProcess {
         var storage = try NodeStorage(recovered, seed: seed, instance: instance)
         var disk = PosixDisk()
         let isFirst = FileManager.default.fileExists(atPath: "\(path)/promises") == false
-        let note = try disk.open("\(path)/promises", mode: isFirst ? .create : .existing)
+        let promiseFile = try disk.open("\(path)/promises", mode: isFirst ? .create : .existing)
         while true {
             try storage.step()
-            try disk.write(note, at: 0, encode(storage.promises))
+            try disk.write(promiseFile, at: 0, encode(storage.promises))
         }
     }
 
@@ -74,8 +74,8 @@ enum DoomedProcess {
         else { return promises }
         var reader = ByteReader([UInt8](bytes))
         promises.log = LogIndex(try reader.u64())
-        for place in promises.written.indices {
-            promises.written[place] = LogIndex(try reader.u64())
+        for slot in promises.written.indices {
+            promises.written[slot] = LogIndex(try reader.u64())
         }
         return promises
     }

@@ -59,9 +59,9 @@ struct NodeStorage<D: Disk> {
         case 10...12: try sync()
         case 13...16: try writeRows()
         case 17, 18:
-            let place = random.next(in: 0...store.shards.count - 1)
-            _ = try store.shards[place].checkpoint()
-            promises.durable[place] = store.shards[place].durableIndex
+            let slot = random.next(in: 0...store.shards.count - 1)
+            _ = try store.shards[slot].checkpoint()
+            promises.durable[slot] = store.shards[slot].durableIndex
         default: try useIdleTime()
         }
     }

@@ -36,8 +36,8 @@ import Testing
                     medium.disk = moment.disk
                     medium.disk.crash(random: &random)
                     let found = medium.disk
-                    let place: Comment = "seed \(seed), life \(instance), moment \(number)"
-                    #expect(throws: Never.self, place) {
+                    let context: Comment = "seed \(seed), life \(instance), moment \(number)"
+                    #expect(throws: Never.self, context) {
                         try check(medium, moment.promises, &history)
                     }
                     medium.disk = found

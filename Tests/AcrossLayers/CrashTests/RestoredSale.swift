@@ -74,9 +74,9 @@ struct RestoredSale {
     }
 
     private mutating func save() {
-        for (place, shard) in inventory.shards.enumerated() {
+        for (slot, shard) in inventory.shards.enumerated() {
             if let delta = inventory.takeDelta(of: shard, idle: .skip) {
-                files[place].applyDelta(delta)
+                files[slot].applyDelta(delta)
             }
         }
     }

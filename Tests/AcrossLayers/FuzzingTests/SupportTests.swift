@@ -80,8 +80,8 @@ struct SupportTests {
         #expect(LogBytes.chain(in: bytes, number: 2).entries.isEmpty)
         // Damages the third entry's data. That entry and those after it are lost.
         let third = LogBytes.body(of: entries[2])
-        let place = try #require(bytes.indices.first { bytes[$0...].starts(with: third) })
-        bytes[place + 17] ^= 1
+        let offset = try #require(bytes.indices.first { bytes[$0...].starts(with: third) })
+        bytes[offset + 17] ^= 1
         #expect(LogBytes.chain(in: bytes, number: 1).entries.count == 2)
     }
 

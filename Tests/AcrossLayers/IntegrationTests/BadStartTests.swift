@@ -66,10 +66,10 @@ extension ClusterTests {
                 ("cluster_secret_file", "\"gone\"", "cluster_secret_file is \"gone\""),
                 ("log_level", "\"loud\"", "log_level is \"loud\": must be one of"),
             ])
-        func invalidSettingIsNamed(_ key: String, value: String, words: String) throws {
+        func invalidSettingIsNamed(_ key: String, value: String, message: String) throws {
             let files = try ClusterFiles(.one)
             let errors = try refusal(of: files, settings: [key: value])
-            #expect(errors.contains("\(files.config(of: 1)): \(words)"), "\(errors)")
+            #expect(errors.contains("\(files.config(of: 1)): \(message)"), "\(errors)")
         }
 
         /// Otherwise the node would start, and stop at the next sale.
@@ -238,14 +238,14 @@ extension ClusterTests {
                 ("wal/00000000000000000001.wal", "x", "00000000000000000001.wal is damaged"),
             ] as [(String, String?, String)])
         func missingOrDamagedFileIsNamed(
-            _ name: String, contents: String?, words: String
+            _ name: String, contents: String?, message: String
         ) throws {
             let files = try initialised()
             let file = "\(files.dataFolder(of: 1))/\(name)"
             try FileManager.default.removeItem(atPath: file)
             if let contents { try files.folder.write(contents, to: "node-1/data/\(name)") }
             let errors = try refusal(of: files)
-            #expect(errors.contains(words), "\(errors)")
+            #expect(errors.contains(message), "\(errors)")
             #expect(errors.contains("\(files.dataFolder(of: 1))/"), "\(errors)")
         }
 

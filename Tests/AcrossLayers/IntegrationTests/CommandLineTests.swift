@@ -77,19 +77,19 @@ extension ClusterTests {
                 #"{"name":"Hall\#(evil)","sections":[{"id":"S\#(evil)","name":"\#(evil)N","rows":"#
                     + #"[{"id":"A","seats":["1"]}]}]}"#, to: "plan.json")
             let plan = folder.file("plan.json")
-            for words in [
+            for arguments in [
                 ["venue", "check", plan], ["venue", "check", plan, "--json"],
                 ["venue", "check", plan, "--name", "a\u{1B}[2J\u{202E}"], ["\u{1B}[2J"],
                 ["event", "show", "x", "--url", "http://\u{9B}2J"], ["verify", "/\u{1B}[2J"],
             ] {
-                let result = try Program.run(words)
+                let result = try Program.run(arguments)
                 let text = (result.output + result.errors).unicodeScalars
                 #expect(!text.isEmpty)
                 #expect(
                     !text.contains { scalar in
                         scalar.properties.generalCategory == .control && scalar != "\n"
                             || scalar == "\u{202E}"
-                    }, "\(words)")
+                    }, "\(arguments)")
             }
         }
 

@@ -44,8 +44,8 @@ extension ClusterTests {
                 try Self.flipBit(ofLogIn: cluster.files.dataFolder(of: 1))
                 try cluster.start(1)
                 #expect(try cluster.process(1).wait() == .exited(1))
-                let words = try String(contentsOfFile: cluster.files.log(of: 1), encoding: .utf8)
-                #expect(words.contains("No other node has this data"), "\(words.suffix(500))")
+                let logText = try String(contentsOfFile: cluster.files.log(of: 1), encoding: .utf8)
+                #expect(logText.contains("No other node has this data"), "\(logText.suffix(500))")
             }
         }
 
@@ -99,8 +99,8 @@ extension ClusterTests {
                 }
                 try cluster.start(3)
                 #expect(try cluster.process(3).wait() == .exited(1))
-                let words = "this node's disk has lost an entry that the node had acknowledged"
-                #expect(try cluster.messages(of: 3).contains(words))
+                let message = "this node's disk has lost an entry that the node had acknowledged"
+                #expect(try cluster.messages(of: 3).contains(message))
                 try cluster.start(3)
                 try cluster.awaitReady()
                 #expect(try cluster.digestsWhenEqual(Array(cluster.nodes)).count == 1)
@@ -130,8 +130,9 @@ extension ClusterTests {
                         try? cluster.send(.get("/cluster/status"), to: 3)
                     }
                     let log = cluster.files.log(of: 3)
-                    let words = try String(contentsOfFile: log, encoding: .utf8)
-                    #expect(words.ranges(of: "files are damaged").count == number + 1, "\(words)")
+                    let logText = try String(contentsOfFile: log, encoding: .utf8)
+                    #expect(
+                        logText.ranges(of: "files are damaged").count == number + 1, "\(logText)")
                 }
             }
         }

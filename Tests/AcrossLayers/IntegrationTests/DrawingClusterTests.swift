@@ -44,7 +44,7 @@ extension ClusterTests {
             try withCluster(.one) { cluster in
                 let path = try path(cluster, seats: 2)
                 let whole = #"{"S":{"A":[[1,2],[3,4]]}}"#
-                for (body, words) in [
+                for (body, message) in [
                     (drawing(#"{"S":{"A":[[1,2]]}}"#), "row A: 2, not 1"),
                     (drawing(#"{"S":{"A":[[1,2],[3,4],[5,6]]}}"#), "row A: 2, not 3"),
                     (drawing("{}"), "row A: 2, not 0"),
@@ -55,7 +55,7 @@ extension ClusterTests {
                     (drawing(whole, #""shapes":[{"points":[[0,0]],"color":"url(x)"}]"#), "colour"),
                 ] {
                     let answer = try cluster.persist(Call(.put, path, body).asAdmin)
-                    #expect(answer.text.contains(words), "\(answer.text)")
+                    #expect(answer.text.contains(message), "\(answer.text)")
                 }
                 try cluster.expect(404, .get, path)
                 try cluster.expect(200, .put, path, drawing(whole))

@@ -64,10 +64,10 @@ extension ClusterTests {
                 contentsOf: ClusterFiles.repository.appending(
                     path: "cluster-configs/systemd/holdfast.service"), encoding: .utf8)
             let line = try #require(unit.split(separator: "\n").first { $0.contains(" init ") })
-            let words = line.split(separator: " ").dropFirst().map {
+            let arguments = line.split(separator: " ").dropFirst().map {
                 $0 == "/etc/holdfast/node.json" ? files.config(of: 1) : String($0)
             }
-            let result = try Program.run(words)
+            let result = try Program.run(arguments)
             #expect(result.exitCode == 0, "\(result.errors)")
             #expect(try founders(of: 1, files) == .array([]))
         }

@@ -34,24 +34,24 @@ extension ClusterTests {
         }
 
         /// The cursor after the last change.
-        private func place(_ cluster: TestCluster) throws -> String {
+        private func feedCursor(_ cluster: TestCluster) throws -> String {
             let page = try cluster.persist(.get("/changes?limit=1000").asAdmin)
             return try #require(page["next"]?.text, "\(page.text)")
         }
 
-        private func follows(_ cluster: TestCluster, _ place: String) throws -> Answer {
-            try cluster.persist(.get("/changes?after=\(place)").asAdmin)
+        private func follows(_ cluster: TestCluster, _ cursor: String) throws -> Answer {
+            try cluster.persist(.get("/changes?after=\(cursor)").asAdmin)
         }
 
         /// Expects that a tag and a cursor from the other history are rejected.
-        private func expectUnknown(_ tag: String, _ place: String, _ sale: Sale) throws {
+        private func expectUnknown(_ tag: String, _ cursor: String, _ sale: Sale) throws {
             let cluster = sale.cluster
             let event = Call.get("/events/\(sale.event)").asAdmin
             let read = try cluster.persist(event.with("If-None-Match", tag))
             #expect(read.status == 200)
             let late = try rename(sale, "Late", seen: tag)
             #expect(late.status == 412 && late.code == "revision_mismatch", "\(late.text)")
-            let gone = try follows(cluster, place)
+            let gone = try follows(cluster, cursor)
             #expect(gone.status == 410 && gone.code == "changes_gone", "\(gone.text)")
             let listener = try RawConversation(to: cluster.files.httpPort(of: 1))
             listener.send(
@@ -64,10 +64,10 @@ extension ClusterTests {
             try withCluster(.one) { old in
                 let sale = try Sale(in: old)
                 _ = try rename(sale, "First")
-                let shared = try place(old)
+                let shared = try feedCursor(old)
                 let file = try backUp(old)
                 let tag = try #require(try rename(sale, "Second").header("etag"))
-                let lost = try place(old)
+                let lost = try feedCursor(old)
                 #expect(try rename(sale, "Third", seen: tag).status == 200)
                 try old.kill([1])
 
@@ -79,17 +79,17 @@ extension ClusterTests {
                 // The same backup once more.
                 let two = Sale(sale, in: try restored(file, payingAt: old.files.providerPort))
                 _ = try rename(two, "Another")
-                try expectUnknown(itsTag, try place(one.cluster), two)
+                try expectUnknown(itsTag, try feedCursor(one.cluster), two)
                 // A backup of a restored cluster. The first cluster's change has a smaller index
                 // than this cluster's start.
                 for round in 0..<5 { _ = try rename(one, "Other \(round)") }
-                let later = try place(one.cluster)
+                let later = try feedCursor(one.cluster)
                 let next = try backUp(one.cluster)
                 try one.cluster.kill([1])
                 let last = Sale(sale, in: try restored(next, payingAt: old.files.providerPort))
                 try expectUnknown(tag, lost, last)
-                for place in [shared, later] {
-                    #expect(try follows(last.cluster, place).status == 200)
+                for cursor in [shared, later] {
+                    #expect(try follows(last.cluster, cursor).status == 200)
                 }
                 // A restart from the files gives the same result.
                 try last.cluster.kill([1])

@@ -111,12 +111,12 @@ extension ClusterTests {
         private func expectLog(_ folder: String, _ sale: Sale) throws {
             let all = try Program.run(["log", "dump", folder])
             #expect(all.exitCode == 0, "\(all.errors)")
-            for words in [
+            for message in [
                 "members voters=1,2,3", "term_begins", "create_event event_id=\(sale.event)",
                 "user_id=ann client_reservation_id=1 seat_ids=S-A-1,S-A-2", "release hold_id=hold_",
                 "payment_succeeded payment_id=pay_", "cancel order_id=ord_",
             ] {
-                #expect(all.output.contains(words), "\(words) in:\n\(all.output)")
+                #expect(all.output.contains(message), "\(message) in:\n\(all.output)")
             }
             let some = try Program.run([
                 "log", "dump", folder, "--from", "2", "--to", "3", "--json",
@@ -155,11 +155,11 @@ extension ClusterTests {
         /// Damage to a copy of the first node's folder.
         private struct Damage {
             /// The text that the report must contain.
-            let words: String
+            let message: String
             let inflict: (_ folder: String, _ other: String) throws -> Void
 
-            init(_ words: String, _ inflict: @escaping (String, String) throws -> Void) {
-                self.words = words
+            init(_ message: String, _ inflict: @escaping (String, String) throws -> Void) {
+                self.message = message
                 self.inflict = inflict
             }
 
@@ -209,8 +209,8 @@ extension ClusterTests {
             }
 
             /// Edits every shard's file by hand.
-            private static func edit(_ words: String, _ statement: String) -> Damage {
-                Damage(words) { folder, _ in
+            private static func edit(_ message: String, _ statement: String) -> Damage {
+                Damage(message) { folder, _ in
                     for shard in 0..<8 {
                         _ = try Program.query("\(folder)/shards/0\(shard).sqlite", statement)
                     }
@@ -226,8 +226,8 @@ extension ClusterTests {
             try damage.inflict(copy, folders[1])
             let before = try Self.contents(of: copy)
             let result = try Program.run(["verify", copy])
-            #expect(result.exitCode == 1, "\(damage.words): \(result.output)")
-            #expect(result.output.contains(damage.words), "\(result.output)\(result.errors)")
+            #expect(result.exitCode == 1, "\(damage.message): \(result.output)")
+            #expect(result.output.contains(damage.message), "\(result.output)\(result.errors)")
             #expect(result.output.contains("is FLAWED"))
             #expect(try Self.contents(of: copy) == before)
         }
@@ -243,9 +243,10 @@ extension ClusterTests {
             }
             let result = try Program.run(["state", "diff", folder, copy])
             #expect(result.exitCode == 1)
-            for words in ["DIFFERENT", "order order_id=ord_", "first:  amount=10000", "amount=1\n"]
-            {
-                #expect(result.output.contains(words), "\(result.output)\(result.errors)")
+            for message in [
+                "DIFFERENT", "order order_id=ord_", "first:  amount=10000", "amount=1\n",
+            ] {
+                #expect(result.output.contains(message), "\(result.output)\(result.errors)")
             }
         }
 

@@ -63,9 +63,9 @@ private struct Newcomer {
     func serve() throws -> Program.Result { try Program.run(["serve", "--config", config]) }
 
     /// Runs `holdfast cluster …` against a node of the cluster.
-    func command(_ words: String..., at node: Int) throws -> Program.Result {
+    func command(_ arguments: String..., at node: Int) throws -> Program.Result {
         let url = "http://127.0.0.1:\(cluster.files.httpPort(of: node))"
-        return try Program.run(["cluster"] + words + ["--url", url, "--key-file", keyFile])
+        return try Program.run(["cluster"] + arguments + ["--url", url, "--key-file", keyFile])
     }
 }
 
@@ -206,15 +206,17 @@ extension ClusterTests {
                 )
                 let newcomer = try Newcomer(4, of: cluster)
                 let process = try newcomer.start()
-                for words in [
+                for arguments in [
                     ["replace", "\(old)", newcomer.url], ["add", newcomer.url],
                     ["transfer", "4"], ["remove", "\(leader)"],
                 ] {
                     for time in 1...2 {
                         let url = "http://127.0.0.1:\(cluster.files.httpPort(of: other))"
                         let result = try Program.run(
-                            ["cluster"] + words + ["--url", url, "--key-file", newcomer.keyFile])
-                        #expect(result.exitCode == 0, "\(words), \(time): \(result.errors)")
+                            ["cluster"] + arguments + [
+                                "--url", url, "--key-file", newcomer.keyFile,
+                            ])
+                        #expect(result.exitCode == 0, "\(arguments), \(time): \(result.errors)")
                     }
                 }
                 let status = try newcomer.command("status", at: other)

@@ -16,18 +16,18 @@ private struct OrganizersShell {
     }
 
     /// Runs a command that must succeed, and returns its output.
-    func type(_ words: String..., at node: Int = 1) throws -> String {
+    func type(_ arguments: String..., at node: Int = 1) throws -> String {
         let url = "http://127.0.0.1:\(cluster.files.httpPort(of: node))"
-        let result = try Program.run(words + ["--url", url, "--key-file", keyFile])
-        #expect(result.exitCode == 0, "\(words): \(result.errors)")
+        let result = try Program.run(arguments + ["--url", url, "--key-file", keyFile])
+        #expect(result.exitCode == 0, "\(arguments): \(result.errors)")
         return result.output
     }
 
     /// Like `type`, but returns the output as JSON.
-    func read(_ words: String..., at node: Int = 1) throws -> JSONValue {
+    func read(_ arguments: String..., at node: Int = 1) throws -> JSONValue {
         let url = "http://127.0.0.1:\(cluster.files.httpPort(of: node))"
-        let result = try Program.run(words + ["--json", "--url", url, "--key-file", keyFile])
-        #expect(result.exitCode == 0, "\(words): \(result.errors)")
+        let result = try Program.run(arguments + ["--json", "--url", url, "--key-file", keyFile])
+        #expect(result.exitCode == 0, "\(arguments): \(result.errors)")
         return try JSONValue(parsing: Array(result.output.utf8))
     }
 

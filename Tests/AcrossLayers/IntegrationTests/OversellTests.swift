@@ -109,10 +109,10 @@ extension ClusterTests {
             #expect(report["event_id"]?.text == sale.event)
             #expect(report["seat_no"]?.integer == 0)
             let reason = try #require(report["reason"]?.text)
-            for words in [
+            for phrase in [
                 sale.event, "seat 0 of event number 1", "memory has held", "the row has available",
             ] {
-                #expect(reason.contains(words), "\(reason)")
+                #expect(reason.contains(phrase), "\(reason)")
             }
             #expect(log.last?["message"]?.text == "ended by a failure")
         }

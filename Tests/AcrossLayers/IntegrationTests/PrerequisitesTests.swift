@@ -7,14 +7,14 @@ import Testing
 @Suite struct PrerequisitesTests {
     @Test func prerequisitesAreSilentIfNothingIsMissing() throws {
         let result = try Machine(has: [.swift("6.3.1"), .header, .shell]).check()
-        #expect(result == Machine.Result(exitCode: 0, words: "", calls: []))
+        #expect(result == Machine.Result(exitCode: 0, errors: "", calls: []))
     }
 
     @Test func missingPrerequisitesAreInstalledAsRoot() throws {
         let machine = try Machine(has: [.swift("6.3.1"), .shell, .aptGet(.works), .root])
         let result = try machine.check()
         #expect(result.exitCode == 0)
-        #expect(result.words.contains("libsqlite3-dev is missing: installing it with apt-get"))
+        #expect(result.errors.contains("libsqlite3-dev is missing: installing it with apt-get"))
         #expect(
             result.calls == [
                 "apt-get update -q",
@@ -35,7 +35,7 @@ import Testing
         let result = try Machine(has: [.swift("6.3.1"), .aptGet(.works)]).check()
         #expect(result.exitCode == 1)
         #expect(
-            result.words == """
+            result.errors == """
                 error: SQLite's header sqlite3.h and its library are missing. Do this:
                     sudo apt-get update && sudo apt-get install -y libsqlite3-dev
 
@@ -47,30 +47,30 @@ import Testing
         let machine = try Machine(has: [.swift("6.3.1"), .aptGet(.fails), .root])
         let result = try machine.check()
         #expect(result.exitCode == 1)
-        #expect(result.words.hasSuffix("apt-get update && apt-get install -y libsqlite3-dev\n"))
-        #expect(!result.words.contains("sudo"))
+        #expect(result.errors.hasSuffix("apt-get update && apt-get install -y libsqlite3-dev\n"))
+        #expect(!result.errors.contains("sudo"))
     }
 
     @Test func missingPrerequisiteIsNamedWithoutAptGet() throws {
         let result = try Machine(has: [.swift("6.3.1"), .root]).check()
         #expect(result.exitCode == 1)
-        #expect(result.words.contains("sqlite3.h"))
-        #expect(result.words.contains("with this system's package manager"))
-        #expect(!result.words.contains("apt-get"))
+        #expect(result.errors.contains("sqlite3.h"))
+        #expect(result.errors.contains("with this system's package manager"))
+        #expect(!result.errors.contains("apt-get"))
     }
 
     @Test func missingSwiftIsReported() throws {
         let result = try Machine(has: [.header, .shell]).check()
         #expect(result.exitCode == 1)
-        #expect(result.words.contains("swift is not on the PATH"))
-        #expect(result.words.contains("6.3 or later"))
+        #expect(result.errors.contains("swift is not on the PATH"))
+        #expect(result.errors.contains("6.3 or later"))
     }
 
     @Test(arguments: [("5.10.1", "5.10.1"), ("6.2.4", "6.2.4"), ("", "an unknown version")])
-    func outdatedSwiftIsReported(_ version: String, _ words: String) throws {
+    func outdatedSwiftIsReported(_ version: String, _ shown: String) throws {
         let result = try Machine(has: [.swift(version), .header, .shell]).check()
         #expect(result.exitCode == 1)
-        #expect(result.words.contains("this is Swift \(words == version ? words : "of " + words)"))
+        #expect(result.errors.contains("this is Swift \(shown == version ? shown : "of " + shown)"))
     }
 
     @Test(arguments: ["6.3", "6.3.1", "6.10", "7.0"])
@@ -82,8 +82,8 @@ import Testing
     @Test func missingSQLiteShellGivesOnlyANote() throws {
         let result = try Machine(has: [.swift("6.3.1"), .header]).check()
         #expect(result.exitCode == 0)
-        #expect(result.words.contains("note: the program sqlite3 is missing: no file is read."))
-        #expect(result.words.contains("with this system's package manager"))
+        #expect(result.errors.contains("note: the program sqlite3 is missing: no file is read."))
+        #expect(result.errors.contains("with this system's package manager"))
     }
 
     @Test func sqliteShellIsInstalledIfPermitted() throws {
@@ -111,7 +111,7 @@ private struct Machine {
     struct Result: Equatable {
         var exitCode: Int32
         /// Standard error. Standard output stays empty, because scripts use it for results.
-        var words: String
+        var errors: String
         /// The calls to apt-get and sudo.
         var calls: [String]
     }
@@ -176,7 +176,7 @@ private struct Machine {
         #expect(result.output == "")
         let calls = (try? folder.text("calls")) ?? ""
         return Result(
-            exitCode: result.exitCode, words: result.errors,
+            exitCode: result.exitCode, errors: result.errors,
             calls: calls.split(separator: "\n").map(String.init))
     }
 }

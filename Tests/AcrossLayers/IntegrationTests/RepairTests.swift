@@ -74,12 +74,12 @@ extension ClusterTests {
                     "--keep-for", "paid",
                 ]
                 let advice = try desk.run(compare)
-                for words in [
+                for phrase in [
                     "cancel S-A-1 of \(withFee) again with --refund 8.00", "S-C-1", "ann@a.example",
                     "in exchange for S-A-3 of \(moved)",
                     #"the name "Concert" and the start 2030-01-04"#,
                 ] {
-                    #expect(advice.contains(words), "\(advice)")
+                    #expect(advice.contains(phrase), "\(advice)")
                 }
                 try desk.run("order", "cancel", withFee, "S-A-1", "--refund", "8.00")
                 _ = try Sale(in: new, key: "another key", startsAt: "2030-01-04T20:00:00Z")
@@ -139,12 +139,13 @@ private struct Desk {
     }
 
     @discardableResult
-    func run(_ words: String...) throws -> String { try run(words) }
+    func run(_ arguments: String...) throws -> String { try run(arguments) }
 
-    func run(_ words: [String]) throws -> String {
+    func run(_ arguments: [String]) throws -> String {
         try cluster.files.folder.write(ClusterFiles.adminKey, to: "key")
         let key = ["--key-file", cluster.files.folder.file("key")]
-        let result = try Program.run(words + key + (words[0] == "backup" ? [] : ["--url", url]))
+        let result = try Program.run(
+            arguments + key + (arguments[0] == "backup" ? [] : ["--url", url]))
         try #require(result.exitCode == 0, "\(result.errors)")
         return result.output
     }

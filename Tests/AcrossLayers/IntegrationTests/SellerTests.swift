@@ -88,9 +88,9 @@ extension ClusterTests {
                     try sale.taken(at: 1).isEmpty ? true : nil
                 }
                 _ = try hold(["S-A-2"], key: "other", in: sale)
-                let word = #"{"status":"succeeded","reference":"INV-1"}"#
+                let report = #"{"status":"succeeded","reference":"INV-1"}"#
                 let late = try payments.map {
-                    try cluster.send(.post("/payments/\($0)", word).asAdmin, to: 1)
+                    try cluster.send(.post("/payments/\($0)", report).asAdmin, to: 1)
                 }
                 #expect(late[0].status == 200 && late[0]["status"]?.text == "confirmed")
                 #expect(late[1].status == 409 && late[1].code == "seats_unavailable")
@@ -139,7 +139,7 @@ extension ClusterTests {
                 let follower = cluster.followers(of: leader)[0]
                 let latest = Call.get("/changes?after=latest&consistency=linearizable").asAdmin
                 let start = try cluster.send(latest, to: follower)
-                var place = try #require(start["next"]?.text, "\(start.text)")
+                var cursor = try #require(start["next"]?.text, "\(start.text)")
                 var booked: [String] = []
                 func book(_ seat: String) throws {
                     let hold = try hold([seat], key: seat, in: sale)
@@ -151,7 +151,7 @@ extension ClusterTests {
                 var waited: Answer?
                 let port = cluster.files.httpPort(of: follower)
                 try cluster.client.start(
-                    .get("/changes?after=\(place)&wait_seconds=30").asAdmin, to: port,
+                    .get("/changes?after=\(cursor)&wait_seconds=30").asAdmin, to: port,
                     timeout: .seconds(60)
                 ) { waited = try? $0.get() }
                 try book("S-A-1")
@@ -160,14 +160,14 @@ extension ClusterTests {
                     return waited
                 }
                 #expect(waited?["data"]?[0]?["type"]?.text == "order.confirmed")
-                place = try #require(waited?["next"]?.text)
+                cursor = try #require(waited?["next"]?.text)
 
                 try book("S-A-2")
                 try cluster.kill([leader])
                 try book("S-A-3")
                 let rest = try eventually("both changes") {
                     let page = try cluster.persist(
-                        .get("/changes?after=\(place)").asAdmin, startingAt: follower)
+                        .get("/changes?after=\(cursor)").asAdmin, startingAt: follower)
                     return page["data"]?[1] == nil ? nil : page
                 }
                 let orders = (0..<3).map { rest["data"]?[$0]?["order"]?["order_id"]?.text }

@@ -94,10 +94,10 @@ extension ClusterTests {
                 }
                 #expect(try process.wait() == .exited(0))
                 try cluster.expectTimeToStop(leader)
-                let told = try outcome.get()
-                #expect(told.status == 200, "\(told.text)")
-                #expect(told["status"]?.text == "confirmed")
-                #expect(told.head.persistence == .close)
+                let received = try outcome.get()
+                #expect(received.status == 200, "\(received.text)")
+                #expect(received["status"]?.text == "confirmed")
+                #expect(received.head.persistence == .close)
                 #expect(try cluster.charges().count == 1)
             }
         }
@@ -145,10 +145,10 @@ extension ClusterTests {
             try withABusyLeader(threads, .bySilence) { cluster, leader, result in
                 let process = try cluster.process(leader)
                 process.signal(SIGTERM)
-                let told = try eventually("the request ends", result)
+                let received = try eventually("the request ends", result)
                 #expect(try process.wait() == .exited(0))
-                if case .failure = told { try cluster.expectTimeToStop(leader) }
-                #expect([503, 504].contains(try told.get().status))
+                if case .failure = received { try cluster.expectTimeToStop(leader) }
+                #expect([503, 504].contains(try received.get().status))
             }
         }
 

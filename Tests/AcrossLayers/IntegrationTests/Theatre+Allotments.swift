@@ -13,7 +13,7 @@ extension Theatre {
         let hold = try hold(
             #""seat_ids":["\#(seat)"],"allotment":"friends","code":"SNOW""#, at: show)
         let order = try pay(for: hold, at: show)
-        note(order, hold, at: show)
+        recordOrder(order, hold, at: show)
         // Otherwise the seat would return only to the allotment.
         try ask(.post, "/orders/\(order)/cancel")
         shows[show].cancel(shows[show].orders.count - 1)

@@ -90,29 +90,31 @@ private struct Outline {
         return around.contains(nil) ? [] : Set(around.compactMap { $0 }).sorted()
     }
 
-    private func isExplained(_ place: Int) -> Bool {
-        has(start(of: place, at: depths[place]) - 1, "Safe to skip: ")
+    private func isExplained(_ lineIndex: Int) -> Bool {
+        has(start(of: lineIndex, at: depths[lineIndex]) - 1, "Safe to skip: ")
     }
 
-    private func statement(at place: Int) -> Range<Int> {
-        let next = lines.indices[(place + 1)...].first { startsStatement($0, at: depths[place]) }
-        return place..<(next ?? lines.count)
+    private func statement(at lineIndex: Int) -> Range<Int> {
+        let next = lines.indices[(lineIndex + 1)...].first {
+            startsStatement($0, at: depths[lineIndex])
+        }
+        return lineIndex..<(next ?? lines.count)
     }
 
-    private func start(of place: Int, at depth: Int) -> Int {
-        (0...place).last { startsStatement($0, at: depth) } ?? place
+    private func start(of lineIndex: Int, at depth: Int) -> Int {
+        (0...lineIndex).last { startsStatement($0, at: depth) } ?? lineIndex
     }
 
-    private func startsStatement(_ place: Int, at depth: Int) -> Bool {
-        depths[place] < depth
-            || depths[place] == depth && !begins(place, ")", "{", "}", "else", "elif")
+    private func startsStatement(_ lineIndex: Int, at depth: Int) -> Bool {
+        depths[lineIndex] < depth
+            || depths[lineIndex] == depth && !begins(lineIndex, ")", "{", "}", "else", "elif")
     }
 
-    private func begins(_ place: Int, _ words: String...) -> Bool {
-        words.contains { lines[place].hasPrefix($0) }
+    private func begins(_ lineIndex: Int, _ words: String...) -> Bool {
+        words.contains { lines[lineIndex].hasPrefix($0) }
     }
 
-    private func has(_ place: Int, _ words: String...) -> Bool {
-        words.contains { lines[place].hasBytes(of: $0) }
+    private func has(_ lineIndex: Int, _ words: String...) -> Bool {
+        words.contains { lines[lineIndex].hasBytes(of: $0) }
     }
 }

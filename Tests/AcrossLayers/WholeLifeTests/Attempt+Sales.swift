@@ -39,12 +39,12 @@ extension Attempt {
     /// Each order's buyer exchanges some of their seats.
     static let exchanges = [1, 2].map { count in
         Attempt("\(count) for another") { show, sale in
-            show.orders.enumerated().map { place, known in
+            show.orders.enumerated().map { index, known in
                 let order = known.order
                 let exchange = SeatExchange(
                     order: order.id, seats: Array(order.seats.prefix(count)))
                 return hold(
-                    show, &sale, spare(1, from: place), user: order.user,
+                    show, &sale, spare(1, from: index), user: order.user,
                     options: HoldOptions(exchange: exchange))
             }
         }
@@ -52,13 +52,13 @@ extension Attempt {
 
     private static func holdChange(
         _ name: String, key: String? = nil,
-        _ change: @escaping @Sendable (inout AmendHold, [SeatIndex], _ place: Int) -> Void
+        _ change: @escaping @Sendable (inout AmendHold, [SeatIndex], _ index: Int) -> Void
     ) -> Attempt {
         Attempt(name) { show, sale in
-            show.holds.enumerated().map { place, hold in
+            show.holds.enumerated().map { index, hold in
                 var command = AmendHold(
                     hold: hold.hold, extendSeconds: nil, releaseSeats: [], seatsMax: 10, key: key)
-                change(&command, sale.inventory.hold(hold.hold)?.seats ?? hold.seats, place)
+                change(&command, sale.inventory.hold(hold.hold)?.seats ?? hold.seats, index)
                 return .amendHold(command)
             }
         }
@@ -74,12 +74,12 @@ extension Attempt {
             change.releaseSeats = seats.suffix(1)
         },
         holdChange("without seats") { change, seats, _ in change.releaseSeats = seats },
-        holdChange("with a further seat") { change, _, place in
-            change.addSeats = spare(1, from: place)
+        holdChange("with a further seat") { change, _, index in
+            change.addSeats = spare(1, from: index)
         },
-        holdChange("with another seat", key: "key") { change, seats, place in
+        holdChange("with another seat", key: "key") { change, seats, index in
             change.releaseSeats = Array(seats.prefix(1))
-            change.addSeats = spare(1, from: place)
+            change.addSeats = spare(1, from: index)
         },
     ]
 
@@ -152,14 +152,14 @@ extension Attempt {
         ("cancelled", .cancelled, 0), ("succeeded for too much", .succeeded, 7),
     ].map { name, status, surplus in
         Attempt(name) { show, sale in
-            let isTold = status == .declined && sale.level >= .v9
+            let hasCause = status == .declined && sale.level >= .v9
             return show.payments.map { payment in
                 .observePayment(
                     ObservePayment(
                         payment: payment.id, status: status,
                         amount: payment.amount + Int64(surplus), currency: "EUR",
                         reference: "late", refund: payment.id.refund,
-                        cause: isTold ? .expiredCard : .declined))
+                        cause: hasCause ? .expiredCard : .declined))
             }
         }
     }
@@ -211,13 +211,13 @@ extension Attempt {
     static let refunds = [
         ("succeeded", ObserveRefund.Status.succeeded), ("failed", .failed), ("paid out", .paidOut),
         ("delayed", .delayed),
-    ].map { name, word in
+    ].map { name, reported in
         Attempt(name) { show, sale in
-            guard word != .delayed || sale.level >= .v11 else { return [] }
+            guard reported != .delayed || sale.level >= .v11 else { return [] }
             return show.refunds.map {
-                let wait: RefundWait? = word == .delayed ? .balance : nil
+                let wait: RefundWait? = reported == .delayed ? .balance : nil
                 return .observeRefund(
-                    ObserveRefund(refund: $0.id, reference: "late", status: word, wait: wait))
+                    ObserveRefund(refund: $0.id, reference: "late", status: reported, wait: wait))
             }
         }
     }

@@ -173,8 +173,8 @@ extension Attempt {
     ]
 
     /// Free seats at every event that has any.
-    static func spare(_ count: Int, from place: Int = 0) -> [SeatIndex] {
-        Show.spareSeats.dropFirst(place).prefix(count).map { SeatIndex($0) }
+    static func spare(_ count: Int, from offset: Int = 0) -> [SeatIndex] {
+        Show.spareSeats.dropFirst(offset).prefix(count).map { SeatIndex($0) }
     }
 }
 

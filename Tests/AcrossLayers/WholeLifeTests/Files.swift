@@ -43,12 +43,12 @@ final class Files {
     func started() throws -> Inventory {
         var inventory = Inventory(shardCount: identity.shardCount)
         // The system shard goes first, because events refer to venues.
-        for shard in store.shards.reversed() { try inventory.restore(try shard.loadPresent()) }
+        for shard in store.shards.reversed() { try inventory.restore(try shard.loadForStartup()) }
         return inventory
     }
 
     /// Shelves every order that can be shelved.
-    func shelve() throws {
+    func makeOrdersCold() throws {
         var inventory = try started()
         while inventory.makeOrdersCold(in: Sale.shard, atMost: .max) {
             try write([inventory.takeDelta(of: Sale.shard, idle: .skip)].compactMap(\.self))

@@ -113,9 +113,9 @@ extension Sale {
         #expect(inventory.knowsAllVenues)
         let events = inventory.events(from: nil, to: nil, words: [], after: nil, limit: 9)
         #expect(events.count == 1)
-        var place = 0
+        var cursor = 0
         let ages = RetentionPolicy(archiveAge: .zero, purgeAge: .zero, stepMax: 9)
-        #expect(inventory.nextRetirement(ages, from: &place, at: now) != nil)
+        #expect(inventory.nextRetirement(ages, from: &cursor, at: now) != nil)
         #expect(inventory.nextDue(Self.shard, for: ExpireDue(limit: 9), by: level) == nil)
     }
 }

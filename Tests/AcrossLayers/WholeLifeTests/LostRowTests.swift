@@ -15,9 +15,9 @@ import Testing
     static func isMissed<Row>(_ table: WritableKeyPath<ShardImage, [Row]>) throws {
         let image = try image()
         #expect(!image[keyPath: table].isEmpty)
-        for place in image[keyPath: table].indices {
+        for index in image[keyPath: table].indices {
             var damaged = image
-            damaged[keyPath: table].remove(at: place)
+            damaged[keyPath: table].remove(at: index)
             #expect(throws: InventoryRestoreError.self) { _ = try RestoredShard(damaged) }
         }
     }

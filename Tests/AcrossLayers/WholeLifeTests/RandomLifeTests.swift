@@ -52,14 +52,14 @@ private struct RandomLife {
 
     private mutating func step() {
         let (command, attempt) = Self.attempts[random.next(in: 0...Self.attempts.count - 1)]
-        let place = random.next(in: 0...shows.count - 1)
-        sale.look(at: &shows[place])
+        let index = random.next(in: 0...shows.count - 1)
+        sale.look(at: &shows[index])
         let name = attempt.name.isEmpty ? command.rawValue : "\(command.rawValue) \(attempt.name)"
-        let text = "\(name), \(stage(of: shows[place]))"
+        let text = "\(name), \(stage(of: shows[index]))"
         // Skips attempts that are known to leave files from which no node can start.
         let known = Violation(.filesAreSound, text)
         guard !KnownBug.all.contains(where: { $0.explains(known, at: level) }) else { return }
-        for command in attempt.commands(shows[place], &sale) where random.next(below: 3) == 0 {
+        for command in attempt.commands(shows[index], &sale) where random.next(below: 3) == 0 {
             sale.apply(command)
             if random.next(below: 4) == 0 { sale.apply(command) }
         }

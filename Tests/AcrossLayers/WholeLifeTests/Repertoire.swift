@@ -24,12 +24,12 @@ struct Repertoire {
         reprice()
         let ended = shows.indices.filter { shows[$0].phase.isPast || shows[$0].phase == .woundUp }
         makeWishes(at: ended)
-        for place in ended { sale.enter(&shows[place]) }
+        for index in ended { sale.enter(&shows[index]) }
         // These come last, because the steps that end other holds would end them too.
         let others = shows.indices.filter { !ended.contains($0) }
-        for place in others { sale.cast(.lapsed, &shows[place]) }
+        for index in others { sale.cast(.lapsed, &shows[index]) }
         makeWishes(at: others)
-        for place in others { sale.enter(&shows[place]) }
+        for index in others { sale.enter(&shows[index]) }
         sale.pass(.seconds(15))
     }
 
@@ -40,8 +40,8 @@ struct Repertoire {
     }
 
     private mutating func cast(_ isMeant: (Role) -> Bool) {
-        for place in shows.indices {
-            for role in Role.allCases where isMeant(role) { sale.cast(role, &shows[place]) }
+        for index in shows.indices {
+            for role in Role.allCases where isMeant(role) { sale.cast(role, &shows[index]) }
         }
     }
 

@@ -142,12 +142,12 @@ extension Sale {
         case .cancelled, .repaid, .unrefundable:
             apply(.cancelOrder(CancelOrder(order: order, refund: payment.id.refund)))
             guard role != .cancelled else { break }
-            let word = ObserveRefund.Status.self
+            let statuses = ObserveRefund.Status.self
             apply(
                 .observeRefund(
                     ObserveRefund(
                         refund: payment.id.refund, reference: "r",
-                        status: role == .repaid ? word.succeeded : word.failed)))
+                        status: role == .repaid ? statuses.succeeded : statuses.failed)))
         case .given: apply(.giveOrder(GiveOrder(order: order, user: "friend")))
         case .disputed where CommandName.observeDispute.isKnown(at: level):
             let dispute = Dispute(reference: "dp", status: .open, amount: payment.amount)

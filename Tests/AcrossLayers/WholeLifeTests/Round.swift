@@ -13,7 +13,7 @@ struct Round {
     /// The sale's inventory, restarted before the attempt.
     private var restarted: Inventory
     /// Past orders are only in these files until a command needs them.
-    private let shelves: ColdOrderStore
+    private let coldOrders: ColdOrderStore
     private(set) var violations: [Violation] = []
     private(set) var hasEffect = false
 
@@ -23,7 +23,7 @@ struct Round {
         shows = stage.repertoire.shows
         sale = stage.repertoire.sale
         restarted = stage.restarted
-        shelves = ColdOrderStore(directory: stage.shelved.path)
+        coldOrders = ColdOrderStore(directory: stage.coldFiles.path)
         for show in shows {
             let written = sale.deltas.count
             carryOut(at: show)
@@ -38,8 +38,8 @@ struct Round {
 
     /// Names the place as `KnownBug` does: "giveOrder, archived plain: …".
     private mutating func add(_ rule: Violation.Rule, _ what: String, at show: Show? = nil) {
-        let place = show.map { ", \($0.phase.rawValue) \($0.setting.rawValue)" } ?? ""
-        violations.append(Violation(rule, "\(name)\(place): \(what)"))
+        let context = show.map { ", \($0.phase.rawValue) \($0.setting.rawValue)" } ?? ""
+        violations.append(Violation(rule, "\(name)\(context): \(what)"))
     }
 
     private var name: String {
@@ -51,7 +51,7 @@ struct Round {
     private mutating func carryOut(at show: Show) {
         for command in attempt.commands(show, &sale) {
             // A pick ends lapsed holds, whatever its outcome.
-            let judged =
+            let predicted =
                 command.isChoice
                 ? nil : sale.inventory.dryRun(command, at: sale.now, by: sale.level)
             let written = sale.deltas.count
@@ -60,11 +60,12 @@ struct Round {
             hasEffect = hasEffect || !changes.isEmpty
             for violation in sale.violations { add(violation.rule, violation.what, at: show) }
             sale.violations = []
-            if let judged, judged.refusal != outcome.refusal || !changes.isEmpty {
-                add(.linearizability, "was to be \(judged), and is \(outcome)", at: show)
+            if let predicted, predicted.refusal != outcome.refusal || !changes.isEmpty {
+                add(.linearizability, "was to be \(predicted), and is \(outcome)", at: show)
             }
-            let isLoaded = restarted.loadColdOrders(for: [command], at: sale.index) { [shelves] in
-                try? shelves.answer($0)
+            let isLoaded = restarted.loadColdOrders(for: [command], at: sale.index) {
+                [coldOrders] in
+                try? coldOrders.answer($0)
             }
             if !isLoaded { add(.filesAreSound, "shelved orders can't be read", at: show) }
             restarted.beginEntry(sale.index, stamp: sale.now, level: sale.level)
@@ -96,7 +97,7 @@ struct Round {
         if case .event(let event, .first) = outcome, event.content.status == .cancelled {
             let due = sale.inventory.refundsOwed(byEvent: show.event)
             if event.refunds.due < due {
-                add(.toldAtOnce, "\(event.refunds) of \(due)", at: show)
+                add(.cancellationReportsRefunds, "\(event.refunds) of \(due)", at: show)
             }
         }
         for change in changes.lazy.flatMap(\.seats)
@@ -132,8 +133,8 @@ struct Round {
     private mutating func checkFeed(since before: Inventory) {
         let isForgetting = attempt.name.hasPrefix("after")
         guard !isForgetting else { return }
-        let told = Set(before.toldChanges)
-        let lost = told.subtracting(sale.inventory.toldChanges)
+        let published = Set(before.publishedChanges)
+        let lost = published.subtracting(sale.inventory.publishedChanges)
         if !lost.isEmpty { add(.feedStays, "\(lost.count) changes are gone") }
     }
 
@@ -160,7 +161,7 @@ struct Stage {
     let restarted: Inventory
     private let files: Files
     /// The same state with its past orders shelved, from which `restarted` has started.
-    let shelved: Files
+    let coldFiles: Files
     /// The flaws that `holdfast verify` finds in the files before any attempt.
     let flaw: String?
 
@@ -169,9 +170,9 @@ struct Stage {
         files = try Files()
         try repertoire.writeRows(to: files)
         self.repertoire = repertoire
-        shelved = try Files(snapshotOf: files)
-        try shelved.shelve()
-        restarted = try shelved.started()
+        coldFiles = try Files(snapshotOf: files)
+        try coldFiles.makeOrdersCold()
+        restarted = try coldFiles.started()
         flaw = try files.flaw()
     }
 
@@ -192,7 +193,7 @@ struct Stage {
 }
 
 extension Inventory {
-    fileprivate var toldChanges: [FeedPosition] {
+    fileprivate var publishedChanges: [FeedPosition] {
         changes(after: nil, limit: 1_000_000)?.changes.map(\.position) ?? []
     }
 }

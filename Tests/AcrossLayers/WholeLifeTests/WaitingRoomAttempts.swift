@@ -5,29 +5,29 @@ import Testing
 extension Repertoire {
     /// Admits every buyer except the last.
     mutating func openWaitingRooms() {
-        for place in shows.indices where [.strict, .late].contains(shows[place].setting) {
-            let show = shows[place]
+        for index in shows.indices where [.strict, .late].contains(shows[index].setting) {
+            let show = shows[index]
             sale.apply(
                 .setQueue(
                     SetQueue(
                         event: show.event, state: .open, ratePerSecond: 10_000,
                         sessionSeconds: show.setting == .late ? 12 : 7_200,
                         secret: Digest256(high: 1, low: 2))))
-            for role in Role.allCases { join(place, role.user) }
-            join(place, "guest")
+            for role in Role.allCases { join(index, role.user) }
+            join(index, "guest")
         }
         sale.pass(.seconds(2))
-        for place in shows.indices {
-            sale.apply(.admitNext(AdmitNext(event: shows[place].event, limit: 10_000)))
-            join(place, "waiting")
+        for index in shows.indices {
+            sale.apply(.admitNext(AdmitNext(event: shows[index].event, limit: 10_000)))
+            join(index, "waiting")
         }
     }
 
-    private mutating func join(_ place: Int, _ user: String) {
-        let join = JoinQueue(event: shows[place].event, user: user, ticketBits: sale.bits())
+    private mutating func join(_ index: Int, _ user: String) {
+        let join = JoinQueue(event: shows[index].event, user: user, ticketBits: sale.bits())
         guard case .feature(.waitingRoom(.ticket(let view, _))) = sale.apply(.joinQueue(join))
         else { return }
-        shows[place].tickets[user] = view.ticket.bits
+        shows[index].tickets[user] = view.ticket.bits
     }
 }
 

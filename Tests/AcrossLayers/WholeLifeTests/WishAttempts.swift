@@ -11,10 +11,10 @@ extension Show {
 
 extension Repertoire {
     /// Everybody wishes for a whole row. There are more wishes than free rows.
-    mutating func makeWishes(at places: [Int]) {
-        let places = places.filter { shows[$0].setting.hasWishes }
-        for place in places {
-            let show = shows[place]
+    mutating func makeWishes(at indices: [Int]) {
+        let indices = indices.filter { shows[$0].setting.hasWishes }
+        for index in indices {
+            let show = shows[index]
             let opening = sale.now + (show.phase == .coming ? .seconds(3_600) : Milliseconds(1))
             if show.setting == .ballot { sale.change(show) { $0.onSaleAt = .some(opening) } }
             sale.apply(Attempt.set(show, .open, show.setting == .ballot ? .lot : nil))
@@ -26,7 +26,7 @@ extension Repertoire {
                 if case .feature(.wishes(.wish(let view, _))) = sale.apply(
                     .feature(.wishes(.make(wish))))
                 {
-                    shows[place].wishes.append(view.id)
+                    shows[index].wishes.append(view.id)
                 }
             }
             if show.setting == .ballot, show.phase != .coming {
@@ -35,21 +35,21 @@ extension Repertoire {
             }
             // Otherwise the next ballot's steps would finish this one.
             sale.apply(Attempt.set(show, .off))
-            noteOffers(at: place)
+            recordOffers(at: index)
         }
-        for place in places { sale.apply(Attempt.set(shows[place], .open)) }
+        for index in indices { sale.apply(Attempt.set(shows[index], .open)) }
     }
 
     /// Offers are tried like all other holds.
-    private mutating func noteOffers(at place: Int) {
-        for id in shows[place].wishes {
-            guard let wish = try? sale.inventory.wish(id, of: shows[place].event),
+    private mutating func recordOffers(at index: Int) {
+        for id in shows[index].wishes {
+            guard let wish = try? sale.inventory.wish(id, of: shows[index].event),
                 case .offered(let offer) = wish.state
             else { continue }
             let hold = HoldSeats(
-                event: shows[place].event, hold: offer.hold, user: wish.user, key: id.text,
+                event: shows[index].event, hold: offer.hold, user: wish.user, key: id.text,
                 seats: offer.seats, ttlSeconds: nil)
-            shows[place].requests.append((.held, .hold(hold)))
+            shows[index].requests.append((.held, .hold(hold)))
         }
     }
 }
@@ -105,8 +105,8 @@ extension Attempt {
     static let withdrawals = [
         Attempt("") { show, _ in
             [set(show, .open)] + wishes(show)
-                + [0, 1].map { (place: UInt128) in
-                    let wish = WishID(group: Sale.group, shard: Sale.shard, bits: 1 << 40 | place)
+                + [0, 1].map { (index: UInt128) in
+                    let wish = WishID(group: Sale.group, shard: Sale.shard, bits: 1 << 40 | index)
                     return .feature(.wishes(.withdraw(WithdrawWish(event: show.event, wish: wish))))
                 }
         },

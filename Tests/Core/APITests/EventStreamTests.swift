@@ -66,9 +66,9 @@ struct EventStreamTests {
     /// A subscriber saw the map at revision 8, when the seat was held.
     @Test func streamReportsASeatThatChangedAndChangedBack() {
         var stream = EventStream(view(7))
-        let told = read(stream.advance(to: view(9, steps: [1: 2])))
-        #expect(told.first?.data == #"{"revision":9,"changes":[[1,"A"]]}"#)
-        #expect(read(stream.beginning(after: known(8))) == told)
+        let sent = read(stream.advance(to: view(9, steps: [1: 2])))
+        #expect(sent.first?.data == #"{"revision":9,"changes":[[1,"A"]]}"#)
+        #expect(read(stream.beginning(after: known(8))) == sent)
     }
 
     @Test func reconnectingSubscriberGetsTheMissedChanges() {

@@ -238,7 +238,7 @@ func feedParametersAreValidated(_ query: String, _ isTaken: Bool) throws {
     #expect(answer.document?["data"]?[1]?["type"]?.text == "refund")
     #expect(answer.document?["data"]?[1]?["amount"]?.integer == 900)
     let incoming = try client.incoming("GET", path, headers: [("Accept", "text/csv")])
-    #expect(incoming.wantsTable)
+    #expect(incoming.wantsCSV)
     let table = incoming.rows(of: Sample.eventOrders, isFirst: true)
     let rows = String(decoding: table, as: UTF8.self).split(separator: "\r\n")
     #expect(rows.count == 3)
@@ -250,7 +250,7 @@ func feedParametersAreValidated(_ query: String, _ isTaken: Bool) throws {
     let client = Client()
     let incoming = try client.incoming(
         "GET", "/events/\(Sample.eventText)/orders", headers: [("Accept", "text/csv")])
-    #expect(incoming.wantsTable)
+    #expect(incoming.wantsCSV)
     var page = Sample.eventOrders
     page.orders[0].seats[1].refunded = 700
     let table = incoming.rows(of: page, isFirst: true)

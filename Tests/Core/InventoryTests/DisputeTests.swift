@@ -81,19 +81,19 @@ func aDeclinedPaymentKeepsItsReason(cause: DeclineCause) throws {
         payment: payment.id, status: .declined, amount: 0, currency: "", reference: "",
         refund: payment.id.refund, cause: cause)
     _ = world.apply(.shard(payment.id.shard, .observePayment(report)))
-    func told(_ inventory: Inventory) -> DeclineCause? {
+    func reportedCause(_ inventory: Inventory) -> DeclineCause? {
         guard
             case .refused(.paymentDeclined(let payment))? =
                 inventory.outcome(ofPurchase: payment.id, .replayed)
         else { return nil }
         return payment.cause
     }
-    #expect(told(world.inventory) == cause)
+    #expect(reportedCause(world.inventory) == cause)
     #expect(world.state(event, 1) == .held)
-    #expect(told(try world.restored()) == cause)
+    #expect(reportedCause(try world.restored()) == cause)
     report.cause = .tryAgain
     _ = world.apply(.shard(payment.id.shard, .observePayment(report)))
-    #expect(told(world.inventory) == cause)
+    #expect(reportedCause(world.inventory) == cause)
     // A late payment for seats that are gone doesn't change the answer.
     _ = world.release(payment.hold)
     _ = try world.held(event, [1], user: "v")

@@ -66,9 +66,9 @@ import Testing
     }
 
     @Test mutating func ticketCodeWithAWrongCharacterIsUnknown() {
-        for place in code.indices {
+        for index in code.indices {
             var wrong = code
-            wrong.replaceSubrange(place...place, with: code[place] == "7" ? "8" : "7")
+            wrong.replaceSubrange(index...index, with: code[index] == "7" ? "8" : "7")
             #expect(admit(Scan(code: wrong)) == "unknown")
         }
         let other = world.newEvent("other")

@@ -17,7 +17,7 @@ import Testing
     func aRandomSaleKeepsEveryRule(seed: UInt64) {
         let sale = Self.sale(seed: seed)
         #expect(sale.violations.first.map { "\($0.rule): \($0.what.suffix(180))" } == nil)
-        let verdict = LinearizabilityCheck.judge(sale.history)
+        let verdict = LinearizabilityCheck.verdict(of: sale.history)
         #expect(verdict.judgement == .linearizable, "\(verdict)")
     }
 

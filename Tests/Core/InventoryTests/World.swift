@@ -260,11 +260,11 @@ struct World {
                     SettlePayment(payment: payment, isPaid: isPaid, reference: "INV-1"))))
     }
 
-    mutating func refund(_ refund: RefundID, _ word: ObserveRefund.Status) -> Outcome {
+    mutating func refund(_ refund: RefundID, _ status: ObserveRefund.Status) -> Outcome {
         apply(
             .shard(
                 refund.shard,
-                .observeRefund(ObserveRefund(refund: refund, reference: "re_1", status: word))))
+                .observeRefund(ObserveRefund(refund: refund, reference: "re_1", status: status))))
     }
 
     /// The feed from its beginning, as (kind, status, amount, refunded).

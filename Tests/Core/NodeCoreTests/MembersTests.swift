@@ -56,10 +56,10 @@ import Testing
         }
         // Judging by its own log alone, it might be a node that is being added.
         cluster.crash(odd)
-        let told = cluster[odd].events.count
+        let eventCount = cluster[odd].events.count
         cluster.start(odd)
         let saysSoAgain = cluster.run(atMost: .seconds(10)) {
-            $0[odd].events.dropFirst(told).contains(.removed)
+            $0[odd].events.dropFirst(eventCount).contains(.removed)
         }
         #expect(saysSoAgain)
     }

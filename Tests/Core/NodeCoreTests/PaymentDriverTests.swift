@@ -312,7 +312,7 @@ import Testing
 
     @Test func unreachableProviderIsReportedOnceAndRetriedWithBackoff() {
         var drive = Drive()
-        var told = 0
+        var reportCount = 0
         var calls = 0
         for _ in 0..<6_000 {
             // Safe to skip: `calls` is checked below.
@@ -321,10 +321,10 @@ import Testing
             if case .unreachable = drive.driver.resolve(
                 call.id, Self.silence, in: drive.inventory, at: drive.now)
             {
-                told += 1
+                reportCount += 1
             }
         }
-        #expect(told == 1)
+        #expect(reportCount == 1)
         #expect(28...34 ~= calls)
     }
 }

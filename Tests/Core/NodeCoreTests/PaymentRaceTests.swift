@@ -188,10 +188,10 @@ import Testing
         checkout.cluster.run(for: .seconds(3))
         #expect(checkout.cluster.answer(to: .webhook(webhook)).summary == "done")
         #expect(checkout.cluster.provider.charges.count == 1)
-        let told = checkout.cluster[checkout.leader].events.count {
+        let reportCount = checkout.cluster[checkout.leader].events.count {
             $0 == .paymentSettled(checkout.sale.paymentID(2), .succeeded)
         }
-        #expect(told == 1)
+        #expect(reportCount == 1)
         #expect(checkout.inventory.dueRefunds().isEmpty)
     }
 

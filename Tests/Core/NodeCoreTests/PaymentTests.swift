@@ -193,11 +193,11 @@ struct Checkout {
         checkout.cluster.timings.providerTimeout = Milliseconds(10)
         _ = checkout.beginPurchase()
         checkout.cluster.run(for: .seconds(30))
-        let told = checkout.cluster[checkout.leader].events.compactMap {
+        let reported = checkout.cluster[checkout.leader].events.compactMap {
             if case .providerUnreachable(let subject, _) = $0 { subject } else { nil }
         }
-        #expect(told == checkout.inventory.openPayments().map { .payment($0.id) })
-        #expect(told.count == 1)
+        #expect(reported == checkout.inventory.openPayments().map { .payment($0.id) })
+        #expect(reported.count == 1)
         checkout.cluster.provider.isDown = false
         checkout.cluster.run(for: .seconds(5))
         #expect(checkout.order() == .confirmed)

@@ -72,8 +72,8 @@ import Testing
         queue.takeNextBackground()
         #expect(queue.nextBatch(bytesMax: 10_000).count == 128)
         // Every waiter is answered when the leadership ends.
-        let told = queue.endLeadership(waitingUntil: Self.deadline)
-        #expect(told.count == 168)
+        let answered = queue.endLeadership(waitingUntil: Self.deadline)
+        #expect(answered.count == 168)
         #expect(queue.backgroundCount == 0)
     }
 

@@ -92,10 +92,10 @@ import Testing
         season.cluster.run(for: .seconds(600))
         #expect(season.dueCount == 90)
         #expect(17...40 ~= season.asked.count, "\(season.asked.count) calls")
-        let told = season.leader.events.count {
+        let reportCount = season.leader.events.count {
             if case .providerUnreachable = $0 { true } else { false }
         }
-        #expect(told == 1)
+        #expect(reportCount == 1)
         season.cluster.timings.answersLostPermille = 0
         season.cluster.run(atMost: .seconds(300)) {
             $0[NodeID(1)].core?.inventory.dueRefundCount == 0
@@ -188,7 +188,9 @@ import Testing
             #expect(checkout.cluster.answer(to: .webhook(notice)).summary == "done")
         }
         #expect(checkout.inventory.dueRefunds().first?.isByHand == true)
-        let told = checkout.cluster[checkout.leader].events.count { $0 == .refundFailed(refund) }
-        #expect(told == 1)
+        let reportCount = checkout.cluster[checkout.leader].events.count {
+            $0 == .refundFailed(refund)
+        }
+        #expect(reportCount == 1)
     }
 }

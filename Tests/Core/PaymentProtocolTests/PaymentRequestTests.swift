@@ -141,7 +141,7 @@ struct PaymentRequestTests {
                 == #"{"title":"Not Found","status":404,"detail":"there is no such payment"}"#)
         let body = try? JSONValue(parsing: response.body)
         #expect(ProviderProblem.read(body, status: 404) == (true, "there is no such payment"))
-        #expect(ProviderProblem.read(body, status: 400).isProvidersWord == false)
+        #expect(ProviderProblem.read(body, status: 400).isFromProvider == false)
         #expect(ProviderProblem.read(nil, status: 404) == (false, ""))
     }
 }

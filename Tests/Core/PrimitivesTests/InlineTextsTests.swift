@@ -12,7 +12,7 @@ func inlineTextsKeepTheirTextsInOrder(lengths: [Int]) {
     let list = InlineTexts(wrappedValue: texts)
     #expect(list.count == texts.count)
     #expect(list.wrappedValue == texts)
-    for (place, text) in texts.enumerated() {
-        #expect(list.withText(at: place) { Array($0) } == Array(text.utf8))
+    for (index, text) in texts.enumerated() {
+        #expect(list.withText(at: index) { Array($0) } == Array(text.utf8))
     }
 }

@@ -19,9 +19,10 @@ struct MembersTests {
         return cluster
     }
 
-    private func new(_ id: NodeID, _ prospect: Member.PendingPromotion = .voter) -> MembershipChange
+    private func new(_ id: NodeID, _ promotion: Member.PendingPromotion = .voter)
+        -> MembershipChange
     {
-        .add(Member(id: id, incarnation: .zero, pendingPromotion: prospect))
+        .add(Member(id: id, incarnation: .zero, pendingPromotion: promotion))
     }
 
     private func expect(

@@ -115,10 +115,10 @@ struct RaftChaos: Sendable {
         guard let leader = cluster.leader,
             cluster.raft(leader).voterSets.voters.allSatisfy({ cluster[$0].raft != nil })
         else { return }
-        let prospect: [Member.PendingPromotion] = [.none, .voter, .voter, .successor(of: other)]
+        let promotions: [Member.PendingPromotion] = [.none, .voter, .voter, .successor(of: other)]
         let member = Member(
             id: id, incarnation: cluster[id].configuration.incarnation,
-            pendingPromotion: prospect[random.next(in: 0...3)])
+            pendingPromotion: promotions[random.next(in: 0...3)])
         let removes = random.next(below: 3) == 0
         _ = try? cluster.change(leader, removes ? .remove(id) : .add(member))
     }

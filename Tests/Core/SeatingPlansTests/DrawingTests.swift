@@ -6,8 +6,8 @@ import Testing
 /// Positions and shapes in files.
 struct DrawingTests {
     private func plan(_ seats: [(Int, Int)] = [(0, 0)], areas: String = "") -> String {
-        let list = seats.enumerated().map { index, place in
-            #"{"seat_number": "\#(index + 1)", "position": {"x": \#(place.0), "y": \#(place.1)}}"#
+        let list = seats.enumerated().map { index, point in
+            #"{"seat_number": "\#(index + 1)", "position": {"x": \#(point.0), "y": \#(point.1)}}"#
         }
         return """
             {"size": {"width": 600, "height": 400}, "zones": [{"name": "S", "areas": [\(areas)],

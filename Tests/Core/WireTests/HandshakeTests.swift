@@ -246,13 +246,13 @@ struct HandshakeTests {
     }
 
     @Test func membersHaveOneFormOnTheWire() {
-        for (place, byte) in [(0, 0), (0, 8), (1, 9), (3, 1), (5, 0)] {
+        for (offset, byte) in [(0, 0), (0, 8), (1, 9), (3, 1), (5, 0)] {
             let outcome = run { number, bytes in
                 var bytes = bytes
-                if number == 0 { bytes[bytes.count - 38 + place] = UInt8(byte) }
+                if number == 0 { bytes[bytes.count - 38 + offset] = UInt8(byte) }
                 return bytes
             }
-            #expect(outcome.acceptor?.error == .malformed, "\(byte) at \(place)")
+            #expect(outcome.acceptor?.error == .malformed, "\(byte) at \(offset)")
         }
         #expect(BootstrapMembers([NodeID(3), NodeID(1)])?.description == "1, 3")
         for bad in [[], [1, 1], [1, 2, 3, 4, 5, 6, 7, 8]] as [[UInt16]] {

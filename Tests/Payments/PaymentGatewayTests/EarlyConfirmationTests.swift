@@ -59,11 +59,11 @@ struct EarlyConfirmationTests {
     @Test(arguments: [
         (HTTPStatus.tooManyRequests, "requires_confirmation"), (.unauthorized, "502"),
     ])
-    func aFailedConfirmNeverSaysThatNothingWasCreated(status: HTTPStatus, told: String) throws {
+    func aFailedConfirmNeverSaysThatNothingWasCreated(status: HTTPStatus, expected: String) throws {
         try fixture.purchase()
         try awaitCalls(2)
         provider.release(.json(status, "{}"))
-        #expect(try fixture.outcome() == told)
+        #expect(try fixture.outcome() == expected)
     }
 
     @Test func aPaymentIsNotConfirmedAfterTheNodeStoppedWaiting() throws {

@@ -249,10 +249,10 @@ struct RazorpayTests {
         ("lost won", [.lost, .won]), ("lost closed", [.lost, .lost]),
     ])
     mutating func razorpaysDisputesAreReportedWithTheirPayment(
-        word: String, ends: [ProviderDispute.Status]
+        statusName: String, ends: [ProviderDispute.Status]
     ) throws {
         let order = try order()
-        let more = #","dispute":"\#(word)""#
+        let more = #","dispute":"\#(statusName)""#
         _ = Self.pay(&driver.standIn, order: order, "success", more, at: driver.now)
         _ = driver.ask(.confirm(PaymentConfirmation(reference: order, id: "pay_1")))
         var reported: [ProviderDispute] = []

@@ -36,7 +36,7 @@ struct ConnectionTests {
     @Test func newConnectionsReplaceIdleOnes() throws {
         var limits = HTTPServerLimits()
         limits.connectionsMax = 40
-        let server = try TestServer(.whenTold, limits: limits)
+        let server = try TestServer(.manually, limits: limits)
         let busy = try RawClient(server)
         try busy.send(get("/busy"))
         server.iterate { server.requests.count == 1 }
@@ -108,7 +108,7 @@ struct ConnectionTests {
     }
 
     @Test func aResponseToAClientThatIsGoneIsDropped() throws {
-        let server = try TestServer(.whenTold)
+        let server = try TestServer(.manually)
         var client: RawClient? = try RawClient(server)
         try client?.send(get("/a") + get("/b"))
         server.iterate { server.requests.count == 2 }
@@ -159,7 +159,7 @@ struct ConnectionTests {
     }
 
     @Test func anAbandonedRequestClosesItsConnectionWithoutAResponse() throws {
-        let server = try TestServer(.whenTold)
+        let server = try TestServer(.manually)
         let client = try RawClient(server)
         try client.send(get("/a") + get("/b"))
         server.iterate { server.requests.count == 2 }
@@ -211,7 +211,7 @@ struct ConnectionTests {
     }
 
     @Test func aReleasedServerLeavesNothingOnTheLoop() throws {
-        let server = try TestServer(.whenTold)
+        let server = try TestServer(.manually)
         let client = try RawClient(server)
         try client.send(get("/"))
         server.iterate { server.requests.count == 1 }

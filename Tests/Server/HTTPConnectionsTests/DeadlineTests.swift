@@ -100,7 +100,7 @@ struct DeadlineTests {
         var limits = HTTPServerLimits()
         limits.idleTimeout = .seconds(1)
         limits.requestTimeout = .seconds(1)
-        let client = try RawClient(TestServer(.whenTold, limits: limits))
+        let client = try RawClient(TestServer(.manually, limits: limits))
         client.server.iterate { client.server.connectionCount == 1 }
         client.server.pass(Milliseconds(900))
         try client.send(request)

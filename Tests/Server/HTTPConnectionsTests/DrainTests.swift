@@ -37,7 +37,7 @@ struct DrainTests {
     }
 
     @Test func drainingAnswersPendingRequestsAndTheLastSaysClose() throws {
-        let server = try TestServer(.whenTold)
+        let server = try TestServer(.manually)
         let client = try RawClient(server)
         try client.send(get("/a") + get("/b"))
         server.iterate { server.requests.count == 2 }
@@ -56,7 +56,7 @@ struct DrainTests {
 
     /// All the requests have arrived, and each waits for the answer before it.
     @Test func writesThatWaitForOneAnotherAreAllAnswered() throws {
-        let server = try TestServer(.whenTold)
+        let server = try TestServer(.manually)
         let client = try RawClient(server)
         try client.send(post("/a", "x") + post("/b", "x") + get("/c") + post("/d", "x"))
         try client.socket.shutdownSending()

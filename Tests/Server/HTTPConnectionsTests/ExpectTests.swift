@@ -42,7 +42,7 @@ struct ExpectTests {
 
     /// An interim response sent before an earlier request's answer would seem to belong to that.
     @Test func continueIsSentAfterEarlierAnswers() throws {
-        let client = try RawClient(TestServer(.whenTold))
+        let client = try RawClient(TestServer(.manually))
         try client.send(get("/first") + expecting)
         client.server.iterate { client.server.requests.count == 1 }
         client.server.pass(Milliseconds(10))

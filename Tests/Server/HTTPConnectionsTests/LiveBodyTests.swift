@@ -30,7 +30,7 @@ extension TestServer {
     private static let bytesMax = 100_000
 
     private func client(_ requests: [String]) throws -> RawClient {
-        let client = try RawClient(TestServer(.whenTold))
+        let client = try RawClient(TestServer(.manually))
         try client.send(requests.joined())
         client.server.iterate { client.server.requests.count == requests.count }
         return client
@@ -91,7 +91,7 @@ extension TestServer {
     @Test func liveAnswersEndAfterTheirTimeout() throws {
         var limits = HTTPServerLimits()
         limits.liveTimeout = .seconds(10)
-        let server = try TestServer(.whenTold, limits: limits)
+        let server = try TestServer(.manually, limits: limits)
         let clients = try (0..<4).map { _ in try RawClient(server) }
         for client in clients { try client.send(get("/")) }
         server.iterate { server.requests.count == 4 }

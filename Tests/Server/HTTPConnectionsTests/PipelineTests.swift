@@ -8,7 +8,7 @@ import Testing
 /// Several requests on one connection.
 struct PipelineTests {
     @Test func answersLeaveInTheOrderOfTheirRequests() throws {
-        let client = try RawClient(TestServer(.whenTold))
+        let client = try RawClient(TestServer(.manually))
         let paths = (0..<8).map { "/\($0)" }
         try client.send(paths.map { get($0) }.joined())
         client.server.iterate { client.server.requests.count == 8 }
@@ -26,7 +26,7 @@ struct PipelineTests {
     @Test(arguments: [1, 2, 3] as [UInt64])
     func theOrderHoldsHoweverRequestsAreSplitAndAnswered(_ seed: UInt64) throws {
         var random = PRNG(seed: seed)
-        let client = try RawClient(TestServer(.whenTold))
+        let client = try RawClient(TestServer(.manually))
         let paths = (0..<150).map { "/\($0)" }
         var unsent = Array(paths.map { get($0) }.joined().utf8)[...]
         var known = 0
@@ -49,7 +49,7 @@ struct PipelineTests {
 
     /// Requests before a write must not see it, and requests after it must.
     @Test func aWriteIsProcessedAlone() throws {
-        let client = try RawClient(TestServer(.whenTold))
+        let client = try RawClient(TestServer(.manually))
         try client.send(
             get("/0") + get("/1") + post("/2", "x") + post("/3", "y") + get("/4") + get("/5"))
         var answered = 0
@@ -93,7 +93,7 @@ struct PipelineTests {
     @Test func readingStopsAtThePipelineLimit() throws {
         var limits = HTTPServerLimits()
         limits.pipelinedMax = 4
-        let client = try RawClient(TestServer(.whenTold, limits: limits))
+        let client = try RawClient(TestServer(.manually, limits: limits))
         let paths = (0..<10).map { "/\($0)" }
         try client.send(paths.map { get($0) }.joined())
         client.server.iterate { client.server.requests.count == 4 }
@@ -123,7 +123,7 @@ struct PipelineTests {
     }
 
     @Test func connectionCloseEndsTheConnectionAfterTheResponse() throws {
-        let client = try RawClient(TestServer(.whenTold))
+        let client = try RawClient(TestServer(.manually))
         try client.send(get("/a") + get("/b", "Connection: close") + get("/c"))
         client.server.iterate { client.server.requests.count == 2 }
         client.server.answer(1)
@@ -146,7 +146,7 @@ struct PipelineTests {
     }
 
     @Test func aClientThatEndsItsStreamStillGetsItsAnswers() throws {
-        let client = try RawClient(TestServer(.whenTold))
+        let client = try RawClient(TestServer(.manually))
         try client.send(get("/a") + get("/b"))
         try client.socket.shutdownSending()
         client.server.iterate { client.server.requests.count == 2 }
@@ -159,7 +159,7 @@ struct PipelineTests {
     }
 
     @Test func aLargeResponseThatIsReadyEarlyArrivesWhole() throws {
-        let client = try RawClient(TestServer(.whenTold))
+        let client = try RawClient(TestServer(.manually))
         try client.send(get("/a") + get("/b") + get("/c"))
         client.server.iterate { client.server.requests.count == 3 }
         let large = String(repeating: "0123456789", count: 300_000)

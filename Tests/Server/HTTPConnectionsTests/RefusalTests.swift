@@ -89,7 +89,7 @@ struct RefusalTests {
     }
 
     @Test func requestsBeforeABadRequestAreAnsweredFirst() throws {
-        let client = try RawClient(TestServer(.whenTold))
+        let client = try RawClient(TestServer(.manually))
         try client.send(get("/a") + get("/b") + "BAD\r\n\r\n" + get("/c"))
         client.server.iterate { client.server.requests.count == 2 }
         client.server.answer(1)

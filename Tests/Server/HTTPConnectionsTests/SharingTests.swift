@@ -54,7 +54,7 @@ struct SharingTests {
 
     /// Nobody reads, and the kernel buffers a few megabytes for each connection.
     @Test func anIterationSendsNoMoreThanItsShare() throws {
-        let server = try TestServer(.whenTold)
+        let server = try TestServer(.manually)
         let clients = try (0..<40).map { _ in try RawClient(server) }
         for client in clients { try client.send(get("/")) }
         server.iterate { server.requests.count == 40 }

@@ -13,7 +13,7 @@ import Testing
     private func client(
         asking count: Int = 1, limits: HTTPServerLimits = HTTPServerLimits()
     ) throws -> RawClient {
-        let client = try RawClient(TestServer(.whenTold, limits: limits))
+        let client = try RawClient(TestServer(.manually, limits: limits))
         try client.send((0..<count).map { get("/\($0)") }.joined())
         client.server.iterate { client.server.requests.count == count }
         return client
@@ -107,7 +107,7 @@ import Testing
     }
 
     @Test func aStreamsSenderLearnsThatTheClientIsGone() throws {
-        let server = try TestServer(.whenTold)
+        let server = try TestServer(.manually)
         var client: RawClient? = try RawClient(server)
         try client?.send(get("/"))
         server.iterate { server.requests.count == 1 }
@@ -137,7 +137,7 @@ import Testing
     }
 
     @Test func aStreamedAnswerToHEADHasNoBody() throws {
-        let client = try RawClient(TestServer(.whenTold))
+        let client = try RawClient(TestServer(.manually))
         try client.send("HEAD /0 HTTP/1.1\r\nHost: a\r\n\r\n")
         client.server.iterate { client.server.requests.count == 1 }
         let pipe = try begin(0, client.server, bytes: nil)

@@ -7,13 +7,13 @@ import Testing
 @testable import HTTPConnections
 
 /// A server on its own loop, which the test runs. Its service records requests and answers at once
-/// or when told to. Time advances only when the test moves it.
+/// or when the test says so. Time advances only when the test moves it.
 final class TestServer: HTTPService {
     enum Answering {
         /// Answers with the request's path and body.
         case atOnce
         /// Answers when the test calls `answer`.
-        case whenTold
+        case manually
     }
 
     let loop: EventLoop
@@ -105,7 +105,7 @@ final class TestServer: HTTPService {
         case .atOnce:
             let body = answerBody ?? Array(request.head.path) + request.body
             server?.respond(at: slot, with: HTTPResponse(.ok, body: body))
-        case .whenTold:
+        case .manually:
             break
         }
     }

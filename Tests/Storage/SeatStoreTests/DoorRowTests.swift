@@ -7,10 +7,10 @@ import Testing
 @Test func eventOfADoorKeyRoundTrips() throws {
     let directory = try TemporaryDirectory()
     let store = try openShard(directory, shard: .system)
-    let keys = [nil, 1, 2].enumerated().map { (place, bits: UInt128?) in
+    let keys = [nil, 1, 2].enumerated().map { (index, bits: UInt128?) in
         KeyRow(
             content: IssueKey(
-                digest: Digest256(high: UInt128(place), low: .max), name: "gate", role: "door",
+                digest: Digest256(high: UInt128(index), low: .max), name: "gate", role: "door",
                 issuer: "root",
                 event: bits.map { EventID(group: .first, shard: ShardID(0), bits: $0) }),
             createdAt: WallTime(3))

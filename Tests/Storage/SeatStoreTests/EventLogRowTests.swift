@@ -7,10 +7,10 @@ import Testing
 @Test func eventLogRoundTrips() throws {
     let directory = try TemporaryDirectory()
     let store = try openShard(directory)
-    let rows = LoggedAction.allCases.enumerated().map { place, action in
+    let rows = LoggedAction.allCases.enumerated().map { index, action in
         var row = EventLogRow(eventNumber: 1, at: WallTime(5), owner: nil, action: action)
-        row.number = UInt64(place + 1)
-        guard place % 2 == 0 else { return row }
+        row.number = UInt64(index + 1)
+        guard index % 2 == 0 else { return row }
         (row.owner, row.command, row.subject) = ("globe\u{1F}ann", [0, 255], "u-2")
         (row.order, row.seats) = (
             OrderID(group: .first, shard: sampleShard, bits: 4), [SeatIndex(2)]

@@ -65,9 +65,9 @@ import Testing
             FormerHistory(HistoryID(.max), lastIndex: LogIndex(40)),
             FormerHistory(HistoryID(7), lastIndex: LogIndex(90)),
         ]
-        for (place, history) in histories.enumerated() {
+        for (index, history) in histories.enumerated() {
             try store.write([
-                delta(UInt64(place) + 1, shard: .system) { $0.formerHistories = [history] }
+                delta(UInt64(index) + 1, shard: .system) { $0.formerHistories = [history] }
             ])
         }
         #expect(store.format == 13)

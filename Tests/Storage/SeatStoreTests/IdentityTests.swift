@@ -8,8 +8,8 @@ import Testing
 @Suite struct SQLiteVersionTests {
     @Test func sqliteWithoutStrictTablesIsRejected() throws {
         #expect(SQLiteVersion(number: 3_037_000).tooOldMessage == nil)
-        let words = "SQLite 3.37.0 or later is required, but libsqlite3 is 3.36.2"
-        #expect(SQLiteVersion(number: 3_036_002).tooOldMessage == words)
+        let message = "SQLite 3.37.0 or later is required, but libsqlite3 is 3.36.2"
+        #expect(SQLiteVersion(number: 3_036_002).tooOldMessage == message)
     }
 }
 

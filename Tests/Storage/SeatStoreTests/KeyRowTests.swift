@@ -7,10 +7,10 @@ import Testing
 @Test func apiKeysRoundTrip() throws {
     let directory = try TemporaryDirectory()
     let store = try openShard(directory, shard: .system)
-    let keys = [nil, "globe", "rose"].enumerated().map { place, organization in
+    let keys = [nil, "globe", "rose"].enumerated().map { index, organization in
         KeyRow(
             content: IssueKey(
-                digest: Digest256(high: UInt128(place), low: .max), name: "Kasse ü", role: "seller",
+                digest: Digest256(high: UInt128(index), low: .max), name: "Kasse ü", role: "seller",
                 organization: organization, expiresAt: organization.map { _ in WallTime(9) },
                 issuer: "root"), createdAt: WallTime(3))
     }

@@ -85,9 +85,9 @@ private let seat4 = SeatAddress(eventNumber: 1, seat: SeatIndex(4))
     }
 
     @Test(arguments: [0, 15, 16, 39])
-    func unexpectedStoredSeatIsADisagreement(_ place: Int) throws {
+    func unexpectedStoredSeatIsADisagreement(_ number: Int) throws {
         let store = try openShard(directory)
-        let seat = SeatIndex(UInt32(place))
+        let seat = SeatIndex(UInt32(number))
         try store.write([
             delta(1) {
                 $0.events = [event(1, seats: 40)]

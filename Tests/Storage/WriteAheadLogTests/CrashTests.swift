@@ -30,7 +30,9 @@ struct CrashTests {
                 && $0.entries(after: restored.terms.base.index) == entries
         }
         let model = try #require(match, "base \(restored.terms.base), last \(restored.last)")
-        #expect(restored.terms.base.index < workload.cutBelow || restored.terms.base.index == .zero)
+        #expect(
+            restored.terms.base.index < workload.compactedBelow
+                || restored.terms.base.index == .zero)
         #expect(restored.terms == model.terms(after: restored.terms.base.index))
         #expect(Array(entries.suffix(restored.tail.count)) == restored.tail)
         let needed = min(restored.last.index, workload.committed)
@@ -67,7 +69,7 @@ struct CrashTests {
             let (log, model) = try recover(workload, crash: &random)
             var next = LogWorkload(seed: random.next(), log: log, durable: model)
             next.committed = workload.committed
-            next.cutBelow = workload.cutBelow
+            next.compactedBelow = workload.compactedBelow
             workload = next
             workload.log.losePower(after: random.next(in: 1...60))
             #expect(workload.newest == model, "round \(round)")

@@ -13,8 +13,8 @@ struct DeletedFileTests {
         var log = try Fixture.newLog()
         try log.commit(Fixture.write(1, term: 5, vote: 3, Fixture.entries(1...80, bytes: 100)))
         let lackedAtFirst = log.lacksFiles()
-        for (place, path) in try Fixture.segmentPaths(on: log.disk).enumerated()
-        where deleted.contains(place) { try log.disk.remove(path) }
+        for (index, path) in try Fixture.segmentPaths(on: log.disk).enumerated()
+        where deleted.contains(index) { try log.disk.remove(path) }
         try log.commit(Fixture.write(2, Fixture.entries(81...81, bytes: 100)))
         let lacked = log.lacksFiles()
         try log.rewriteMissingFiles()

@@ -14,7 +14,7 @@ struct LogWorkload {
     var unreported: [LogWrite] = []
     var committed = LogIndex.zero
     /// The log may have been compacted up to here.
-    var cutBelow = LogIndex.zero
+    var compactedBelow = LogIndex.zero
     private var nextWrite = WriteID(1)
 
     init(seed: UInt64, log: LogFixture.Log, durable: LogModel = LogModel()) {
@@ -58,8 +58,9 @@ struct LogWorkload {
         case 8: _ = try log.prepareSpare()
         default:
             guard committed > .zero, random.next(in: 0...3) == 0 else { return }
-            cutBelow = max(cutBelow, LogIndex(UInt64(random.next(in: 1...Int(committed.rawValue)))))
-            try log.compact(below: cutBelow)
+            compactedBelow = max(
+                compactedBelow, LogIndex(UInt64(random.next(in: 1...Int(committed.rawValue)))))
+            try log.compact(below: compactedBelow)
         }
     }
 

@@ -109,9 +109,9 @@ struct ShowChangeTests {
         _ = try theatre.mail()
         try changeHall(Self.newAddress)
         try changeShow(#""ends_at":"2026-11-29T23:00:00Z""#)
-        let words = Theatre.languages.wording(for: language)
-        try only("\(words.newDetails): Hamlet", words.newPlace, "56 Park", "–23:00")
-        #expect(words.newPlace != Wording.english.newPlace)
+        let wording = Theatre.languages.wording(for: language)
+        try only("\(wording.newDetails): Hamlet", wording.newPlace, "56 Park", "–23:00")
+        #expect(wording.newPlace != Wording.english.newPlace)
     }
 
     // MARK: no news

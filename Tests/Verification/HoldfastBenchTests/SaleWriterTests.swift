@@ -68,8 +68,8 @@ struct SaleWriterTests {
         #expect(cash["paid"]?["reference"]?.text == "r-6")
         let (_, own) = try request(.purchase(.ownCheckout, attempt: 1))
         #expect(own["paying"] == .object([]))
-        let (report, word) = try request(.reportPaid("pay_1"))
-        #expect(path(report) == "/payments/pay_1" && word["status"]?.text == "succeeded")
+        let (report, reportBody) = try request(.reportPaid("pay_1"))
+        #expect(path(report) == "/payments/pay_1" && reportBody["status"]?.text == "succeeded")
     }
 
     @Test func dropReleaseAndReadRequestsAreWritten() throws {

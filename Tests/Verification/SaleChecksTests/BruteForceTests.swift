@@ -34,7 +34,7 @@ import Testing
     /// - Returns: whether it is linearizable.
     private func expectSameVerdict(_ history: History, _ seed: UInt64) -> Bool {
         let expected = BruteForceCheck.isLinearizable(history)
-        switch LinearizabilityCheck.judge(history).judgement {
+        switch LinearizabilityCheck.verdict(of: history).judgement {
         case .linearizable: #expect(expected, "seed \(seed) was passed\n\(history)")
         case .contradictory(let contradictions):
             #expect(!expected, "seed \(seed) was accused: \(contradictions)\n\(history)")

@@ -198,7 +198,7 @@ func expectLinearizable(
 ) throws {
     let history = try Lines.history(lines, tolerance: tolerance)
     #expect(
-        LinearizabilityCheck.judge(history).judgement == .linearizable,
+        LinearizabilityCheck.verdict(of: history).judgement == .linearizable,
         sourceLocation: sourceLocation)
 }
 
@@ -207,7 +207,7 @@ func expectContradiction(
     _ lines: [Lines.Line], among named: Set<Int>,
     sourceLocation: SourceLocation = #_sourceLocation
 ) throws -> Contradiction {
-    let verdict = LinearizabilityCheck.judge(try Lines.history(lines))
+    let verdict = LinearizabilityCheck.verdict(of: try Lines.history(lines))
     guard case .contradictory(let contradictions) = verdict.judgement else {
         Issue.record("\(verdict.judgement)", sourceLocation: sourceLocation)
         throw NotContradictory()

@@ -21,8 +21,8 @@ import Testing
     }
 
     private func expectLinearizable(_ lines: [Lines.Line], stepsMax: Int) throws {
-        let verdict = LinearizabilityCheck.judge(
-            try Lines.history(lines), limits: .init(stepsMax: stepsMax))
+        let verdict = LinearizabilityCheck.verdict(
+            of: try Lines.history(lines), limits: .init(stepsMax: stepsMax))
         #expect(verdict.judgement == .linearizable, "\(verdict)")
     }
 
@@ -99,7 +99,7 @@ import Testing
             history.operations[index].action = operation.action.returning(
                 at: .init(nanoseconds: returned.nanoseconds + Int64(later) * 1_000_000))
         }
-        let verdict = LinearizabilityCheck.judge(history)
+        let verdict = LinearizabilityCheck.verdict(of: history)
         #expect(verdict.judgement == .linearizable, "\(verdict)")
     }
 }

@@ -19,7 +19,7 @@ import Testing
         var verdict: Verdict?
         // Measures processor time, because other load on the machine is not the checker's fault.
         let start = ProcessUsage.threadCPUNanoseconds()
-        verdict = LinearizabilityCheck.judge(history)
+        verdict = LinearizabilityCheck.verdict(of: history)
         let time = Duration.nanoseconds(ProcessUsage.threadCPUNanoseconds() - start)
         print("\(Self.operationCount) operations, seed \(seed): \(time)")
         #expect(verdict?.judgement == .linearizable)
@@ -49,7 +49,8 @@ import Testing
         view.status = .expired
         history.operations[index].action = .readHold(
             hold: hold, consistency, .ok(view, at: returned))
-        guard case .contradictory(let found) = LinearizabilityCheck.judge(history).judgement else {
+        guard case .contradictory(let found) = LinearizabilityCheck.verdict(of: history).judgement
+        else {
             Issue.record("the false answer passed")
             return
         }

@@ -23,8 +23,8 @@ import Testing
             .map([("A", "available")]).at(10_500, 10_600),
         ]
         try expectLinearizable(story)
-        let verdict = LinearizabilityCheck.judge(
-            try Lines.history(story + [.map([("A", "held")]).at(10_700, 10_800)]))
+        let verdict = LinearizabilityCheck.verdict(
+            of: try Lines.history(story + [.map([("A", "held")]).at(10_700, 10_800)]))
         #expect(verdict.judgement != .linearizable)
     }
 
@@ -134,8 +134,9 @@ import Testing
         try expectLinearizable(
             story + payments { .refusedPurchase("h", "c\($0)", "no_leader") }
                 + [.confirmed("h", "c", order: "o").at(1_400, 1_410)])
-        let verdict = LinearizabilityCheck.judge(
-            try Lines.history(story + payments { .refusedPurchase("h", "c\($0)", "hold_expired") }))
+        let verdict = LinearizabilityCheck.verdict(
+            of: try Lines.history(
+                story + payments { .refusedPurchase("h", "c\($0)", "hold_expired") }))
         guard case .undecided = verdict.judgement else {
             Issue.record("\(verdict)")
             return
@@ -151,7 +152,8 @@ import Testing
         ])
         for history in [good, bad] {
             for stepsMax in 1...4 {
-                let verdict = LinearizabilityCheck.judge(history, limits: .init(stepsMax: stepsMax))
+                let verdict = LinearizabilityCheck.verdict(
+                    of: history, limits: .init(stepsMax: stepsMax))
                 guard case .undecided(let doubts) = verdict.judgement else {
                     Issue.record("\(verdict)")
                     continue

@@ -94,7 +94,7 @@ final class MediumFile {
             return FileError.read
         }
         buffer.copyBytes(from: bytes)
-        for place in bytes.count..<buffer.count { buffer[place] = 0 }
+        for position in bytes.count..<buffer.count { buffer[position] = 0 }
         return bytes.count == buffer.count ? SQLITE_OK : FileError.shortRead
     }
 

@@ -8,14 +8,14 @@ struct Scrape {
     init(_ text: String) throws {
         var helped: Set<Substring> = []
         for line in text.split(separator: "\n") {
-            let words = line.split(separator: " ", maxSplits: 3)
-            if line.hasPrefix("# HELP "), words.count == 4 {
-                helped.insert(words[2])
-            } else if line.hasPrefix("# TYPE "), words.count == 4 {
-                guard helped.contains(words[2]) else {
+            let fields = line.split(separator: " ", maxSplits: 3)
+            if line.hasPrefix("# HELP "), fields.count == 4 {
+                helped.insert(fields[2])
+            } else if line.hasPrefix("# TYPE "), fields.count == 4 {
+                guard helped.contains(fields[2]) else {
                     throw ClusterFailure("no help before \(line)")
                 }
-                described[String(words[2])] = String(words[3])
+                described[String(fields[2])] = String(fields[3])
             } else if let space = line.lastIndex(of: " "),
                 let value = Double(line[line.index(after: space)...])
             {
@@ -30,8 +30,8 @@ struct Scrape {
 
     /// How often a route was answered with this status.
     func requests(_ route: String, _ status: Int) -> Double? {
-        let words = route.split(separator: " ")
-        let labels = #"route="\#(words[1])",method="\#(words[0])",status="\#(status)""#
+        let fields = route.split(separator: " ")
+        let labels = #"route="\#(fields[1])",method="\#(fields[0])",status="\#(status)""#
         return samples["holdfast_http_request_duration_seconds_count{\(labels)}"]
     }
 }

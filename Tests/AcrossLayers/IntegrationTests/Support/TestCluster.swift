@@ -205,8 +205,8 @@ final class TestCluster {
         let nodes = some ?? runningNodes
         return try eventually("nodes \(nodes) are ready") {
             for node in nodes where processes[node]?.isRunning == false {
-                let words = try log(of: node).last?["message"]?.text
-                throw ClusterFailure("node \(node) has ended: \(words ?? "without a word")")
+                let message = try log(of: node).last?["message"]?.text
+                throw ClusterFailure("node \(node) has ended: \(message ?? "without a word")")
             }
             let leaders = nodes.map { (try? status($0))?.leader }
             guard let leader = leaders.first ?? nil, nodes.contains(leader),

@@ -38,14 +38,14 @@ struct Show {
 
     mutating func take(_ seats: [String]) { free.removeAll(where: seats.contains) }
 
-    mutating func cancel(_ place: Int) {
-        free += orders[place].seats.keys.sorted()
-        orders[place].isCancelled = true
+    mutating func cancel(_ index: Int) {
+        free += orders[index].seats.keys.sorted()
+        orders[index].isCancelled = true
     }
 
-    mutating func cancel(_ seat: String, of place: Int) {
-        orders[place].seats[seat] = nil
+    mutating func cancel(_ seat: String, of index: Int) {
+        orders[index].seats[seat] = nil
         free.append(seat)
-        if orders[place].seats.isEmpty { orders[place].isCancelled = true }
+        if orders[index].seats.isEmpty { orders[index].isCancelled = true }
     }
 }

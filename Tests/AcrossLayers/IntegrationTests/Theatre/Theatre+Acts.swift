@@ -49,14 +49,14 @@ extension Theatre {
         guard !seats.isEmpty else { return }
         let hold = try hold(#""seat_ids":\#(Self.list(seats))"#, at: show)
         #expect(hold.amount == seats.count * shows[show].price)
-        note(try pay(for: hold, at: show), hold, at: show)
+        recordOrder(try pay(for: hold, at: show), hold, at: show)
     }
 
     private func buyAsChosen(at show: Int) throws {
         guard shows[show].free.count > 1 else { return }
         let hold = try hold(#""pick":{"quantity":2,"together":false}"#, at: show)
         #expect(hold.seats.count == 2 && hold.amount == 2 * shows[show].price)
-        note(try pay(for: hold, at: show), hold, at: show)
+        recordOrder(try pay(for: hold, at: show), hold, at: show)
     }
 
     /// Swaps one seat of a hold for another.
@@ -70,7 +70,7 @@ extension Theatre {
             key: nextKey())
         hold.seats = try Self.seats(of: answer)
         #expect(hold.seats.sorted() == seats[1...].sorted())
-        note(try pay(for: hold, at: show), hold, at: show)
+        recordOrder(try pay(for: hold, at: show), hold, at: show)
     }
 
     private func letGo(at show: Int) throws {
@@ -87,8 +87,8 @@ extension Theatre {
     }
 
     private func exchange(at show: Int) throws {
-        guard let place = anyOrder(at: show), let new = shows[show].free.first else { return }
-        let order = shows[show].orders[place]
+        guard let index = anyOrder(at: show), let new = shows[show].free.first else { return }
+        let order = shows[show].orders[index]
         let old = pick(order.seats.keys.sorted())
         let hold = try hold(
             #""seat_ids":["\#(new)"],"exchange":{"order_id":"\#(order.id)","#
@@ -96,32 +96,32 @@ extension Theatre {
             at: show, user: order.user)
         #expect(hold.amount == shows[show].price - (order.seats[old] ?? 0))
         let id = try pay(for: hold, at: show)
-        shows[show].cancel(old, of: place)
-        note(id, hold, at: show)
+        shows[show].cancel(old, of: index)
+        recordOrder(id, hold, at: show)
         tally.changes += 1
     }
 
     private func handOver(at show: Int) throws {
-        guard let place = anyOrder(at: show) else { return }
-        shows[show].orders[place].user = "friend \(nextKey())"
-        let order = shows[show].orders[place]
+        guard let index = anyOrder(at: show) else { return }
+        shows[show].orders[index].user = "friend \(nextKey())"
+        let order = shows[show].orders[index]
         try ask(.patch, "/orders/\(order.id)", #"{"user_id":"\#(order.user)"}"#)
         tally.changes += 1
     }
 
     private func cancelSeat(at show: Int) throws {
-        guard let place = anyOrder(at: show) else { return }
-        let order = shows[show].orders[place]
+        guard let index = anyOrder(at: show) else { return }
+        let order = shows[show].orders[index]
         let seat = pick(order.seats.keys.sorted())
         try ask(.post, "/orders/\(order.id)/cancel", #"{"seat_ids":["\#(seat)"]}"#)
-        shows[show].cancel(seat, of: place)
+        shows[show].cancel(seat, of: index)
         tally.changes += 1
     }
 
     private func cancelOrder(at show: Int) throws {
-        guard let place = anyOrder(at: show) else { return }
-        try ask(.post, "/orders/\(shows[show].orders[place].id)/cancel")
-        shows[show].cancel(place)
+        guard let index = anyOrder(at: show) else { return }
+        try ask(.post, "/orders/\(shows[show].orders[index].id)/cancel")
+        shows[show].cancel(index)
         tally.changes += 1
     }
 
@@ -149,7 +149,7 @@ extension Theatre {
             let left = try ask(.get, "/events/\(event)/orders?status=confirmed&limit=1")
             return left["data"] == .array([]) ? true : nil
         }
-        for place in shows[show].orders.indices { shows[show].orders[place].isCancelled = true }
+        for index in shows[show].orders.indices { shows[show].orders[index].isCancelled = true }
     }
 
     /// Pays out the refunds of buyers who paid at the till.

@@ -140,7 +140,7 @@ final class Theatre {
     }
 
     /// Records an order for seats at the current price.
-    func note(_ id: String, _ hold: Hold, at show: Int) {
+    func recordOrder(_ id: String, _ hold: Hold, at show: Int) {
         let price = shows[show].price
         shows[show].take(hold.seats)
         shows[show].orders.append(

@@ -16,7 +16,7 @@ extension Theatre {
         }
         let hold = try hold(
             #""seat_ids":["\#(seat)"],"queue_ticket":"\#(ticket)""#, at: show, user: user)
-        note(try pay(for: hold, at: show), hold, at: show)
+        recordOrder(try pay(for: hold, at: show), hold, at: show)
         try ask(.put, queue, #"{"state":"off"}"#)
     }
 }

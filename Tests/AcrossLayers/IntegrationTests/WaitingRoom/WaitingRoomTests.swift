@@ -158,15 +158,15 @@ extension ClusterTests {
                 #expect(drawn["draw"]?["rests_on"]?.text == "beacon", "\(drawn.text)")
                 #expect(try cluster.send(list, to: 1).text.split(separator: "\n").count == 5)
                 let url = "http://127.0.0.1:\(cluster.files.httpPort(of: 1))"
-                let words = ["draw", "check", url, sale.event]
+                let arguments = ["draw", "check", url, sale.event]
                 let late = try door.join("fay")
                 for (ticket, reason) in [(tickets[3], "entry 4 of 5"), (late, "6, because it")] {
-                    let check = try Program.run(words + ["--ticket", ticket, "--value", value])
+                    let check = try Program.run(arguments + ["--ticket", ticket, "--value", value])
                     // There is no proof of when this random value was chosen.
                     #expect(check.exitCode == 3 && check.output.contains(reason), "\(check)")
                 }
                 let real = String(repeating: "d5", count: 32)
-                #expect(try Program.run(words + ["--value", real]).exitCode == 1)
+                #expect(try Program.run(arguments + ["--value", real]).exitCode == 1)
             }
         }
 

@@ -28,13 +28,14 @@ struct NodeObserver {
     mutating func update(from cluster: NodeCluster) {
         for machine in cluster.machines { update(from: machine) }
         for call in cluster.provider.log.dropFirst(callsSeen) {
-            lines.append(Trace.line("money", call.words.what, "payment \(call.words.payment)"))
+            lines.append(
+                Trace.line("money", call.traceText.what, "payment \(call.traceText.payment)"))
         }
         callsSeen = cluster.provider.log.count
         guard waiting.contains(where: { cluster.replies[$0.request] != nil }) else { return }
         for (number, request) in waiting {
             guard let reply = cluster.replies[request] else { continue }
-            let (what, rest) = reply.answer.words
+            let (what, rest) = reply.answer.traceText
             lines.append(Trace.line("r\(number)", what, rest))
         }
         waiting.removeAll { cluster.replies[$0.request] != nil }
@@ -43,7 +44,7 @@ struct NodeObserver {
     private mutating func update(from machine: NodeMachine) {
         let seen = eventsSeen[machine.id, default: 0]
         for event in machine.events.dropFirst(seen) {
-            guard let words = event.words else { continue }
+            guard let words = event.traceText else { continue }
             switch words {
             case .ofNode(let what, let rest):
                 lines.append(Trace.line("\(machine.id)", what, rest))

@@ -81,9 +81,9 @@ extension NodeCluster {
                 + machines.map { machine in
                     guard let core = machine.core else { return ["\(machine.id)", "down"] }
                     return [
-                        "\(machine.id)", core.raft.role.word, core.raft.term.word,
-                        core.raft.leader.map { "\($0)" } ?? "-", core.raft.commitIndex.word,
-                        core.appliedIndex.word, core.raft.durableIndex.word,
+                        "\(machine.id)", core.raft.role.traceText, core.raft.term.traceText,
+                        core.raft.leader.map { "\($0)" } ?? "-", core.raft.commitIndex.traceText,
+                        core.appliedIndex.traceText, core.raft.durableIndex.traceText,
                     ]
                 })
     }

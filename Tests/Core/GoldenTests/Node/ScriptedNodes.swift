@@ -43,7 +43,7 @@ struct ScriptedNodes: ScriptedCluster {
         }
         guard leads else { throw ScriptError("node \(first) doesn't lead") }
         observer.skip(cluster)
-        beginning = [Trace.line("\(first)", "leads", cluster.core(first).raft.term.word)]
+        beginning = [Trace.line("\(first)", "leads", cluster.core(first).raft.term.traceText)]
     }
 
     var violations: [String] { cluster.safety.violations.map(\.description) }

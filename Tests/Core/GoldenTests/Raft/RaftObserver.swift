@@ -37,34 +37,35 @@ struct RaftObserver {
         let now = Self.position(of: node)
         if now != position {
             position = now
-            lines.append(Trace.line(id, raft.role.word, "\(raft.term.word)\(node.roleDetails)"))
+            lines.append(
+                Trace.line(id, raft.role.traceText, "\(raft.term.traceText)\(node.roleDetails)"))
         }
         for write in node.disk.pending where write.id > lastWrite {
             lastWrite = write.id
             if node.isDiskStalled {
                 lines.append(
-                    Trace.line(id, "asks its disk", "w\(write.id.rawValue)  \(write.words)"))
+                    Trace.line(id, "asks its disk", "w\(write.id.rawValue)  \(write.traceText)"))
             } else if let from = write.truncateFrom {
-                lines.append(Trace.line(id, "cuts its log", "from \(from.word)"))
+                lines.append(Trace.line(id, "cuts its log", "from \(from.traceText)"))
             }
         }
         if raft.membershipChanges != membershipChanges {
             membershipChanges = raft.membershipChanges
-            lines.append(Trace.line(id, "members", raft.voterSets.word))
+            lines.append(Trace.line(id, "members", raft.voterSets.traceText))
         }
         if raft.commitIndex != commit {
             commit = raft.commitIndex
             let term = raft.term(at: commit) ?? .zero
             lines.append(
-                Trace.line(id, "commits", LogPosition(term: term, index: commit).word))
+                Trace.line(id, "commits", LogPosition(term: term, index: commit).traceText))
         }
         if let fetch = node.fetches.last, fetch != lastFetch {
-            let place = "from \(fetch.from.word) for \(fetch.peer)"
-            lines.append(Trace.line(id, "reads its files", place))
+            let range = "from \(fetch.from.traceText) for \(fetch.peer)"
+            lines.append(Trace.line(id, "reads its files", range))
         }
         lastFetch = node.fetches.last
         for read in node.reads.dropFirst(reads) {
-            let outcome = read.index.map { "may answer at \($0.word)" } ?? "refused"
+            let outcome = read.index.map { "may answer at \($0.traceText)" } ?? "refused"
             lines.append(Trace.line(id, "read \(read.id.rawValue)", outcome))
         }
         reads = node.reads.count
@@ -93,14 +94,14 @@ extension RaftCluster.Node {
         switch raft?.role {
         case .follower(let leader?): "  of \(leader)"
         case .follower(nil): "  of nobody" + (vote.map { ", voted for \($0)" } ?? "")
-        case .preCandidate: "  asks about \(raft?.term.next.word ?? "")"
+        case .preCandidate: "  asks about \(raft?.term.next.traceText ?? "")"
         case .candidate, .leader, nil: ""
         }
     }
 }
 
 extension Role {
-    var word: String {
+    var traceText: String {
         switch self {
         case .follower: "follower"
         case .preCandidate: "pre-candidate"

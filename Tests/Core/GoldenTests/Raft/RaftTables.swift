@@ -12,11 +12,12 @@ extension RaftCluster {
 
     private func statusRow(_ id: NodeID) -> [String] {
         guard let raft = self[id].raft else { return ["\(id)", "down"] }
-        let match = raft.peers.map { "\($0.id):\($0.matchIndex.word)" }.joined(separator: " ")
+        let match = raft.peers.map { "\($0.id):\($0.matchIndex.traceText)" }.joined(separator: " ")
         return [
-            "\(id)", raft.role.word, raft.term.word, self[id].vote.map { "\($0)" } ?? "-",
-            raft.leader.map { "\($0)" } ?? "-", raft.commitIndex.word, raft.lastPosition.word,
-            raft.durableIndex.word, match,
+            "\(id)", raft.role.traceText, raft.term.traceText, self[id].vote.map { "\($0)" } ?? "-",
+            raft.leader.map { "\($0)" } ?? "-", raft.commitIndex.traceText,
+            raft.lastPosition.traceText,
+            raft.durableIndex.traceText, match,
         ]
     }
 
@@ -28,7 +29,7 @@ extension RaftCluster {
     private func membersRow(_ id: NodeID) -> [String] {
         guard let voterSets = self[id].raft?.voterSets else { return ["\(id)", "down"] }
         let sets = [voterSets.voters, voterSets.outgoingVoters, voterSets.learners]
-        return ["\(id)"] + sets.map { $0.isEmpty ? "-" : $0.word }
+        return ["\(id)"] + sets.map { $0.isEmpty ? "-" : $0.traceText }
     }
 
     /// As in the paper's figures, an entry is its term and its data. The empty entry that opens a

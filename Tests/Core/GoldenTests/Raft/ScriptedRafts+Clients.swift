@@ -31,7 +31,7 @@ extension ScriptedRafts {
         var all = try ScriptCommand("all")
         try deliver(MessagePattern(&all, cluster.ids), count: .max)
         guard cluster.raft(id).role == .leader else { throw ScriptError("\(id) does not win") }
-        lines = [Trace.line("\(id)", "leader", cluster.raft(id).term.word)]
+        lines = [Trace.line("\(id)", "leader", cluster.raft(id).term.traceText)]
     }
 
     mutating func change(_ command: inout ScriptCommand) throws {
@@ -67,9 +67,9 @@ extension ScriptedRafts {
             step { cluster in
                 do throws(ProposalError) {
                     let position = try cluster.propose(id, data)
-                    outcome = Trace.line("\(id)", "proposes", position.word)
+                    outcome = Trace.line("\(id)", "proposes", position.traceText)
                 } catch {
-                    outcome = Trace.line("\(id)", "can't propose", error.words)
+                    outcome = Trace.line("\(id)", "can't propose", error.traceText)
                 }
             }
             lines.append(outcome)
@@ -92,7 +92,7 @@ extension ScriptedRafts {
             cluster.step(id) { raft, effects in
                 do throws(TransferError) {
                     try raft.transferLeadership(to: target, effects: &effects)
-                } catch { outcome = Trace.line("\(id)", "can't hand over", error.words) }
+                } catch { outcome = Trace.line("\(id)", "can't hand over", error.traceText) }
             }
         }
         lines.append(outcome)
@@ -110,7 +110,7 @@ extension Eligibility {
 }
 
 extension ProposalError {
-    fileprivate var words: String {
+    fileprivate var traceText: String {
         switch self {
         case .notLeader(let leader?): "\(leader) leads"
         case .notLeader(nil): "no leader"
@@ -121,7 +121,7 @@ extension ProposalError {
 }
 
 extension TransferError {
-    fileprivate var words: String {
+    fileprivate var traceText: String {
         switch self {
         case .notLeader(let leader?): "\(leader) leads"
         case .notLeader(nil): "no leader"

@@ -43,7 +43,7 @@ extension ScriptedRafts {
         lines.append(
             Trace.line(
                 "\(id)", "starts",
-                "\(disk.hardState.term.word)  \(vote), log ends at \(last.word)"))
+                "\(disk.hardState.term.traceText)  \(vote), log ends at \(last.traceText)"))
         start(id, committed: committed)
     }
 

@@ -12,8 +12,8 @@ extension ScriptedRafts {
     /// `add NODE [at=NODE] [replacing=NODE]`, `remove NODE [at=NODE]`: by default at the leader.
     mutating func changeMembers(_ command: inout ScriptCommand) throws {
         let (verb, id) = (command.verb, try command.node(cluster.ids))
-        let place = try command.setting("at").map { try ScriptCommand.node($0, cluster.ids) }
-        guard let place = place ?? cluster.leader else { throw ScriptError("nobody leads") }
+        let proposer = try command.setting("at").map { try ScriptCommand.node($0, cluster.ids) }
+        guard let proposer = proposer ?? cluster.leader else { throw ScriptError("nobody leads") }
         let replaced = try command.setting("replacing").map {
             try ScriptCommand.node($0, cluster.ids)
         }
@@ -23,10 +23,11 @@ extension ScriptedRafts {
         var outcome = ""
         step { cluster in
             do throws(MembershipChangeError) {
-                let position = try cluster.change(place, verb == "add" ? .add(new) : .remove(id))
-                outcome = Trace.line("\(place)", "\(verb)s \(id)", position?.word ?? "no change")
+                let position = try cluster.change(proposer, verb == "add" ? .add(new) : .remove(id))
+                outcome = Trace.line(
+                    "\(proposer)", "\(verb)s \(id)", position?.traceText ?? "no change")
             } catch {
-                outcome = Trace.line("\(place)", "can't \(verb) \(id)", error.words)
+                outcome = Trace.line("\(proposer)", "can't \(verb) \(id)", error.traceText)
             }
         }
         lines.append(outcome)
@@ -42,7 +43,7 @@ extension ScriptedRafts {
 }
 
 extension MembershipChangeError {
-    fileprivate var words: String {
+    fileprivate var traceText: String {
         switch self {
         case .notLeader(let leader?): "\(leader) leads"
         case .notLeader(nil): "no leader"
@@ -54,7 +55,8 @@ extension MembershipChangeError {
         case .notAVoter(let id): "\(id) is no voter"
         case .lastVoter: "the last voter"
         case .tooMany(let limit): "at most \(limit) voters"
-        case .noQuorum(let silent, let doubtful): "no quorum without \((silent + doubtful).word)"
+        case .noQuorum(let silent, let doubtful):
+            "no quorum without \((silent + doubtful).traceText)"
         }
     }
 }

@@ -41,7 +41,7 @@ extension World {
     }
 
     /// The changes as a reader of the feed sees them.
-    fileprivate var told: [String] {
+    fileprivate var feedLines: [String] {
         (inventory.changes(after: nil, limit: 1_000)?.changes ?? []).map { change in
             let order = change.order.map {
                 "\($0.id.text) \($0.user) \($0.seats.map(\.rawValue)) \($0.status) \($0.amount)"
@@ -247,11 +247,11 @@ extension World {
         world.change(event) { $0.name = "The Last Show" }
         try world.letPass(event, isRead: false)
         _ = world.archive(event)
-        let told = world.told
-        #expect(told.count == 9)
+        let feedLines = world.feedLines
+        #expect(feedLines.count == 9)
         _ = world.purge(event, limit: 1)
         for round in 0..<2 {
-            #expect(world.told == told)
+            #expect(world.feedLines == feedLines)
             #expect(world.inventory.event(event) == nil)
             #expect(world.inventory.order(payment.order) == nil)
             #expect(world.inventory.orders(ofUser: "ann").isEmpty)
@@ -270,14 +270,14 @@ extension World {
         #expect(world.apply(world.newEvent("e", startsAt: WallTime(.max))).tag == "event")
         #expect(world.inventory.event(event)?.content.event.name == "The Show")
         _ = try world.booked(event, [0], user: "ann")
-        #expect(Array(world.told.prefix(9)) == told)
+        #expect(Array(world.feedLines.prefix(9)) == feedLines)
         world.inventory = try world.tables.restarted()
         world.pass(.zero)
         #expect(world.inventory.event(event)?.content.event.name == "The Show")
         // When the changes expire, the rows that they refer to are removed.
         world.forgetChanges()
         world.forgetChanges()
-        #expect(world.told.isEmpty)
+        #expect(world.feedLines.isEmpty)
         #expect(world.tables[event.shard].orders.count == 1)
         #expect(world.inventory.orders(ofUser: "ann").count == 1)
         let rows = world.tables[event.shard].events.values
@@ -296,7 +296,7 @@ extension World {
         _ = world.purge(event)
         let refund = payment.id.refund
         #expect(world.refund(refund, .failed).tag == "done")
-        #expect(world.told.last?.hasPrefix("refundFailed") == true)
+        #expect(world.feedLines.last?.hasPrefix("refundFailed") == true)
         world.forgetChanges()
         #expect(world.inventory.dueRefunds().map(\.id) == [refund], "somebody has to pay it out")
         _ = world.refund(refund, .paidOut)

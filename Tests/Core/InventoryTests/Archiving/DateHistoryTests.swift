@@ -168,7 +168,7 @@ import Testing
     }
 
     private var reportedSince: [WallTime] {
-        get throws { try world.restored().showsMovedIntoPast().map(\.since) }
+        get throws { try world.restored().eventsMovedIntoPast().map(\.since) }
     }
 
     @Test(arguments: levels, [37, 52] as [Int64])

@@ -179,11 +179,11 @@ struct ScheduledCancellationTests {
         let position = world.inventory.takeDelta(of: event.shard, idle: .writePosition)
         world.tables.apply(try #require(position))
         var member = try world.tables.restarted()
-        let told = world.feed.count
+        let changeCount = world.feed.count
         let cleared = world.inventory.clearScheduledCancellations()
         #expect(cleared.map(\.id) == [event] && cleared.map(\.name) == ["The Show"])
         #expect(status == (former == .ended ? .ended : .paused) && cancelAt == nil)
-        #expect(world.nextDue(event) == nil && world.feed.count == told + 1)
+        #expect(world.nextDue(event) == nil && world.feed.count == changeCount + 1)
         #expect(world.inventory.clearScheduledCancellations().isEmpty)
         _ = member.clearScheduledCancellations()
         #expect(member.digest == world.inventory.digest)

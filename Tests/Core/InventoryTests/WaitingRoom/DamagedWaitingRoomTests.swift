@@ -27,6 +27,6 @@ extension DamagedImageTests {
             { $0.features.queues.admissions[0].first = .max },
             { $0.features.queues.admissions[0].ordered = [7] },
         ]
-        for (place, change) in changes.enumerated() { #expect(isRefused(change), "\(place)") }
+        for (index, change) in changes.enumerated() { #expect(isRefused(change), "\(index)") }
     }
 }

@@ -10,11 +10,11 @@ import Testing
     init() { (world, event) = World.withEvent() }
 
     private func expect(
-        _ expected: KeyValuePairs<Int64, Int>, at place: SourceLocation = #_sourceLocation
+        _ expected: KeyValuePairs<Int64, Int>, at location: SourceLocation = #_sourceLocation
     ) throws {
         let prices = expected.map { PriceCount(amount: $0.key, remaining: $0.value) }
         for inventory in [world.inventory, try world.tables.restarted()] {
-            #expect(inventory.queue(of: event)?.prices == prices, sourceLocation: place)
+            #expect(inventory.queue(of: event)?.prices == prices, sourceLocation: location)
         }
     }
 

@@ -77,8 +77,8 @@ import Testing
             _ = world.cancel(try #require(world.sell(hold.id, for: 500, key: "\(number)").order).id)
         }
         for refund in world.inventory.dueRefunds() {
-            let word = ObserveRefund(refund: refund.id, reference: "", status: .paidOut)
-            world.apply(.shard(event.shard, .observeRefund(word)))
+            let report = ObserveRefund(refund: refund.id, reference: "", status: .paidOut)
+            world.apply(.shard(event.shard, .observeRefund(report)))
         }
         #expect(try join() == first)
         let step = RetireEvent(event: past.event, ageMinSeconds: 0, limit: 1_000)

@@ -14,12 +14,12 @@ func randomWishesKeepEveryRuleWithAndWithoutRestarts(order: WishOrder, seed: UIn
     let sale = RandomSale(plan)
     #expect(sale.violations.prefix(1) == [])
     #expect(sale.digest == undisturbed.digest)
-    #expect(LinearizabilityCheck.judge(sale.history).judgement == .linearizable)
+    #expect(LinearizabilityCheck.verdict(of: sale.history).judgement == .linearizable)
 
     var history = sale.history
     history.operations.removeAll {
         if case .hold(let hold, _) = $0.action { hold.key.hasPrefix("wish_") } else { false }
     }
     #expect(sale.history.operations.count - history.operations.count > 10)
-    #expect(LinearizabilityCheck.judge(history).judgement != .linearizable)
+    #expect(LinearizabilityCheck.verdict(of: history).judgement != .linearizable)
 }

@@ -183,7 +183,7 @@ import Testing
     }
 
     @Test(arguments: [(FeatureLevel.v10, "sale_over"), (.current, "offered [0, 1]")])
-    mutating func waitingListOutlastsAMistypedDate(level: FeatureLevel, word: String) throws {
+    mutating func waitingListOutlastsAMistypedDate(level: FeatureLevel, stateName: String) throws {
         world.level = level
         let wishes = try line(two)
         let start = try #require(world.content(event)).event.startsAt
@@ -192,7 +192,7 @@ import Testing
         try world.catchUp(event)
         world.change(event) { $0.startsAt = start }
         try world.catchUp(event)
-        #expect(try world.stateNames(wishes, event) == [word])
+        #expect(try world.stateNames(wishes, event) == [stateName])
         try world.expectSameAfterRestart()
     }
 
@@ -244,8 +244,8 @@ import Testing
         let shard = Int(event.shard.rawValue)
         world.inventory.eventShards[shard].with(\.wishes) { wishes, _ in
             wishes.changeWishes(WishListIndex(position: 0)) { list, changes in
-                for place in list.restoredOffers {
-                    list.update(wish: place, &changes) { $0.status = .waiting }
+                for index in list.restoredOffers {
+                    list.update(wish: index, &changes) { $0.status = .waiting }
                 }
             }
         }

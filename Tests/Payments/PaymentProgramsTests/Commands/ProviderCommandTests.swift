@@ -214,8 +214,8 @@ private final class CommandClient {
             }
             return received.last == UInt8(ascii: "}")
         }
-        let words = String(decoding: received, as: UTF8.self).split(separator: " ")
-        return words.count > 1 ? UInt16(words[1]) : nil
+        let fields = String(decoding: received, as: UTF8.self).split(separator: " ")
+        return fields.count > 1 ? UInt16(fields[1]) : nil
     }
 
     /// Sends an incomplete request.

@@ -22,5 +22,9 @@ extension RowSample {
         + others(
             "8ba0282 terms of a hold", \.terms.holds,
             HoldTermsRow(holdNumber: 3, pool: 0, exchangedOrder: 0, exchangedSeats: []),
-            ["with a former holder": { ($0.formerHolders, $0.inheritedMarks) = ([.blank], 7) }])
+            [
+                "with a former holder": {
+                    ($0.formerHolders, $0.inheritedFingerprints) = ([.blank], 7)
+                }
+            ])
 }

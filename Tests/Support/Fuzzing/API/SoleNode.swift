@@ -18,7 +18,7 @@ final class SoleNode: NodeInterface {
         /// The rows that the core has handed over.
         var deltas: [ShardDelta] = []
         /// Only what shelving has written.
-        fileprivate var shelves: [RowTables]
+        fileprivate var coldTables: [RowTables]
         /// The results of an iteration's effects, which the next iteration takes.
         fileprivate var inputs: [Input] = []
 
@@ -28,7 +28,7 @@ final class SoleNode: NodeInterface {
             let index = inventory.largestAppliedIndex
             configuration.bootstrapIndex = index
             configuration.coldOrders.cachedBytesMax = 0
-            shelves = inventory.shards.map { RowTables($0, emptyDigest: 0) }
+            coldTables = inventory.shards.map { RowTables($0, emptyDigest: 0) }
             let end = LogPosition(term: index > .zero ? Term(1) : .zero, index: index)
             core = NodeCore(
                 configuration, inventory: inventory,
@@ -76,14 +76,14 @@ final class SoleNode: NodeInterface {
         state.inputs += effects.writes.map { .durable(DurabilityReport(syncedUpTo: $0.id)) }
         state.inputs += effects.flushMarks.map { .flushed($0) }
         for delta in effects.deltas where delta.changes.coldOrders.count > 0 {
-            state.shelves[Int(delta.shard.rawValue)].applyDelta(delta)
+            state.coldTables[Int(delta.shard.rawValue)].applyDelta(delta)
             if delta.changes.coldOrders.addsColdOrders {
                 state.inputs.append(.coldOrdersWritten(delta.shard))
             }
         }
         if !effects.coldOrderQueries.isEmpty {
             let answers = effects.coldOrderQueries.map {
-                state.shelves[Int($0.shard.rawValue)].answer($0)
+                state.coldTables[Int($0.shard.rawValue)].answer($0)
             }
             state.inputs.append(.coldOrdersLoaded(answers, failed: []))
         }

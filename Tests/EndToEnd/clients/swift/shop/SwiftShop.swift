@@ -8,27 +8,29 @@ struct SwiftShop {
     let office: HoldfastClient
 
     static func main() async throws {
-        let words = CommandLine.arguments
-        guard words.count == 6, let node = URL(string: words[1]) else { exit(2) }
-        let office = HoldfastClient(node: node, key: words[2], strict: true)
+        let arguments = CommandLine.arguments
+        guard arguments.count == 6, let node = URL(string: arguments[1]) else { exit(2) }
+        let office = HoldfastClient(node: node, key: arguments[2], strict: true)
         let shop = SwiftShop(node: node, office: office)
         let start = try await office.changes(after: "latest").next
-        let order = try await shop.buyWithToken(words[5], secret: words[3])
-        try await shop.takeOwnPayment(words[4])
-        try await shop.passDoor(words[5], order)
-        try await shop.waitInLine(words[5])
+        let order = try await shop.buyWithToken(arguments[5], secret: arguments[3])
+        try await shop.takeOwnPayment(arguments[4])
+        try await shop.passDoor(arguments[5], order)
+        try await shop.waitInLine(arguments[5])
 
         let changes = try await office.changes(after: start).changes
-        expect(Set(changes.compactMap(\.order?.eventID)), [words[4], words[5]])
+        expect(Set(changes.compactMap(\.order?.eventID)), [arguments[4], arguments[5]])
         expect(
             try await office.changes(after: changes[0].cursor).changes.map(\.cursor),
             changes.dropFirst().map(\.cursor))
-        let rows = try await office.ledger().filter { words.contains($0.eventID) }
+        let rows = try await office.ledger().filter { arguments.contains($0.eventID) }
         expect(rows.map(\.amount), [9_000, 4_500, -500])
         expect(try await office.ledger(from: rows[1].at, to: rows[2].at), [rows[1]])
         let paged: [LedgerEntry] = try await office.readAll(["ledger"], query: ["limit": "1"])
         expect(Set(paged).isSuperset(of: rows), true)
-        expect(try await office.userOrders("zoë").prefix(2).map(\.eventID), [words[5], words[5]])
+        expect(
+            try await office.userOrders("zoë").prefix(2).map(\.eventID),
+            [arguments[5], arguments[5]])
         expect(try await office.erase("zoë"), [0, 1])
     }
 

@@ -5,22 +5,22 @@ import HoldfastClient
 @main
 struct Buyer {
     static func main() async throws {
-        let words = CommandLine.arguments
+        let arguments = CommandLine.arguments
         // The first node is dead, so the client has to ask the second.
-        guard words.count == 5, let node = URL(string: words[1]),
+        guard arguments.count == 5, let node = URL(string: arguments[1]),
             let dead = URL(string: "http://127.0.0.1:1")
         else { exit(2) }
         // Without a key, as in an open sale: nodes that don't lead then answer with a redirect.
         let client = HoldfastClient(node: dead, others: [node])
         let events = try await client.events().events
-        precondition(events.contains { $0.id == words[3] }, "the event is in no list")
+        precondition(events.contains { $0.id == arguments[3] }, "the event is in no list")
 
         let key = UUID().uuidString
-        let hold = try await client.hold([words[4]], of: words[3], for: "u-2", key: key)
-        let again = try await client.hold([words[4]], of: words[3], for: "u-2", key: key)
+        let hold = try await client.hold([arguments[4]], of: arguments[3], for: "u-2", key: key)
+        let again = try await client.hold([arguments[4]], of: arguments[3], for: "u-2", key: key)
         precondition(hold.id == again.id, "one key has made two holds")
         do {
-            _ = try await client.hold([words[4]], of: words[3], for: "u-3", key: key)
+            _ = try await client.hold([arguments[4]], of: arguments[3], for: "u-3", key: key)
             preconditionFailure("a seat is held twice")
         } catch let problem as Problem {
             precondition(problem.code == "seats_unavailable", "\(problem)")
@@ -29,7 +29,7 @@ struct Buyer {
         precondition(order.status == "confirmed", "\(order)")
         let seen = try await client.order(order.id)
         precondition(seen.amount == hold.amount, "\(seen)")
-        let cancelled = try await HoldfastClient(node: node, key: words[2]).cancel(order.id)
+        let cancelled = try await HoldfastClient(node: node, key: arguments[2]).cancel(order.id)
         precondition(cancelled.status == "cancelled", "\(cancelled)")
         print(order.id)
     }

@@ -5,7 +5,7 @@ import Testing
 @testable import Storage
 
 /// Real files in which the orders of every kind of past event are shelved.
-@Suite struct ShelfTests {
+@Suite struct ColdOrderLifeTests {
     private let stage: Stage
     private var whole: Inventory { stage.repertoire.sale.inventory }
     private var pastShows: [Show] { stage.repertoire.shows.filter(\.phase.isPast) }
@@ -19,7 +19,7 @@ import Testing
     ) throws {
         var inventory = stage.restarted
         while let query = needs(inventory).first {
-            inventory.load(try stage.shelved.shard.answer(query))
+            inventory.load(try stage.coldFiles.shard.answer(query))
         }
         #expect("\(read(inventory))" == "\(read(whole))", sourceLocation: sourceLocation)
     }
@@ -29,11 +29,11 @@ import Testing
         #expect(started.coldOrderCount > 10)
         #expect(started.orderCountInMemory + started.coldOrderCount == whole.orderCountInMemory)
         #expect(started.digest == whole.digest && started.ledger() == whole.ledger())
-        let inPieces = try stage.shelved.shard.loadInPieces(rowsMax: 3).get()
+        let inPieces = try stage.coldFiles.shard.loadInPieces(rowsMax: 3).get()
         var other = Inventory(shardCount: 1)
         other.adopt(inPieces)
         #expect(other.orderCountInMemory == started.orderCountInMemory)
-        #expect(try stage.shelved.flaw() == stage.flaw)
+        #expect(try stage.coldFiles.flaw() == stage.flaw)
     }
 
     @Test func everyReadAnswersAsIfAllOrdersWereInMemory() throws {
@@ -104,10 +104,10 @@ import Testing
         ).user
         func found(in organization: String?) throws -> Int {
             try stage.restarted.queries(forOrdersOf: user, in: organization, after: nil, limit: 9)
-                .reduce(0) { $0 + (try stage.shelved.shard.answer($1)).orders.count }
+                .reduce(0) { $0 + (try stage.coldFiles.shard.answer($1)).orders.count }
         }
         #expect(try found(in: nil) > 0 && found(in: "b") == 0)
-        try stage.shelved.shard.connection.execute(
+        try stage.coldFiles.shard.connection.execute(
             "UPDATE events SET owner = 'b' || char(31) || owner")
         #expect(try found(in: "b") == found(in: nil) && found(in: "bb") == 0)
     }
@@ -125,10 +125,10 @@ import Testing
         "UPDATE shelved_events SET order_count = order_count + 1",
     ])
     func bothChecksFindDamage(_ statement: String) throws {
-        let (files, shelves) = (stage.shelved, ColdOrderStore(directory: stage.shelved.path))
+        let (files, coldOrders) = (stage.coldFiles, ColdOrderStore(directory: stage.coldFiles.path))
         func checkInSteps() throws {
             var check = ColdOrderCheck()
-            while try shelves.advance(&check, in: Sale.shard) {}
+            while try coldOrders.advance(&check, in: Sale.shard) {}
         }
         try checkInSteps()
         #expect(try files.shard.findDamage() == nil)
@@ -139,7 +139,7 @@ import Testing
 
     @Test func purgingEverythingEmptiesTheShelf() throws {
         var (sale, inventory) = (stage.repertoire.sale, stage.restarted)
-        let files = stage.shelved
+        let files = stage.coldFiles
         sale.commands = []
         sale.finish(stage.repertoire.shows.map(\.event))
         for (index, stamp, command) in sale.commands {
@@ -150,10 +150,10 @@ import Testing
             inventory.beginEntry(index, stamp: stamp, level: .current)
             _ = inventory.apply(command)
             inventory.endEntry()
-            let hasShelved = inventory.makeOrdersCold(in: Sale.shard, atMost: 7)
+            let madeOrdersCold = inventory.makeOrdersCold(in: Sale.shard, atMost: 7)
             try files.write(
                 inventory.shards.compactMap { inventory.takeDelta(of: $0, idle: .skip) })
-            if hasShelved { inventory.didWriteColdOrders(in: Sale.shard) }
+            if madeOrdersCold { inventory.didWriteColdOrders(in: Sale.shard) }
             inventory.evict(atMost: 5)
         }
         #expect(inventory.digest == sale.inventory.digest)

@@ -13,17 +13,17 @@ extension ResourceID {
 }
 
 /// An event's text, and whether it comes from one node or from the log.
-enum EventWords {
+enum EventTrace {
     case ofNode(String, String)
     case ofLog(String, String)
 }
 
 extension NodeEvent {
     /// Nil if another line reports the same thing.
-    var words: EventWords? {
+    var traceText: EventTrace? {
         switch self {
-        case .becameLeader(let term): .ofNode("leads", term.word)
-        case .lostLeadership(let term): .ofNode("leads no more", term.word)
+        case .becameLeader(let term): .ofNode("leads", term.traceText)
+        case .lostLeadership(let term): .ofNode("leads no more", term.traceText)
         case .follows, .leaderUnknown: nil
         case .membersChanged(let members):
             .ofNode("members", members.members.map { "\($0)" }.joined(separator: ", "))
@@ -40,11 +40,11 @@ extension NodeEvent {
         case .diskSpace(let space, _): .ofNode("disk space", "\(space)")
         case .memory(let headroom, _, _): .ofNode("memory", "\(headroom)")
         case .logClockAhead(let lead): .ofNode("log's clock ahead", lead.seconds)
-        case .stateDisputed(let index): .ofNode("state disputed", "at \(index.word)")
+        case .stateDisputed(let index): .ofNode("state disputed", "at \(index.traceText)")
         case .clockStepped(let step): .ofNode("clock stepped", step.seconds)
         case .webhookUnmatched: .ofLog("unmatched", "webhook kept")
         case .paymentSettled(let payment, let status):
-            .ofLog("payment \(payment.number)", status.word)
+            .ofLog("payment \(payment.number)", status.traceText)
         case .paymentMismatched(let payment, _):
             .ofNode("payment \(payment.number)", "the provider's is another")
         case .refundDue: .ofLog("refund", "due")
@@ -65,7 +65,7 @@ extension Milliseconds {
 }
 
 extension ProviderCall {
-    var words: (what: String, payment: Int) {
+    var traceText: (what: String, payment: Int) {
         switch request {
         case .create(let payment): ("create", payment.id.number)
         case .confirm(let payment): ("confirm", payment.id.number)
@@ -77,15 +77,15 @@ extension ProviderCall {
 }
 
 extension Answer {
-    var words: (what: String, rest: String) {
+    var traceText: (what: String, rest: String) {
         switch self {
-        case .outcome(let outcome): outcome.words
+        case .outcome(let outcome): outcome.traceText
         case .paymentPending(let order): ("under way", "order \(order.id.number)")
         case .paymentAwaits(let order, .buyer): ("buyer must act", "order \(order.id.number)")
         case .paymentAwaits(let order, .seller): ("seller takes money", "order \(order.id.number)")
         case .tokenMissing: ("refused", "no token")
         case .unknownSeats: ("unknown seats", "")
-        case .notLeader(let hint): ("not the leader", "\(hint.leader) leads \(hint.term.word)")
+        case .notLeader(let hint): ("not the leader", "\(hint.leader) leads \(hint.term.traceText)")
         case .unavailable(.noLeader): ("unavailable", "no leader")
         case .unavailable(.stale): ("unavailable", "stale")
         case .unavailable(.overloaded): ("unavailable", "overloaded")
@@ -104,26 +104,29 @@ extension Answer {
 }
 
 extension Outcome {
-    fileprivate var words: (what: String, rest: String) {
+    fileprivate var traceText: (what: String, rest: String) {
         switch self {
         case .done, .paidOut: ("done", "")
         case .refundsDue(let refunds): ("refunds due", "\(refunds.count)")
         case .venue: ("venue", "")
         case .event: ("event", "")
         case .blocked: ("blocked", "")
-        case .hold(let hold, let replay): (hold.status.word + replay.word, hold.words)
+        case .hold(let hold, let replay): (hold.status.traceText + replay.traceText, hold.traceText)
         case .released: ("released", "")
-        case .payment(let payment, _): ("payment \(payment.id.number)", payment.status.word)
+        case .payment(let payment, _): ("payment \(payment.id.number)", payment.status.traceText)
         case .order(let order, let replay):
-            ("\(order.status.word)\(replay.word)", "order \(order.id.number)\(order.seats.names)")
+            (
+                "\(order.status.traceText)\(replay.traceText)",
+                "order \(order.id.number)\(order.seats.names)"
+            )
         case .feature(let outcome): ("\(outcome)", "")
-        case .refused(let refusal): ("refused", refusal.words)
+        case .refused(let refusal): ("refused", refusal.traceText)
         }
     }
 }
 
 extension Replay {
-    fileprivate var word: String {
+    fileprivate var traceText: String {
         switch self {
         case .first: ""
         case .replayed: " again"
@@ -138,14 +141,14 @@ extension [SeatIndex] {
 }
 
 extension HoldView {
-    fileprivate var words: String {
+    fileprivate var traceText: String {
         let seconds = (expiresAt - createdAt).rawValue / 1_000
         return "hold \(id.number):\(seats.names), \(seconds) s"
     }
 }
 
 extension Refusal {
-    fileprivate var words: String {
+    fileprivate var traceText: String {
         switch self {
         case .notFound(let missing): "no such \(missing)"
         case .seatsUnavailable(let conflicts, _):
@@ -184,7 +187,7 @@ extension Refusal {
 }
 
 extension HoldStatus {
-    fileprivate var word: String {
+    fileprivate var traceText: String {
         switch self {
         case .held: "held"
         case .paymentPending: "payment pending"
@@ -196,7 +199,7 @@ extension HoldStatus {
 }
 
 extension OrderStatus {
-    fileprivate var word: String {
+    fileprivate var traceText: String {
         switch self {
         case .pending: "pending"
         case .confirmed: "confirmed"
@@ -207,7 +210,7 @@ extension OrderStatus {
 }
 
 extension PaymentStatus {
-    fileprivate var word: String {
+    fileprivate var traceText: String {
         switch self {
         case .pending: "pending"
         case .cancelling: "cancelling"
