@@ -129,7 +129,7 @@ extension FeatureLevel {
     var inheritsFees: Bool { self >= .v11 }
     /// Whether an exchange for seats of another event needs no turn in the waiting room, like an
     /// exchange within one event.
-    var promisesMovedSeats: Bool { self >= .v11 }
+    var exemptsMovesFromTurns: Bool { self >= .v11 }
     /// Whether every cancellation at an archived event makes its latest certificate out of date.
     var outdatesCertificates: Bool { self >= .v11 }
     /// Whether a commit without a provider is refused if its hold costs money.

@@ -270,12 +270,13 @@ package struct Inventory: Sendable {
         guard !shard.isSystem else {
             return ShardPosition(
                 appliedIndex: system.appliedIndex, clock: system.clock, digest: system.digest,
-                excludedDigest: system.excludedDigest)
+                sumOutsideDigest: system.sumOutsideDigest)
         }
         let index = shardIndex(shard)
         return ShardPosition(
             appliedIndex: eventShards[index].appliedIndex, clock: eventShards[index].clock,
-            digest: eventShards[index].digest, excludedDigest: eventShards[index].excludedDigest)
+            digest: eventShards[index].digest, sumOutsideDigest: eventShards[index].sumOutsideDigest
+        )
     }
 
     /// The latest stamp applied.
@@ -349,14 +350,16 @@ package struct ShardPosition: Hashable, Sendable {
     /// See `FileChecksum`.
     package var checksum: UInt64
 
-    /// - Parameter excludedDigest: the sum of the hashes of the rows that `digest` leaves out, such
+    /// - Parameter sumOutsideDigest: the sum of the hashes of the rows that `digest` leaves out,
+    ///   such
     /// as ended holds. Only the checksum covers them.
-    init(appliedIndex: LogIndex, clock: WallTime, digest: UInt64, excludedDigest: UInt64) {
+    init(appliedIndex: LogIndex, clock: WallTime, digest: UInt64, sumOutsideDigest: UInt64) {
         self.appliedIndex = appliedIndex
         self.clock = clock
         self.digest = digest
         checksum = FileChecksum.of(
-            appliedIndex: appliedIndex, clock: clock, digest: digest, excludedDigest: excludedDigest
+            appliedIndex: appliedIndex, clock: clock, digest: digest,
+            sumOutsideDigest: sumOutsideDigest
         )
     }
 }

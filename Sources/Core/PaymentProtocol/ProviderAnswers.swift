@@ -240,7 +240,7 @@ package struct ProviderProblem: Error, Hashable {
     ///   If it does, the answer is the provider's and not a proxy's.
     package static func read(
         _ body: JSONValue?, status: UInt16
-    ) -> (isProvidersWord: Bool, detail: String) {
+    ) -> (isFromProvider: Bool, detail: String) {
         (body?["status"]?.integer == Int64(status), body?["detail"]?.text ?? "")
     }
 }

@@ -144,9 +144,9 @@
     /// A payment keeps the reference of its failure, so its success seems to be another till's.
     case failedReferenceKept = "failed-reference-kept"
     /// A late payment that would exceed the limit per buyer is told that its hold was released.
-    case limitToldAsRelease = "limit-told-as-release"
+    case limitReportedAsRelease = "limit-told-as-release"
     /// The feed misses the end of a pay-later order.
-    case releaseNotTold = "release-not-told"
+    case releaseNotPublished = "release-not-told"
     /// A refund goes to the next holder of its order.
     case debtHandedOver = "debt-handed-over"
     /// A second report of a payout is accepted.
@@ -228,7 +228,7 @@
     /// A node answers linearizable reads from its own state.
     case readNotConfirmed = "read-not-confirmed"
     /// A client that waits for a deposed leader's entry is told that nothing was done.
-    case unknownToldAsRefused = "unknown-told-as-refused"
+    case unknownReportedAsRefused = "unknown-told-as-refused"
     /// An edge passes a 503 on, although an earlier attempt may have had an effect.
     case lostAttemptForgotten = "lost-attempt-forgotten"
     /// A node serves an attempt whose caller has closed the connection.

@@ -12,7 +12,7 @@
 extension TableHeader {
     /// The same header, but without its doubtful section column if the seats can be told apart
     /// without it.
-    func withoutNeedlessKeys(in text: [UInt8]) -> TableHeader {
+    func withoutNeedlessSectionKeys(in text: [UInt8]) -> TableHeader {
         guard isDoubtful(.section) else { return self }
         // Compare two readings. `self` takes the sections from the doubtful column, whose values
         // are called keys here. `keyless` takes them from another column such as `Level`, if there
@@ -54,7 +54,7 @@ extension TableHeader {
 
     /// If the table is refused, `TableReader` reads it again without each of these sets of columns
     /// in turn. The smallest set is first.
-    var doubtfulColumns: [[Column]] {
+    var doubtfulColumnSets: [[Column]] {
         // Keep the sections' names if no other column identifies the sections.
         let names: [Column] = columns[.section] == nil ? [] : [.sectionName]
         let details = (names + [.color, .standing, .quantity]).filter(isDoubtful)

@@ -69,7 +69,7 @@ struct TableReader {
     private static func read(_ text: [UInt8], below line: HeaderLine) throws(PlanErrors) -> Table {
         let named = try TableHeader(line)
         let missing = MissingValues(in: text, named)
-        var header = named.withoutNeedlessKeys(in: text)
+        var header = named.withoutNeedlessSectionKeys(in: text)
         var table: Table
         do { table = try readDroppingDoubtfulColumns(text, header) } catch {
             // If a database's section column has placeholders such as `NULL`, try again, and put
@@ -96,7 +96,7 @@ struct TableReader {
         _ text: [UInt8], _ header: TableHeader
     ) throws(PlanErrors) -> Table {
         do { return try readLines(text, header) } catch {
-            for doubtful in header.doubtfulColumns {
+            for doubtful in header.doubtfulColumnSets {
                 let simpler = doubtful.reduce(header) { $0.ignoring($1) }
                 // A `seat_count` that doesn't match its line may be the total of a row or a hall,
                 // repeated beside each seat. Then it can be dropped. But if every row has only one

@@ -48,7 +48,7 @@ enum PaymentProgram {
     /// - Returns: the process's exit code.
     static func run(_ arguments: [String], logger: Logger = .ofProcess) -> Int32 {
         StopSignal.endProcess()
-        FileSystem.restrictNewFiles()
+        FileSystem.makeNewFilesGroupReadable()
         // `X --help` becomes `help X`, so that it prints help even if X isn't a provider.
         let isHelp = asksForHelp(arguments) && arguments.first != CommandTree.completionRequest
         return tree(logger: logger).run(isHelp ? ["help"] + arguments.prefix(1) : arguments)

@@ -3,10 +3,10 @@ import Glibc
 /// File system operations that `Disk` doesn't cover.
 package enum FileSystem {
     /// Makes this process's new files readable only by the owner and the group (umask(2)).
-    package static func restrictNewFiles() { _ = umask(0o027) }
+    package static func makeNewFilesGroupReadable() { _ = umask(0o027) }
 
     /// Makes new files readable only by the owner. Use it for keys.
-    package static func hideNewFiles() { _ = umask(0o077) }
+    package static func makeNewFilesOwnerOnly() { _ = umask(0o077) }
 
     /// Whether there is a file or directory of this name.
     package static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }

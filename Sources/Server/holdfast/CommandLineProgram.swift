@@ -74,7 +74,7 @@ enum CommandLineProgram {
 
     static func run(_ arguments: [String]) -> Int32 {
         StopSignal.endProcess()
-        FileSystem.restrictNewFiles()
+        FileSystem.makeNewFilesGroupReadable()
         // Checked first, because with an old library these commands would later report damaged
         // files.
         if ["dev", "init", "check", "serve", "restore", "verify", "history", "state"].contains(

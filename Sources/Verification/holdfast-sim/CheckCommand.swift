@@ -59,7 +59,7 @@ enum CheckCommand {
         } catch {
             return refuse("\(path): \(error)")
         }
-        return report(LinearizabilityCheck.judge(history, limits: limits), file)
+        return report(LinearizabilityCheck.verdict(of: history, limits: limits), file)
     }
 
     private static func refuse(_ message: String) -> Int32 {

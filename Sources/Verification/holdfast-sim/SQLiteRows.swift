@@ -52,7 +52,7 @@ struct SQLiteRows: ShardRows {
         func image() throws(StoreError) -> ShardImage {
             let store = try open(.existing)
             try store.checkColdOrders()
-            return try store.loadPresent()
+            return try store.loadForStartup()
         }
 
         func answer(_ query: ColdOrderQuery) throws(StoreError) -> ColdOrderAnswer {

@@ -25,8 +25,8 @@ enum SimulatedHistory {
                             process: 0, call: History.Instant(call.calledAt), action: action)
                     }
                 })
-        let verdict = LinearizabilityCheck.judge(
-            history, limits: LinearizabilityCheck.Limits(stepsMax: stepsMax))
+        let verdict = LinearizabilityCheck.verdict(
+            of: history, limits: LinearizabilityCheck.Limits(stepsMax: stepsMax))
         guard case .contradictory(let contradictions) = verdict.judgement else { return [] }
         return contradictions.prefix(3).map { contradiction in
             let operations = contradiction.operations.prefix(8).map {

@@ -137,7 +137,7 @@ enum StandInCommand {
 @main
 struct HoldfastStandIn {
     static func main() {
-        FileSystem.restrictNewFiles()
+        FileSystem.makeNewFilesGroupReadable()
         exitAtOnce(StandInCommand.run(Array(CommandLine.arguments.dropFirst())))
     }
 }

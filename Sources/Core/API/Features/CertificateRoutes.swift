@@ -24,7 +24,7 @@ extension RouteGroup {
             },
             Route(
                 .readCertificate, .get, "/events/{id}/certificates/{name}",
-                [.id(EventID.self), .id(CertificateID.self)], for: .open, also: .otherEvents,
+                [.id(EventID.self), .id(CertificateID.self)], for: .open, also: .singleEventCallers,
                 limit: .reads, "Read a certificate", [.read, .largeResponse],
                 answers: [.other("text/plain")]
             ) { request, _ throws(Problem) in

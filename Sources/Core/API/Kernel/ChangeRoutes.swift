@@ -14,7 +14,7 @@ extension RouteGroup {
                 query: [
                     DescribedParameter("after", .string),
                     DescribedParameter("rewind", .oneOf(["restore"])),
-                    .limit(QueryParameters.orderCounts),
+                    .limit(QueryParameters.pageSizes),
                     DescribedParameter("wait_seconds", .integer(QueryParameters.waits)),
                 ],
                 answers: [.json(.ok, .changePage)], refusals: [.changesGone]
@@ -42,7 +42,7 @@ extension QueryParameters {
     /// How many seconds a reader of the feed may wait.
     fileprivate static let waits = 0...30
 
-    func feedLimit() throws(Problem) -> Int { try limit(Self.orderCounts) ?? 100 }
+    func feedLimit() throws(Problem) -> Int { try limit(Self.pageSizes) ?? 100 }
 
     /// Builds the read from `after`, which is a cursor, `latest`, or missing for the oldest change.
     func feedQuery(_ after: String?, in group: GroupID) throws(Problem) -> FeedQuery {

@@ -36,7 +36,7 @@ extension APIConfiguration {
     }
 
     /// Throws `wrong_group` if the group is another one at this address.
-    func requireOwn(_ group: GroupID?) throws(Problem) {
+    func requireOwnGroup(_ group: GroupID?) throws(Problem) {
         guard let number = group?.rawValue, isOther(group) else { return }
         var problem = Problem(
             .wrongGroup,
@@ -51,7 +51,8 @@ extension APIConfiguration {
     func checkGroup(of head: RequestHead, for route: Route, _ parameter: SharedText) throws(Problem)
     {
         if route.hasID {
-            return try requireOwn(GroupID(ofID: parameter.utf8.prefix { $0 != UInt8(ascii: "/") }))
+            return try requireOwnGroup(
+                GroupID(ofID: parameter.utf8.prefix { $0 != UInt8(ascii: "/") }))
         }
         let query: QueryParameters
         do { query = try QueryParameters(head.query) } catch { throw Problem(error) }
@@ -62,6 +63,6 @@ extension APIConfiguration {
             throw .invalid("group", "is required; erase the user in each group of GET /groups")
         }
         guard number < groupCount else { throw Problem(.notFound, "There is no such group.") }
-        try requireOwn(GroupID(UInt8(number)))
+        try requireOwnGroup(GroupID(UInt8(number)))
     }
 }

@@ -58,12 +58,12 @@ extension EventShard {
 
     /// A command that names its API key is about to be applied. Returns the facts that the event's
     /// audit log needs and that the command will overwrite.
-    mutating func prepareAttributed(_ command: ShardCommand) -> EventLogs.Intent {
+    mutating func intentForEventLog(_ command: ShardCommand) -> EventLogs.Intent {
         features.eventLogs.intent(of: command, self)
     }
 
     /// A command that names its API key has changed something, so the event's audit log records it.
-    mutating func finishAttributed(
+    mutating func recordInEventLog(
         _ command: ShardCommand, _ intent: EventLogs.Intent, _ outcome: Outcome, at now: WallTime
     ) {
         with(\.eventLogs) { $0.record(command, intent, outcome, at: now, &$1) }
@@ -83,7 +83,8 @@ extension EventShard {
     }
 
     mutating func doWorkDue(_ budget: StepBudget, at now: WallTime) {
-        if let (release, index) = with(\.allotments, { $0.prepareRelease(budget, at: now, &$1) }) {
+        if let (release, index) = with(\.allotments, { $0.dueReleaseCommand(budget, at: now, &$1) })
+        {
             changeSeats(release, BlockPlan(eventIndex: index, state: .available, pool: 0), at: now)
             with(\.eventLogs) { $0.logBlocking(release, at: now, &$1) }
         }
@@ -110,7 +111,7 @@ extension EventShard {
     mutating func prepareChange(ofEvent index: EventIndex, at now: WallTime) {
         with(\.waitingRooms) { $0.advanceTurnClock(ofEvent: index, at: now, $1) }
         prepareBlocking(ofEvent: index, at: now)
-        with(\.wishes) { wishes, _ in wishes.reviewWishes(ofEvent: index) }
+        with(\.wishes) { wishes, _ in wishes.searchAllWishes(ofEvent: index) }
     }
 
     /// The organizer has changed the event.
@@ -175,7 +176,7 @@ extension EventShard {
     /// The organizer is about to block or unblock seats.
     mutating func prepareBlocking(ofEvent index: EventIndex, at now: WallTime) {
         // If a lottery of wishes is due, it records the seats on sale before they change.
-        with(\.wishes) { $0.closeDueLot(ofEvent: index, at: now, &$1) }
+        with(\.wishes) { $0.closeLobbyIfDue(ofEvent: index, at: now, &$1) }
     }
 
     /// These seats have moved to the command's pool.
@@ -306,7 +307,9 @@ extension EventShard {
     /// The order was booked or has lost seats. The hook may change the order's row directly,
     /// because the caller hashes the row afterwards.
     mutating func didChangeSoldSeats(ofOrder index: OrderIndex, before: UInt32?) {
-        guard let seats = Certificates.keepCertified(before, ofOrder: index, &self) else { return }
+        guard let seats = Certificates.certifiedSeatsToSave(before, ofOrder: index, &self) else {
+            return
+        }
         orders[index].row.origin.certified.append(seats)
     }
 
@@ -401,7 +404,7 @@ extension EventShard {
 
     /// A restore is about to release holds.
     /// - Returns: the holds that stay.
-    mutating func prepareRestore() -> Set<HoldID> { with(\.wishes) { $0.keepOffers($1) } }
+    mutating func prepareRestore() -> Set<HoldID> { with(\.wishes) { $0.markOpenOffers($1) } }
 }
 
 // MARK: what features ask of the kernel, and of each other
@@ -441,7 +444,9 @@ extension EventShard: AllotmentKernel, CertificateKernel, DoorKernel, EventLogKe
         return AdmissionBasis(number: turn.number, serving: turn.serving)
     }
 
-    mutating func keepStock(ofEvent index: EventIndex) { events[index].startCountingStock() }
+    mutating func startCountingByPrice(ofEvent index: EventIndex) {
+        events[index].startCountingStock()
+    }
 
     mutating func updateOrigin(ofOrder index: OrderIndex, _ change: (inout OrderOrigin) -> Void) {
         updateOrder(index) { change(&$0.origin) }

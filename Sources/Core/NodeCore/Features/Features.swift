@@ -117,7 +117,7 @@ extension NodeCore {
     /// Whether the node is too busy for commands that crowds send, such as joining a waiting room.
     /// They are rejected once they fill a quarter of the queue, or the storage thread's backlog is
     /// at half its limit. That leaves the rest to holds and purchases.
-    var isCrowded: Bool {
+    var isTooBusyForCrowds: Bool {
         proposals.backgroundCount >= configuration.queueDepthMax / 4
             || writeBehind.backlogRows > configuration.writeBehindRowsMax / 2
     }

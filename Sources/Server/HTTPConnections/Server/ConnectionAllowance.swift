@@ -62,7 +62,7 @@ package final class ConnectionAllowance: Sendable {
     func askForSpace() { isSpaceWanted.store(true, ordering: .relaxed) }
 
     /// Whether another server has asked since the last call.
-    func mustMakeSpace() -> Bool { isSpaceWanted.exchange(false, ordering: .relaxed) }
+    func takeRequestForSpace() -> Bool { isSpaceWanted.exchange(false, ordering: .relaxed) }
 
     /// Reserves a slot for a live response. Returns false if there is none.
     func takeLive() -> Bool { live.take() }

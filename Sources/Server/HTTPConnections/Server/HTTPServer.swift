@@ -406,7 +406,7 @@ package final class HTTPServer<Service: HTTPService> {
             if case .paused = acceptance {
                 makeSpace()
                 if allowance.isExhausted { allowance.askForSpace() }
-            } else if allowance.mustMakeSpace() {
+            } else if allowance.takeRequestForSpace() {
                 makeSpace()
             }
         }

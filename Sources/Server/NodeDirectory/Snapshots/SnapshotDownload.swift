@@ -8,7 +8,7 @@ package import Wire
 /// connection, the source or this process.
 package struct SnapshotDownload<D: Disk> {
     /// The marker file that is written once every file has arrived and been checked.
-    static var wholeName: String { "whole" }
+    static var completionMarkerName: String { "whole" }
 
     private enum Stage {
         /// The manifest hasn't arrived yet.
@@ -82,7 +82,7 @@ package struct SnapshotDownload<D: Disk> {
             let manifest = SnapshotManifest(
                 try disk.readFile("\(folder)/\(SnapshotManifest.fileName)"))
         else { return try disk.empty(folder) }
-        if names.contains(Self.wholeName) {
+        if names.contains(Self.completionMarkerName) {
             stage = .whole(manifest)
             return
         }
@@ -130,7 +130,7 @@ package struct SnapshotDownload<D: Disk> {
     /// Discards the download, to start over with another snapshot.
     package mutating func discard() throws(DiskError) {
         stage = .unknown
-        try disk.empty(folder, first: [Self.wholeName])
+        try disk.empty(folder, first: [Self.completionMarkerName])
     }
 
     private mutating func append(
@@ -171,7 +171,7 @@ package struct SnapshotDownload<D: Disk> {
             return .more
         }
         try disk.sync(directory: folder)
-        try disk.writeFile(Self.wholeName, in: folder, [])
+        try disk.writeFile(Self.completionMarkerName, in: folder, [])
         stage = .whole(manifest)
         return .arrived(manifest.position)
     }

@@ -35,13 +35,13 @@ struct SnapshotInstallation {
     private mutating func finish() throws(StartError) -> LogPosition? {
         // The first start creates the folder.
         let names = (try? disk.list(directory: folder)) ?? []
-        guard names.contains(SnapshotDownload<PosixDisk>.wholeName) else { return nil }
+        guard names.contains(SnapshotDownload<PosixDisk>.completionMarkerName) else { return nil }
         let plan = names.contains(Self.planName) ? try readPlan() : try makePlan()
         if let plan { try carryOut(plan) }
         try failing(as: StartError.disk) { () throws(DiskError) in
             // Removes the plan first, so that it can't install a later snapshot.
             try disk.empty(
-                folder, first: [Self.planName, SnapshotDownload<PosixDisk>.wholeName])
+                folder, first: [Self.planName, SnapshotDownload<PosixDisk>.completionMarkerName])
         }
         return plan?.base
     }
@@ -84,7 +84,9 @@ struct SnapshotInstallation {
             // This is a repair, which keeps the log. Mark the download as used, and move its files.
             // If the process dies halfway, the node finds the remaining damage again.
             try failing(as: StartError.disk) { () throws(DiskError) in
-                for name in [SnapshotDownload<PosixDisk>.wholeName, SnapshotManifest.fileName] {
+                for name in [
+                    SnapshotDownload<PosixDisk>.completionMarkerName, SnapshotManifest.fileName,
+                ] {
                     try disk.remove("\(folder)/\(name)")
                     try disk.sync(directory: folder)
                 }

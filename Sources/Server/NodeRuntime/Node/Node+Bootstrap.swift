@@ -45,7 +45,7 @@ extension Node {
 
     /// Ends a single-node cluster if a peer with the same cluster id shows that the cluster already
     /// exists. `others` is how that peer's log began.
-    func considerBootstrap(against others: LogOrigin) {
+    func endIfClusterExists(against others: LogOrigin) {
         guard isOnlyMember, let mesh else { return }
         // If this node hasn't begun its log yet, it only exits. If it has, it may have sold seats
         // already, so it ends as `disowned`, which keeps it from starting with these files again.

@@ -146,7 +146,7 @@ extension Node {
     }
 
     private func findingsOfEventsInPast() -> [Finding] {
-        core.inventory.showsMovedIntoPast().map { show in
+        core.inventory.eventsMovedIntoPast().map { show in
             Finding(
                 code: HealthCode.showInPast.rawValue, organization: Owner(show.owner).organization,
                 detail: "\"\(show.name)\" (\(show.id.text)) has buyers, and was moved into the "

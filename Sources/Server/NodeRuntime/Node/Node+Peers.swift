@@ -68,7 +68,7 @@ extension Node: PeerReceiver {
     }
 
     func peerConnected(_ session: PeerSession, _ direction: PeerDirection) {
-        if direction == .receiving { considerBootstrap(against: session.peerOrigin) }
+        if direction == .receiving { endIfClusterExists(against: session.peerOrigin) }
         logger.info(
             "peer connected", ["peer": "\(session.peer)", "direction": "\(direction.name)"])
         handle(.connected(session.peerInstance, bootstrapNode: session.peerOrigin.bootstrapNode))
@@ -95,7 +95,7 @@ extension Node: PeerReceiver {
         // The peer has this cluster's id, but its log began differently. This node may have founded
         // the cluster a second time.
         if case .handshake(.otherOrigin(let others)) = error {
-            considerBootstrap(against: others)
+            endIfClusterExists(against: others)
         }
         // The peer is a node of the cluster that this one was restored from, and still runs.
         if case .handshake(.wrongCluster(_, _, let founder?)) = error, let address,

@@ -15,7 +15,7 @@ extension Node {
     func take(_ report: SnapshotReport) {
         switch report {
         case .snapshotNeeded: administer(.snapshot)
-        case .logNeeded(let index): oldestSnapshot = index
+        case .logNeeded(let index): oldestSnapshotIndex = index
         case .made(let position, let bytes):
             isMakingSnapshot = false
             metrics.storage.snapshotsMade.add()

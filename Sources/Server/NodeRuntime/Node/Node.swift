@@ -83,7 +83,7 @@ final class Node {
     var ordersAtLastTrim = 0
     var coldOrderLogThrottle = LogThrottle(intervalMax: .seconds(3_600))
     /// Downloaders of a snapshot need the log from this index on.
-    var oldestSnapshot: LogIndex?
+    var oldestSnapshotIndex: LogIndex?
     /// Whether a snapshot is being created. Meanwhile no other begins. If it is too old for a
     /// waiting backup, the snapshot thread asks again.
     var isMakingSnapshot = false
@@ -253,7 +253,7 @@ final class Node {
             flushes.removeAll { $0 == request }
             handle(.flushed(request))
         case .checkpointed(let index):
-            handle(.checkpointed(index, snapshot: oldestSnapshot))
+            handle(.checkpointed(index, snapshot: oldestSnapshotIndex))
         case .snapshot(let report):
             take(report)
         case .logFailed(let error):

@@ -41,11 +41,11 @@ extension RequestHandler {
             request.incoming = warned
             respond(to: request, with: answer)
             return true
-        case .eventOrders(let page) where request.incoming.wantsTable:
+        case .eventOrders(let page) where request.incoming.wantsCSV:
             let rows = request.incoming.rows(of: page, isFirst: request.table.isEmpty)
             add(rows, to: request, next: request.incoming.operation(after: page))
             return true
-        case .feature(.ledger(let page)) where request.incoming.wantsTable:
+        case .feature(.ledger(let page)) where request.incoming.wantsCSV:
             let rows = request.incoming.rows(of: page, isFirst: request.table.isEmpty)
             let consistency = request.incoming.consistency
             add(
@@ -91,7 +91,7 @@ extension RequestHandler {
     /// `StreamBudget` (bytes per second) is used up, the stream waits instead, because thousands of
     /// clients reconnect at once after a restart.
     /// - Returns: false if the request may go on now.
-    func holdsBackStream(_ request: PendingRequest) -> Bool {
+    func defersOrRefusesStream(_ request: PendingRequest) -> Bool {
         let incoming = request.incoming
         guard incoming.endpoint == .followEvent, case .client = request.origin,
             let event = incoming.event, let subscribers
@@ -126,7 +126,7 @@ extension RequestHandler {
             respond(to: request, with: .unavailable(.noLeader))
             return true
         }
-        if holdsBackStream(request) { return true }
+        if defersOrRefusesStream(request) { return true }
         switch request.origin {
         case .subscribers: subscribers.publish(view, of: event)
         case .client(let slot) where subscribers.reserveSpace(for: event, view):

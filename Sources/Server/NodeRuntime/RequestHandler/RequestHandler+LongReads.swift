@@ -37,7 +37,7 @@ extension PendingRequest {
 extension RequestHandler {
     func schedule(_ read: LongRead) {
         // A new stream of seats for which there is no space is refused or retried there.
-        if holdsBackStream(read.request) { return }
+        if defersOrRefusesStream(read.request) { return }
         let lane = read.request.lane
         if scheduler.begin(in: lane, at: loop.now) { return begin(read) }
         read.request.incoming.enter(.queue, at: loop.now)
@@ -46,7 +46,7 @@ extension RequestHandler {
 
     /// Schedules a read of the list of events, or adds the request to an equal read that is
     /// waiting.
-    func shareSlot(_ operation: Operation, for request: PendingRequest) {
+    func scheduleOrJoinRead(_ operation: Operation, for request: PendingRequest) {
         request.incoming.enter(.queue, at: loop.now)
         guard let group = sharedLists.join(request) else { return }
         schedule(LongRead(operation: operation, request: request, group: group))
@@ -56,7 +56,7 @@ extension RequestHandler {
     func answerGroup(of request: PendingRequest, with reply: Reply) {
         guard let group = sharedLists.inFlight.removeValue(forKey: reply.id) else { return }
         let start = loop.exactNow
-        for other in group.requests { receiveIfSpace(reply, for: other) }
+        for other in group.requests { receiveIfMemoryAllows(reply, for: other) }
         scheduler.pause(from: start, to: loop.exactNow, in: request.lane)
     }
 
@@ -104,7 +104,7 @@ extension RequestHandler {
         var request = read.request
         // A read without an operation is for metrics, which this thread answers by itself.
         guard let operation = read.operation else { return releaseSlot(of: request, sendMetrics) }
-        if holdsBackStream(request) { return scheduler.end(in: request.lane) }
+        if defersOrRefusesStream(request) { return scheduler.end(in: request.lane) }
         request.hasSlot = true
         let (lane, start) = (request.lane, loop.exactNow)
         if let group = read.group { sharedLists.close(group) }

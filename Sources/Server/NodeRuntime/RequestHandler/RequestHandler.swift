@@ -265,7 +265,7 @@ package final class RequestHandler {
             var request = PendingRequest(
                 incoming: incoming, origin: origin, body: body, startedAt: start, memory: memory,
                 attempt: attempt)
-            if SharedLists.mayShare(incoming) { return shareSlot(operation, for: request) }
+            if SharedLists.mayShare(incoming) { return scheduleOrJoinRead(operation, for: request) }
             guard takesSeats(of: operation, for: &request) else { return }
             ask(request.seats?.limiting(operation) ?? operation, for: request)
         }
@@ -386,13 +386,13 @@ extension RequestHandler: HandlerInterface {
         }
         // Only long reads have a slot in the scheduler.
         if !request.hasSlot { return receive(reply, for: request) }
-        releaseSlot(of: request) { receiveIfSpace(reply, for: $0) }
+        releaseSlot(of: request) { receiveIfMemoryAllows(reply, for: $0) }
         answerGroup(of: request, with: reply)
     }
 
     /// Handles the reply to a long read, or refuses the read if unread answers take too much
     /// memory.
-    func receiveIfSpace(_ reply: Reply, for request: PendingRequest) {
+    func receiveIfMemoryAllows(_ reply: Reply, for request: PendingRequest) {
         hasSpaceForOutput
             ? receive(reply, for: request) : respond(to: request, with: .unavailable(.overloaded))
     }

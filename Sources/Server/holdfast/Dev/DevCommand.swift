@@ -45,7 +45,7 @@ enum DevCommand {
     private static func run(_ options: DevOptions) throws -> Int32 {
         // Block the stop signals until the node handles them, so that the folder is always removed.
         StopSignal.block()
-        FileSystem.hideNewFiles()
+        FileSystem.makeNewFilesOwnerOnly()
         let listener = try listen(options)
         let path = try options.directory ?? DevFolder.makeTemporaryPath()
         defer {

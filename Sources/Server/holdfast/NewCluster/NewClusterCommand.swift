@@ -114,7 +114,7 @@ enum NewClusterCommand {
             try folder.write(groups.keyFiles)
             // The remaining files are readable by their Unix group, because the node needs that
             // once they are in /etc. Until then, the folder's mode hides them.
-            FileSystem.restrictNewFiles()
+            FileSystem.makeNewFilesGroupReadable()
             try folder.write(groups.files)
             writeToStandardOutput(groups.nextSteps(in: folder.path))
             if groups.groups[0].leavesPaymentsToOverlay {
@@ -237,7 +237,7 @@ struct NewFolder {
                 "\(path) already exists, and its keys are never overwritten; choose another "
                     + "folder with --dir, or delete this one if nothing needs it")
         }
-        FileSystem.hideNewFiles()
+        FileSystem.makeNewFilesOwnerOnly()
         var disk = PosixDisk()
         try disk.makeDirectory(path)
         self.path = path

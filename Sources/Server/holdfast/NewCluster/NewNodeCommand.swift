@@ -44,7 +44,7 @@ enum NewNodeCommand {
             let folder = try NewFolder("\(directory)/node-\(id)")
             // The files are readable by their Unix group, because the node needs that once they are
             // in /etc. Until then, the folder's mode hides them.
-            FileSystem.restrictNewFiles()
+            FileSystem.makeNewFilesGroupReadable()
             for file in new.files { try folder.write(file.bytes, to: file.path) }
             writeToStandardOutput(new.nextSteps(in: folder.path, of: directory))
             for warning in new.warnings { writeToStandardError("warning: \(warning).\n") }

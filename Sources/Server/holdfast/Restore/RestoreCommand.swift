@@ -119,8 +119,8 @@ enum RestoreCommand {
         if !FileSystem.exists(path) {
             var random = SecureRandom()
             let key = KnownKeys.newKey { random.nextUInt128() }
-            FileSystem.hideNewFiles()
-            defer { FileSystem.restrictNewFiles() }
+            FileSystem.makeNewFilesOwnerOnly()
+            defer { FileSystem.makeNewFilesGroupReadable() }
             try SiteFolder.write(
                 Array("\(key)\n".utf8), to: path.contains("/") ? path : "./\(path)")
             writeToStandardOutput(

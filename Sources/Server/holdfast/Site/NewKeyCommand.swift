@@ -91,7 +91,7 @@ private struct SiteKey {
             // Hide a person's key. A program's key stays readable by its Unix group, which needs
             // that once the file is in /etc.
             let isProgramKey = file.hasSuffix("/key")
-            if !isProgramKey { FileSystem.hideNewFiles() }
+            if !isProgramKey { FileSystem.makeNewFilesOwnerOnly() }
             if !FileSystem.exists(oldFile), let old = try? readFile(file) {
                 try SiteFolder.write(old, to: oldFile)
             }

@@ -45,7 +45,7 @@ package final class ColdOrderStore {
         // SQLite checkpoints when a file's last connection closes. After a failed sync, that could
         // destroy data (see `Connection.failure`), and this connection wouldn't know of the
         // writer's failure.
-        connection.leaveWAL()
+        connection.skipCheckpointOnClose()
         // A cache of 256 KiB is enough, because the operating system caches the pages anyway.
         try connection.execute(
             "PRAGMA busy_timeout = \(ShardFile.busyTimeoutMilliseconds); PRAGMA cache_size = -256")

@@ -53,7 +53,7 @@ package final class SeatStore {
             return try shards.map { shard throws(StoreError) in try shard.loadInPieces() }
         }
         return try loadAll { shard throws(StoreError) in
-            let image = try shard.loadPresent()
+            let image = try shard.loadForStartup()
             return Result { () throws(InventoryRestoreError) in try RestoredShard(image) }
         }
     }

@@ -22,7 +22,9 @@ extension ShardStore {
     package func load() throws(StoreError) -> ShardImage { try load(withColdOrders: true) }
 
     /// Reads the rows that startup needs, at once.
-    package func loadPresent() throws(StoreError) -> ShardImage { try load(withColdOrders: false) }
+    package func loadForStartup() throws(StoreError) -> ShardImage {
+        try load(withColdOrders: false)
+    }
 
     private func load(withColdOrders: Bool) throws(StoreError) -> ShardImage {
         try read { image, check throws(StoreError) in

@@ -66,7 +66,7 @@ struct MailDaemon {
         lookup = FactsReader(sender, languages, read: reader.document)
         try Tunnel.requireLibrary(for: reader.nodes)
         // Hide new files from other users, because the outbox has order ids, which are secrets.
-        FileSystem.hideNewFiles()
+        FileSystem.makeNewFilesOwnerOnly()
         file = try CursorFile(path, else: .latest) {
             "Delete \($0), and start again. Buyers can ask for tickets that they have missed."
         }

@@ -87,7 +87,7 @@ package enum OffsiteCommand {
     /// Locks the state folder. Unlike `DirectoryLock`, this lock is inherited by rclone, which may
     /// outlive this process.
     private static func lock(_ folder: String) throws {
-        FileSystem.hideNewFiles()
+        FileSystem.makeNewFilesOwnerOnly()
         var disk = PosixDisk()
         try disk.makeDirectory(folder)
         let file = open("\(folder)/lock", O_RDWR | O_CREAT, 0o600)

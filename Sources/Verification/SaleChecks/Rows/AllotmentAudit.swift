@@ -70,7 +70,7 @@ struct AllotmentAudit {
 
     /// Whether the seats belong to an allotment that has a code or its own opening time. If the
     /// current entry has changed the allotment or the seats, the doubt counts as yes.
-    func arePromised(_ seats: [SeatIndex], to hold: HoldRow, _ number: UInt8) -> Bool {
+    func haveOwnAccess(_ seats: [SeatIndex], to hold: HoldRow, _ number: UInt8) -> Bool {
         guard let row = row(number, of: hold) else { return false }
         let hasOwnAccess =
             row.code != nil || row.opensAt != nil

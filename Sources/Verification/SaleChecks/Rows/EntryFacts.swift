@@ -31,12 +31,12 @@ struct EntryFacts {
     var boundsWishes = false
     /// Holds that need no turn in a waiting room, because a seller amends them, or requests them
     /// without a buyer's waiting room ticket.
-    var bySellers: Set<HoldID> = []
+    var exemptFromTurns: Set<HoldID> = []
     /// All new holds that sellers request. They may be made after the public sale has ended.
-    var atTills: Set<HoldID> = []
+    var requestedBySellers: Set<HoldID> = []
     /// Holds that sellers amend, from level 12 on. From then, they may also amend the hold of a
     /// pay-later order, whose seats are kept until its guest pays.
-    var changedAtTills: Set<HoldID> = []
+    var amendedBySellers: Set<HoldID> = []
     /// Whether the rules that level 12 added for box offices apply: the feed reports pay-later
     /// orders, and a lost dispute can still be won.
     var hasTillRules = false
@@ -101,12 +101,12 @@ extension EntryFacts {
             case .shard(_, .hold(let hold)):
                 asked.insert(hold.hold)
                 options[hold.hold] = hold.options
-                if hold.isBySeller { atTills.insert(hold.hold) }
-                if hold.isBySeller, hold.ticketBits == nil { bySellers.insert(hold.hold) }
+                if hold.isBySeller { requestedBySellers.insert(hold.hold) }
+                if hold.isBySeller, hold.ticketBits == nil { exemptFromTurns.insert(hold.hold) }
             case .shard(_, .amendHold(let amendment)):
                 amended.insert(amendment.hold)
-                if amendment.isBySeller { bySellers.insert(amendment.hold) }
-                if amendment.isBySeller, hasTillRules { changedAtTills.insert(amendment.hold) }
+                if amendment.isBySeller { exemptFromTurns.insert(amendment.hold) }
+                if amendment.isBySeller, hasTillRules { amendedBySellers.insert(amendment.hold) }
             case .shard(_, .correctOrder(let correction)):
                 if case .reissue(let reissue) = correction.action { asked.insert(reissue.hold) }
             case .shard(_, .cancelOrder(let command)):

@@ -98,7 +98,7 @@ struct QueueAudit {
         let added = row.seats.filter { former?.seats.contains($0) != true }
         let isGrown = facts.keepsTurns && row.status == .held && !added.isEmpty
         let takesSeats = former == nil ? facts.asked.contains(row.id) : isGrown
-        return takesSeats && !facts.bySellers.contains(row.id)
+        return takesSeats && !facts.exemptFromTurns.contains(row.id)
             && !(facts.keepsTurns && terms.needsNoTurn(row, added))
     }
 

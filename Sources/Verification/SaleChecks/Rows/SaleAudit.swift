@@ -99,7 +99,7 @@ package struct SaleAudit {
             let order = inventory.order(payment.order)
         else { return false }
         if let expected = report.expectedAmount,
-            expected != payment.amount || facts.changedAtTills.contains(payment.hold)
+            expected != payment.amount || facts.amendedBySellers.contains(payment.hold)
         {
             return true
         }

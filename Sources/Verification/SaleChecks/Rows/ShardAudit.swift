@@ -295,7 +295,7 @@ package struct ShardAudit {
     /// the entry has a payment report, a late payment may exceed that limit.
     private mutating func checkSale(_ new: HoldRow, at clock: WallTime, _ facts: EntryFacts) {
         let hasPaymentReport = facts.hasPaymentReports
-        let isBySeller = facts.atTills.contains(new.id)
+        let isBySeller = facts.requestedBySellers.contains(new.id)
         guard let event = events[new.eventNumber]?.content else { return }
         let change = changedEvents[new.eventNumber]
         // One entry may contain both the hold and a later change by the organizer.

@@ -47,7 +47,7 @@ struct TermsAudit {
             return true
         }
         // `pool` is the number of the hold's allotment.
-        return allotments.arePromised(seats, to: hold, terms.pool)
+        return allotments.haveOwnAccess(seats, to: hold, terms.pool)
     }
 
     /// Whether the seat belongs to an allotment, or did before the current log entry.

@@ -73,7 +73,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case keysRemembered = "a repeated request is recognised by its key"
         case trueRefusal = "every refusal is justified"
         case asAsked = "accepted data is stored as sent"
-        case toldAtOnce = "cancelling an event reports the refunds due"
+        case cancellationReportsRefunds = "cancelling an event reports the refunds due"
         case seatRemembers = "a seat's history names everybody who had it"
         case eventsStay = "a past event stays as long as promised"
         case feedStays = "changes stay in the feed as long as promised"

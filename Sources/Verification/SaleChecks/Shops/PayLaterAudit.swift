@@ -28,7 +28,7 @@ struct PayLaterAudit {
             guard let order = hold.orderNumber else { continue }
             let own = payments.filter { $0.orderNumber == order }
             let isChanged =
-                facts.changedAtTills.contains(hold.id) && (before[order] != nil || !own.isEmpty)
+                facts.amendedBySellers.contains(hold.id) && (before[order] != nil || !own.isEmpty)
             if isChanged || own.contains(where: { $0.deadline <= delta.clock }) {
                 unlocked.insert(hold.number)
             }

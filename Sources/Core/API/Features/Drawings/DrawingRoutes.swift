@@ -22,7 +22,7 @@ extension RouteGroup {
             },
             Route(
                 .readDrawing, .get, "/venues/{id}/drawing", [.id(VenueID.self)], for: .buyer,
-                also: [.otherEvents, .openReads], "Read where a venue's seats are",
+                also: [.singleEventCallers, .openReads], "Read where a venue's seats are",
                 [.read, .largeResponse, .hasETag],
                 answers: [.json(.ok, .drawing)]
             ) { request, _ throws(Problem) in

@@ -11,13 +11,13 @@ extension RouteGroup {
             Route(
                 .readEventLog, .get, "/events/{id}/log", for: .organizer,
                 "Read who changed an event and its orders", [.read, .largeResponse],
-                query: [.limit(QueryParameters.orderCounts), .cursor],
+                query: [.limit(QueryParameters.pageSizes), .cursor],
                 answers: [.json(.ok, .logPage)]
             ) { request, _ throws(Problem) in
                 let query = try request.query()
                 let page = FeatureRead.eventLog(
                     try request.id(.event), after: try query.cursor(CursorFormat.logEntry) ?? 0,
-                    limit: try query.limit(QueryParameters.orderCounts) ?? 100)
+                    limit: try query.limit(QueryParameters.pageSizes) ?? 100)
                 return try request.read(.feature(page), query, byDefault: .linearizable)
             }
         ],

@@ -19,13 +19,13 @@ extension RouteGroup {
             },
             Route(
                 .listKeys, .get, "/keys", for: .admin, "List API keys", [.read, .largeResponse],
-                query: [.limit(QueryParameters.orderCounts), .cursor],
+                query: [.limit(QueryParameters.pageSizes), .cursor],
                 answers: [.json(.ok, .keyPage)]
             ) { request, _ throws(Problem) in
                 let query = try request.query()
                 let page = KeyRead.list(
                     after: try query.cursor { CursorFormat.keys.timeAndID($0) },
-                    limit: try query.limit(QueryParameters.orderCounts) ?? 1_000)
+                    limit: try query.limit(QueryParameters.pageSizes) ?? 1_000)
                 return try request.read(.feature(.keys(page)), query, byDefault: .linearizable)
             },
             Route(
@@ -120,7 +120,7 @@ private struct KeyBody: RequestBody {
             digest: SHA256.digest(Array(text.utf8)), name: name, role: role.rawValue,
             organization: organization ?? ownOrganization, expiresAt: expiresAt,
             issuer: Owner(request.incoming.owner).name, event: event.flatMap { EventID($0) })
-        try request.configuration.requireOwn(key.event?.group)
+        try request.configuration.requireOwnGroup(key.event?.group)
         guard key.isVisible(to: ownOrganization) else {
             throw Problem(.forbidden, field: "organization", "must be your own organization")
         }

@@ -87,7 +87,8 @@ extension Incoming {
             guard let issued else { return operation }
             // A key or token may be limited to one event. Routes that aren't about one event, such
             // as reading a venue, lift that limit.
-            let requester = route.grants.contains(.otherEvents) ? issued.forAllEvents : issued
+            let requester =
+                route.grants.contains(.singleEventCallers) ? issued.forAllEvents : issued
             return .read(.by(requester, read), consistency)
         case .write(let write):
             if let issued { return .write(.by(issued, write)) }

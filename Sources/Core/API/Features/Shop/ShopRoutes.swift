@@ -21,7 +21,7 @@ extension RouteGroup {
                 return .write(.setShop(body.shop))
             },
             Route(
-                .readShop, .get, "/shop", for: .buyer, also: [.otherEvents, .openReads],
+                .readShop, .get, "/shop", for: .buyer, also: [.singleEventCallers, .openReads],
                 "Read the seller's name, terms and contact", [.read, .hasETag],
                 query: [DescribedParameter("event_id", .id(EventID.self))],
                 answers: [.json(.ok, .shop)], refusals: [.notFound]
@@ -30,7 +30,7 @@ extension RouteGroup {
                 let named = try query.text("event_id")
                 let event = named.flatMap { EventID($0) }
                 if named != nil, event == nil { throw Problem(.event) }
-                try request.configuration.requireOwn(event?.group)
+                try request.configuration.requireOwnGroup(event?.group)
                 return try request.read(.feature(.shop(event)), query)
             },
         ],

@@ -20,7 +20,7 @@ extension RouteGroup {
                 return .write(.setQueue(settings.command(at: event, secret)))
             },
             Route(
-                .readQueue, .get, "/events/{id}/queue", for: .open, also: .otherEvents,
+                .readQueue, .get, "/events/{id}/queue", for: .open, also: .singleEventCallers,
                 limit: .queue, "Read a waiting room's status",
                 [.read, .largeResponse, .forBuyersPages],
                 answers: [.json(.ok, .queue)]
@@ -49,7 +49,8 @@ extension RouteGroup {
             },
             Route(
                 .listDrawEntries, .get, "/events/{id}/queue/entries", for: .open,
-                also: .otherEvents, limit: .queue, "List the entries in a draw", [.largeResponse],
+                also: .singleEventCallers, limit: .queue, "List the entries in a draw",
+                [.largeResponse],
                 answers: [.other("text/plain")],
                 refusals: [.eventArchived, .notOnSale]
             ) { request, _ throws(Problem) in

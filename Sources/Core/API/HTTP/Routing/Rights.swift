@@ -54,10 +54,10 @@ struct Grants: OptionSet {
     /// Keys of the role `door`, because a scanner needs the call, too.
     static let doorKeys = Grants(rawValue: 1)
     /// A buyer's token, for the token's own user.
-    static let ownUser = Grants(rawValue: 2)
+    static let ownUserTokens = Grants(rawValue: 2)
     /// A token or door key that is limited to one event. Without this grant, it may only read that
     /// event, and not, for example, a venue or a list of events.
-    static let otherEvents = Grants(rawValue: 4)
+    static let singleEventCallers = Grants(rawValue: 4)
     /// Callers without a key, if `open_reads` is set. The answer is the same for all buyers, or is
     /// the order that a mail links to.
     static let openReads = Grants(rawValue: 8)
@@ -68,7 +68,7 @@ extension Route {
         role.permits(access) || role == .door && grants.contains(.doorKeys)
     }
 
-    var isOpenToTokens: Bool { access == .buyer || grants.contains(.ownUser) }
+    var isOpenToTokens: Bool { access == .buyer || grants.contains(.ownUserTokens) }
 
     /// Whether the route is about the cluster itself. If so, an organization's key is rejected,
     /// whatever its role.

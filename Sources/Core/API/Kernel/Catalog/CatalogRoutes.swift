@@ -18,14 +18,14 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in .write(try request.newVenue()) },
             Route(
                 .readVenue, .get, "/venues/{id}", [.id(VenueID.self)], for: .buyer,
-                also: [.doorKeys, .otherEvents, .openReads], "Read a venue",
+                also: [.doorKeys, .singleEventCallers, .openReads], "Read a venue",
                 [.read, .largeResponse, .hasETag], answers: [.json(.ok, .venue)]
             ) { request, _ throws(Problem) in
                 try request.read(.venue(try request.id(.venue)))
             },
             Route(
                 .readLayout, .get, "/layouts/{hash}", [.layoutHash], for: .buyer,
-                also: [.otherEvents, .openReads], "Read a layout by its hash",
+                also: [.singleEventCallers, .openReads], "Read a layout by its hash",
                 [.read, .largeResponse, .hasETag],
                 answers: [.json(.ok, .layout)]
             ) { request, _ throws(Problem) in
@@ -44,7 +44,7 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in .write(try request.newEvent()) },
             Route(
                 .listEvents, .get, "/events", for: .buyer,
-                also: [.doorKeys, .otherEvents, .openReads], "List events by start time",
+                also: [.doorKeys, .singleEventCallers, .openReads], "List events by start time",
                 [.read, .largeResponse, .hasETag],
                 query: [
                     DescribedParameter("from", .time),

@@ -120,7 +120,7 @@ extension Request {
                 owner: incoming.owner, key: key, in: configuration.group,
                 shardCount: configuration.shardCount)
             let command = try event.command(id, of: incoming.owner)
-            try configuration.requireOwn(command.venue.group)
+            try configuration.requireOwnGroup(command.venue.group)
             return .createEvent(command)
         }
     }

@@ -21,7 +21,7 @@ extension RouteGroup {
                 // needs the order's seats. The first time, it returns a read of the order. Once
                 // that is answered, this closure runs again, and the check throws or returns nil
                 // (see `DecodingState`).
-                if let orderRead = try request.checkOrReadOrder(
+                if let orderRead = try request.requireAllSeatsOrReadOrder(
                     body.seats, of: order, for: body.user)
                 {
                     return orderRead

@@ -39,7 +39,7 @@ extension Request {
     /// - Parameter user: the user who gets the order. If the order stays with its user, only
     ///   `seat_ids` and `seat_id` are checked, not other mentions of seats.
     /// - Returns: the read of the order, which the route must submit first. Nil if it can go on.
-    mutating func checkOrReadOrder(
+    mutating func requireAllSeatsOrReadOrder(
         _ seats: WholeOrderCheck, of id: OrderID, for user: String?
     ) throws(Problem) -> Decision? {
         var seats = seats

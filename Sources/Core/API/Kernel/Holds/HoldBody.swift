@@ -136,7 +136,9 @@ extension Request {
             seats: hold.seats ?? InlineTexts(),
             ttlSeconds: hold.ttlSeconds, amounts: hold.amounts,
             options: hold.options(mayChangeHands: incoming.isByOrganizer), holdBits: random())
-        if let order = new.options?.exchange?.order { try configuration.requireOwn(order.group) }
+        if let order = new.options?.exchange?.order {
+            try configuration.requireOwnGroup(order.group)
+        }
         new.ticket = try incoming.ticket(inBody: hold.ticket, for: event)
         if hold.annotations.areGiven { new.annotations = hold.annotations.additions }
         new.isBySeller = incoming.isBySeller

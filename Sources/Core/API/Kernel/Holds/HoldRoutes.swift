@@ -19,10 +19,11 @@ extension RouteGroup {
                 ]
             ) { request, random throws(Problem) in .write(try request.newHold(random)) },
             Route(
-                .listUserHolds, .get, "/events/{id}/reservations", for: .keyedBuyer, also: .ownUser,
+                .listUserHolds, .get, "/events/{id}/reservations", for: .keyedBuyer,
+                also: .ownUserTokens,
                 "List a user's live holds, or everybody's", [.read, .largeResponse],
                 query: [
-                    DescribedParameter("user_id", .text()), .limit(QueryParameters.orderCounts),
+                    DescribedParameter("user_id", .text()), .limit(QueryParameters.pageSizes),
                     .cursor,
                 ],
                 answers: [.json(.ok, .holdList)]
@@ -125,7 +126,7 @@ extension Request {
         }
         // Without a user, this lists everybody's holds, which only organizers may see.
         guard incoming.isByOrganizer else { throw .invalid("user_id", "is missing") }
-        let counts = QueryParameters.orderCounts
+        let counts = QueryParameters.pageSizes
         let page = ReadOperation.liveHolds(
             of: event, after: try query.cursor(HoldCursor.number) ?? 0,
             limit: try query.limit(counts) ?? counts.upperBound)

@@ -13,7 +13,7 @@ extension RouteGroup {
                 [.read, .largeResponse],
                 query: [
                     DescribedParameter("from", .time), DescribedParameter("to", .time),
-                    .limit(QueryParameters.orderCounts), .cursor,
+                    .limit(QueryParameters.pageSizes), .cursor,
                 ], answers: [.json(.ok, .ledgerEntries).or("text/csv")]
             ) { request, _ throws(Problem) in
                 let query = try request.query()
@@ -21,13 +21,13 @@ extension RouteGroup {
                 let page = LedgerPage(
                     from: max(first, try query.cursor(LedgerPosition.init(cursor:)) ?? first),
                     to: try query.time("to"),
-                    limit: try query.limit(QueryParameters.orderCounts) ?? 1_000)
+                    limit: try query.limit(QueryParameters.pageSizes) ?? 1_000)
                 return try request.read(.feature(.ledger(page)), query, byDefault: .linearizable)
             },
             Route(
                 .listOpenRefunds, .get, "/ledger/owed", for: .seller,
                 "List the refunds that haven't reached their buyers", [.read, .largeResponse],
-                query: [.limit(QueryParameters.orderCounts), .cursor],
+                query: [.limit(QueryParameters.pageSizes), .cursor],
                 answers: [.json(.ok, .owedRefunds)]
             ) { request, _ throws(Problem) in
                 let query = try request.query()
@@ -36,7 +36,7 @@ extension RouteGroup {
                         (ShardID(try reader.u8()), try reader.u64())
                     }
                 }
-                let limit = try query.limit(QueryParameters.orderCounts) ?? .max
+                let limit = try query.limit(QueryParameters.pageSizes) ?? .max
                 // Organizers see all open refunds, and a seller only those of their own sales.
                 let page = OpenRefundQuery(
                     after: last, limit: min(limit, OpenRefundPage.countMax),

@@ -35,7 +35,8 @@ extension RouteGroup {
                 // returns a read of the order. Once that is answered, this closure runs again, and
                 // the check throws or returns nil (see `DecodingState`).
                 if let user = change.user,
-                    let orderRead = try request.checkOrReadOrder(change.seats, of: order, for: user)
+                    let orderRead = try request.requireAllSeatsOrReadOrder(
+                        change.seats, of: order, for: user)
                 {
                     return orderRead
                 }
@@ -58,9 +59,9 @@ extension RouteGroup {
             // `Rendering.orders` below then leaves out the orders of other events.
             Route(
                 .listUserOrders, .get, "/users/{id}/orders", [.text()], for: .admin,
-                also: [.ownUser, .otherEvents], "List a user's orders",
+                also: [.ownUserTokens, .singleEventCallers], "List a user's orders",
                 [.read, .largeResponse, .anyPathValue],
-                query: [.limit(QueryParameters.orderCounts), .cursor],
+                query: [.limit(QueryParameters.pageSizes), .cursor],
                 answers: [.json(.ok, .orderPage)]
             ) { request, _ throws(Problem) in
                 try FieldRule.requireID(request.incoming.parameter, "user_id")
@@ -70,7 +71,7 @@ extension RouteGroup {
                     .orders(
                         OrderQuery(
                             user: user, after: try query.cursor(OrderCursor.position),
-                            limit: try query.limit(QueryParameters.orderCounts) ?? 1_000)), query,
+                            limit: try query.limit(QueryParameters.pageSizes) ?? 1_000)), query,
                     byDefault: .linearizable)
             },
             Route(
@@ -95,7 +96,7 @@ extension RouteGroup {
     private static let eventOrderParameters = [
         DescribedParameter("status", .oneOf(OrderStatus.all.map(\.apiName))),
         DescribedParameter("q", .text(bytesMin: 0, bytesMax: QueryParameters.searchBytesMax)),
-        .limit(QueryParameters.orderCounts), .cursor,
+        .limit(QueryParameters.pageSizes), .cursor,
     ]
 }
 
@@ -134,11 +135,11 @@ extension Incoming {
         var query = EventOrderQuery(
             event: try id(.event), skipped: try parameters.cursor(OffsetCursor.skipped) ?? 0,
             status: try parameters.orderStatus(),
-            limit: try parameters.limit(QueryParameters.orderCounts) ?? 1_000)
+            limit: try parameters.limit(QueryParameters.pageSizes) ?? 1_000)
         // CSV needs a line for each seat or payment, which `isTable` asks for. Movements are the
         // ledger's records of money that came in or went out. Only the JSON list of payments shows
         // them.
-        query.isTable = wantsTable
+        query.isTable = wantsCSV
         query.hasMovements = endpoint == .listEventPayments && !query.isTable
         let search = try parameters.search()
         if !search.words.isEmpty { query.search = OrderSearch(search.text) }
@@ -148,7 +149,7 @@ extension Incoming {
 
 extension QueryParameters {
     /// The allowed values of `limit` in most lists, such as orders, holds and changes.
-    static let orderCounts = 1...1_000
+    static let pageSizes = 1...1_000
 
     fileprivate func orderStatus() throws(Problem) -> OrderStatus? {
         guard let text = try text("status") else { return nil }

@@ -9,7 +9,7 @@ import Primitives
 
 extension Incoming {
     /// Whether the client wants CSV, with all pages in one response.
-    package var wantsTable: Bool {
+    package var wantsCSV: Bool {
         guard [.listEventPayments, .listEventOrders, .readLedger].contains(endpoint) else {
             return false
         }

@@ -325,20 +325,20 @@ extension PaymentStatus {
 /// that the digest leaves out, such as ended holds. SQLite itself doesn't notice changed bits. So a
 /// file is only loaded if its rows match the digest and the checksum that are stored with them.
 package enum FileChecksum {
-    /// - Parameter excludedDigest: the sum of the hashes of the rows that the digest leaves out.
+    /// - Parameter sumOutsideDigest: the sum of the hashes of the rows that the digest leaves out.
     static func of(
-        appliedIndex: LogIndex, clock: WallTime, digest: UInt64, excludedDigest: UInt64
+        appliedIndex: LogIndex, clock: WallTime, digest: UInt64, sumOutsideDigest: UInt64
     ) -> UInt64 {
         var hash = StableHash(seed: 12)
         hash.combine(appliedIndex.rawValue)
         hash.combine(UInt64(bitPattern: clock.rawValue))
         hash.combine(digest)
-        hash.combine(excludedDigest)
+        hash.combine(sumOutsideDigest)
         return hash.value
     }
 
     /// The checksum of a shard without any entries.
     package static var ofEmptyShard: UInt64 {
-        of(appliedIndex: .zero, clock: .zero, digest: 0, excludedDigest: 0)
+        of(appliedIndex: .zero, clock: .zero, digest: 0, sumOutsideDigest: 0)
     }
 }

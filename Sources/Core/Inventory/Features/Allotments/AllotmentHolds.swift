@@ -99,7 +99,7 @@ extension PresaleView {
     ///   - allotment: the number of the allotment that the hold names, or 0 for none.
     ///   - count: how many seats the hold will have.
     ///   - exchanged: how many seats it gives back.
-    func needNoTurn(
+    func areExemptFromTurn(
         _ seats: [SeatIndex], count: Int, to allotment: UInt8, exchanged: Int,
         ofEvent index: EventIndex
     ) -> Bool {
@@ -109,18 +109,18 @@ extension PresaleView {
 
     /// The same for seats of an existing hold. Only a hold with `holdTerms` can name an allotment
     /// or be an exchange.
-    func needNoTurn(
+    func areExemptFromTurn(
         _ seats: [SeatIndex], toHold number: UInt64, having count: Int, ofEvent index: EventIndex
     ) -> Bool {
         guard !holdTerms.isEmpty, let terms = holdTerms[number] else { return false }
-        return needNoTurn(
+        return areExemptFromTurn(
             seats, count: count, to: terms.pool,
-            exchanged: countReturned(terms.exchangedSeats, terms.moveSource), ofEvent: index)
+            exchanged: returnedSeatCount(terms.exchangedSeats, terms.moveSource), ofEvent: index)
     }
 
     /// How many seats an exchange gives back: `exchanged` in this event, and those of `move` in
     /// another one. Older feature levels don't count the latter.
-    func countReturned(_ exchanged: [SeatIndex], _ move: MoveSource?) -> Int {
-        exchanged.count + (level.promisesMovedSeats ? move?.seats.count ?? 0 : 0)
+    func returnedSeatCount(_ exchanged: [SeatIndex], _ move: MoveSource?) -> Int {
+        exchanged.count + (level.exemptsMovesFromTurns ? move?.seats.count ?? 0 : 0)
     }
 }

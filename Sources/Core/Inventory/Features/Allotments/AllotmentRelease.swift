@@ -39,7 +39,7 @@ extension Allotments {
     /// A command that unblocks as many free seats of a closed allotment as the budget allows, as if
     /// the organizer had sent it. Nil if nothing is due. The leader proposes further steps for the
     /// rest.
-    func prepareRelease(
+    func dueReleaseCommand(
         _ budget: StepBudget, at now: WallTime, _ kernel: inout some AllotmentKernel
     ) -> (SetBlocked, EventIndex)? {
         guard let (closesAt, number, index) = nextRelease(kernel), closesAt <= now else {

@@ -123,7 +123,7 @@ extension Certificates {
         guard case .some = kernel.events[index].row.record else { return nil }
         guard isRequested else { return AdmissionBasis(kind: .wish) }
         if let terms = plan.terms {
-            let exchanged = kernel.countReturned(terms.exchangedSeats, terms.moveSource)
+            let exchanged = kernel.returnedSeatCount(terms.exchangedSeats, terms.moveSource)
             if plan.seats.count <= exchanged { return AdmissionBasis(kind: .exchange) }
             // `pool` is the number of the allotment that the hold names, or 0 for none.
             if plan.pool > 0, kernel.isPresale(plan.seats, of: plan.pool, ofEvent: index) {
@@ -144,7 +144,7 @@ extension Certificates {
     ) -> AdmissionBasis? {
         let (index, former) = (hold.eventIndex, AdmissionBasis(of: hold))
         guard kernel.events[index].row.record != nil, former?.kind != .seller,
-            !kernel.needNoTurn(seats, toHold: hold.number, having: count, ofEvent: index)
+            !kernel.areExemptFromTurn(seats, toHold: hold.number, having: count, ofEvent: index)
         else { return former }
         guard kernel.hasWaitingRoom(atEvent: index) else {
             // Without a waiting room, the seats need no basis. An offer for a wish stays marked.
@@ -215,7 +215,7 @@ extension Certificates {
     /// - Parameter seats: the number before the change. Nil if the order wasn't booked.
     /// - Returns: what the order must remember, so that the certificates so far stay the same. Nil
     ///   if no certificate was issued since the order last changed.
-    static func keepCertified(
+    static func certifiedSeatsToSave(
         _ seats: UInt32?, ofOrder index: OrderIndex, _ kernel: inout some CertificateKernel
     ) -> CertifiedSeats? {
         let event = kernel.orders[index].row.eventIndex

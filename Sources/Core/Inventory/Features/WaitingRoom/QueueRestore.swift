@@ -16,7 +16,7 @@ extension WaitingRooms {
                 !kernel.events[event].isArchived
             else { throw .inconsistent("a waiting room of event \(row.eventNumber)") }
             add(WaitingRoom(row: row, event: kernel.events[event].row.content.event))
-            kernel.keepStock(ofEvent: event)
+            kernel.startCountingByPrice(ofEvent: event)
         }
         for row in image.places {
             let queue = try queue(ofEvent: row.eventNumber, kernel)

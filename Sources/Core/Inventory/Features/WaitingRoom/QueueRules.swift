@@ -88,7 +88,7 @@ extension WaitingRooms {
             queue = rooms.endIndex
             let new = QueueRow.new(ofEvent: plan.row.eventNumber, at: now, kernel.level)
             add(WaitingRoom(row: new, event: kernel.events[index].row.content.event))
-            kernel.keepStock(ofEvent: index)
+            kernel.startCountingByPrice(ofEvent: index)
             digestChange &+= rooms[queue].digest
         }
         var row = plan.row
@@ -262,7 +262,7 @@ extension WaitingRooms {
         let isLegacyRoom = rooms[queue].row.terms == nil
         let endsTurn =
             isLegacyRoom
-            || !kernel.needNoTurn(
+            || !kernel.areExemptFromTurn(
                 hold.seats, toHold: hold.number, having: hold.seats.count, ofEvent: index)
         guard endsTurn else { return }
         changeQueue(queue) { $0.endAdmission(ofUser: user, &$1) }

@@ -86,9 +86,10 @@ extension WaitingRooms {
         if command.isBySeller, command.ticketBits == nil { return false }
         // Only a presale or an exchange is exempt, and a plain hold without `terms` is neither.
         guard kernel.level.hasTurnClock, let terms = plan.terms else { return true }
-        return !kernel.needNoTurn(
+        return !kernel.areExemptFromTurn(
             command.seats, count: Int(command.options?.pick?.quantity ?? 0) + command.seats.count,
-            to: plan.pool, exchanged: kernel.countReturned(terms.exchangedSeats, terms.moveSource),
+            to: plan.pool,
+            exchanged: kernel.returnedSeatCount(terms.exchangedSeats, terms.moveSource),
             ofEvent: plan.eventIndex)
     }
 
@@ -119,7 +120,7 @@ extension WaitingRooms {
         let index = hold.eventIndex
         guard kernel.level.hasTurnClock, requiresAdmission(atEvent: index),
             let queue = position(ofEvent: index),
-            !kernel.needNoTurn(seats, toHold: hold.number, having: all.count, ofEvent: index)
+            !kernel.areExemptFromTurn(seats, toHold: hold.number, having: all.count, ofEvent: index)
         else { return }
         if Mutant.turnOutlivedByBasket.isPlanted { return }
         let place = rooms[queue].place(ofUser: QueuePlaceRow.digest(ofUser: hold.user))

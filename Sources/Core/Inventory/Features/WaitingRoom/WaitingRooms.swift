@@ -57,7 +57,7 @@ protocol WaitingRoomKernel: DrawKernel, PresaleView {
     /// offered to buyers who made a wish for them before the sale.
     func isSaleDelayed(atEvent index: EventIndex) -> Bool
     /// Begins to count the event's free seats at each price, which a waiting room shows.
-    mutating func keepStock(ofEvent index: EventIndex)
+    mutating func startCountingByPrice(ofEvent index: EventIndex)
 }
 
 struct QueueIndex: TableIndex { let position: Int }

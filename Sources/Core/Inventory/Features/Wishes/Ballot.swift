@@ -68,7 +68,7 @@ extension WishLists {
 
     /// Closes the lobby if it is due, before the organizer changes seats or prices. Such a change
     /// can arrive before the leader's step that closes the lobby, especially after an outage.
-    mutating func closeDueLot(
+    mutating func closeLobbyIfDue(
         ofEvent index: EventIndex, at now: WallTime, _ kernel: inout some WishKernel
     ) {
         guard kernel.level.fixesDraws, let list = position(ofEvent: index),

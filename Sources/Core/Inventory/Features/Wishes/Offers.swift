@@ -26,7 +26,7 @@ extension WishLists {
 
     /// Begins a search of the whole line. The event's prices or times are about to change, so any
     /// wish may fit afterwards.
-    mutating func reviewWishes(ofEvent index: EventIndex) {
+    mutating func searchAllWishes(ofEvent index: EventIndex) {
         if let list = position(ofEvent: index) { beginSearch(list, WishSearch(rank: 0)) }
     }
 
@@ -242,7 +242,7 @@ extension WishLists {
         guard let search = lists[list].row.search, !lists[list].row.isBallotPending
         else { return }
         // Offers that were open when a backup was restored come first.
-        renewOffers(list, &budget, at: now, &kernel)
+        resumeOffers(list, &budget, at: now, &kernel)
         guard lists[list].restoredOffers.isEmpty else { return }
         let (index, end) = (lists[list].eventIndex, lists[list].line.count)
         var matcher = WishMatcher(sections: search.sections, kernel.level)

@@ -14,7 +14,7 @@ import Primitives
 extension WishLists {
     /// Marks each open offer by copying its seats to the wish's `formerSeats`.
     /// - Returns: the holds of those offers.
-    mutating func keepOffers(_ kernel: some WishKernel) -> Set<HoldID> {
+    mutating func markOpenOffers(_ kernel: some WishKernel) -> Set<HoldID> {
         var kept: Set<HoldID> = []
         for list in lists.indices {
             for place in lists[list].wishes.indices {
@@ -41,7 +41,7 @@ extension WishLists {
     /// A restore by an earlier version released the hold of a marked wish and let the wish wait
     /// again. Such a wish is now offered its former seats. If they aren't free, they are being kept
     /// for an order that the backup lacks, so the wish is over.
-    mutating func renewOffers(
+    mutating func resumeOffers(
         _ list: WishListIndex, _ budget: inout WishBudget, at now: WallTime,
         _ kernel: inout some WishKernel
     ) {

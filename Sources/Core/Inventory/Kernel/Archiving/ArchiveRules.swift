@@ -32,7 +32,7 @@ extension EventShard {
                 events[index].counts.held == 0 && events[index].awaitedCount == 0
                     && events[index].row.scheduledCancellation == nil
                     && openExchanges(ofEvent: index).isEmpty
-                    && events[index].row.endedPause?.keepsShow(
+                    && events[index].row.endedPause?.keepsEvent(
                         archivedAfter: .seconds(Int64(step.ageMinSeconds)), at: now) != true
             case .archiving: true
             case .archived: false

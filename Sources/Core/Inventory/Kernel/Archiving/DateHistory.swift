@@ -119,7 +119,7 @@ extension EventShard {
 extension Inventory {
     /// Sold events that were moved into the past before they took place, and aren't ended,
     /// cancelled or archived. Their dates are probably mistyped.
-    package func showsMovedIntoPast() -> [(
+    package func eventsMovedIntoPast() -> [(
         id: EventID, name: String, owner: String, since: WallTime
     )] {
         eventShards.indices.flatMap { shard in

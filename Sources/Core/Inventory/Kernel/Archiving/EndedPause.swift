@@ -18,10 +18,10 @@ package struct EndedPause: Hashable, Sendable {
     static let grace = Milliseconds.seconds(30 * 86_400)
 
     /// Whether the event would have been archived without the pause.
-    func hasKeptShow(archivedAfter age: Milliseconds) -> Bool { agedFrom + age <= at }
+    func hasKeptEvent(archivedAfter age: Milliseconds) -> Bool { agedFrom + age <= at }
 
-    func keepsShow(archivedAfter age: Milliseconds, at now: WallTime) -> Bool {
-        var isKept = hasKeptShow(archivedAfter: age) && now < at + Self.grace
+    func keepsEvent(archivedAfter age: Milliseconds, at now: WallTime) -> Bool {
+        var isKept = hasKeptEvent(archivedAfter: age) && now < at + Self.grace
         // A planted bug, which only the simulator can switch on.
         plant(.endedPauseIgnored) { isKept = false }
         return isKept

@@ -103,12 +103,12 @@ extension EventShard {
             let lastChange = lastRecordedChange(ofEvent: index) ?? .zero
             return events[index].counts.booked > 0
                 || EndedPause(at: lastChange, agedFrom: agedFrom)
-                    .keepsShow(archivedAfter: ages.archiveAge, at: now)
+                    .keepsEvent(archivedAfter: ages.archiveAge, at: now)
         }
         // An event that has waited for a new date is kept for a while after it was archived,
         // however old it is by now, because its refunds need time.
         let hasWaited =
-            awaitsDate || row.endedPause?.hasKeptShow(archivedAfter: ages.archiveAge) == true
+            awaitsDate || row.endedPause?.hasKeptEvent(archivedAfter: ages.archiveAge) == true
         if hasWaited, now - archivedAt < EndedPause.grace { return true }
         // A recent payout must stay in the ledger until the accountants have had time to book it.
         if let payout = lastRecordedPayout(ofEvent: index),

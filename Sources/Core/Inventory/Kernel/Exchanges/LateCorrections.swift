@@ -58,7 +58,7 @@ extension EventShard {
     /// - Parameter inherited: the old order's annotations, if that order is of another event.
     mutating func followCorrections(_ inherited: Annotations?, into slot: HoldSlot) {
         guard !holdTerms.isEmpty, let terms = holdTerms[forRules: holds[slot].row.number],
-            let copiedFingerprints = terms.inheritedMarks
+            let copiedFingerprints = terms.inheritedFingerprints
         else { return }
         let (hold, former) = (holds[slot].row, OrderIndex(number: terms.exchangedOrder))
         let source =
@@ -66,7 +66,7 @@ extension EventShard {
             ? annotations(inheritedFrom: orders[former].row, by: hold.user) : inherited
         guard let source, source.fingerprints != copiedFingerprints else { return }
         annotate(hold, with: terms.annotations.corrections(in: source, since: copiedFingerprints))
-        updateTerms(ofHold: hold.number) { $0.inheritedMarks = source.fingerprints }
+        updateTerms(ofHold: hold.number) { $0.inheritedFingerprints = source.fingerprints }
     }
 
     /// The hold that the command pays for.
@@ -88,7 +88,9 @@ extension Inventory {
     /// If the command pays for a hold that replaces seats of another event, the annotations that
     /// the hold inherits from their order.
     /// - Parameter changes: the commands that aren't applied yet, but will be before this one.
-    package func inheritance(of command: Command, after changes: @autoclosure () -> [Command])
+    package func inheritedAnnotations(
+        of command: Command, after changes: @autoclosure () -> [Command]
+    )
         -> Annotations?
     {
         guard case .shard(let id, let command) = command.unattributed else { return nil }
@@ -97,7 +99,8 @@ extension Inventory {
                 return nil
             }
             let hold = shard.holds.row(at: slot)
-            guard let terms = shard.holdTerms[forRules: hold.number], terms.inheritedMarks != nil
+            guard let terms = shard.holdTerms[forRules: hold.number],
+                terms.inheritedFingerprints != nil
             else { return nil }
             return terms.moveSource.map { (hold.user, $0.order.id) }
         }
@@ -129,7 +132,7 @@ extension Inventory {
 
 extension Command {
     /// Whether the command can change an order's annotations.
-    @inline(__always) package var changesInheritance: Bool {
+    @inline(__always) package var mayChangeAnnotations: Bool {
         if case .shard(_, .hold) = self { return false }
         if case .shard(_, .giveOrder) = unattributed { return true }
         if case .shard(_, .erasePersonalData) = unattributed { return true }

@@ -166,7 +166,7 @@ extension EventShard {
             journal.changes.forgottenHolds.append(row.number)
             forgetTermsAndPrices(ofHold: row.number)
             // The shard's main digest leaves ended holds out, so they have a sum of their own.
-            excludedDigest &-= RowHash.hold(row)
+            sumOutsideDigest &-= RowHash.hold(row)
             // A restarted node derives the next hold's number from the newest row. If that row is
             // the one that goes, its number is stored, so that it isn't used again.
             if row.number == holds.lastNumber { retire { $0.hold = row.number } }

@@ -49,7 +49,7 @@ extension EventShard {
     /// Called when a payment's order has failed. Tells the feed if it was a pay-later order.
     mutating func reportPayLaterRelease(of index: PaymentIndex, at now: WallTime) {
         guard level.managesPayLaterOrders, payments[index].row.reservedUntil != nil else { return }
-        if Mutant.releaseNotTold.isPlanted { return }
+        if Mutant.releaseNotPublished.isPlanted { return }
         appendToFeed(.orderReleased, ofOrder: orderIndex(ofPayment: index), at: now)
     }
 

@@ -134,7 +134,7 @@ extension EventShard {
                 .map { SeatConflict(seat: seat, state: $0) }
         }
         guard conflicts.isEmpty else { return .seatsUnavailable(conflicts, in: layout) }
-        if Mutant.limitToldAsRelease.isPlanted { return .holdReleased }
+        if Mutant.limitReportedAsRelease.isPlanted { return .holdReleased }
         guard level.hasFinalReports, row.status != .cancelled,
             exceedsSeatLimit(ifBookedLate: holds[holdSlot(ofOrder: order)].row, at: now)
         else { return .holdReleased }

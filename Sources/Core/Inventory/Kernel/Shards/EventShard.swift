@@ -23,7 +23,7 @@ struct EventShard: Rules, Sendable {
     var digest: UInt64 = 0
     /// The same sum for the ended holds, which `digest` leaves out. It only goes into the checksum
     /// of the shard's file.
-    var excludedDigest: UInt64 = 0
+    var sumOutsideDigest: UInt64 = 0
 
     /// Only a purge removes events.
     var events = RecordTable<EventIndex, EventState>()

@@ -63,7 +63,9 @@ extension EventShard {
             (row.moveSource, row.fares) = (terms.moveSource, terms.fares)
             row.annotations = terms.inherited ?? Annotations()
             // Short hashes of the copied fields show later whether the old order was corrected.
-            if level.followsCorrections { row.inheritedMarks = terms.inherited?.fingerprints }
+            if level.followsCorrections {
+                row.inheritedFingerprints = terms.inherited?.fingerprints
+            }
         }
         row.annotations = row.annotations.changed(by: annotations)
         row.firstAnnotations = annotations?.fieldsDigest

@@ -149,16 +149,16 @@ extension EventShard {
     }
 
     /// Adds the hold's hash to the digest. Ended holds are excluded from that digest, so their
-    /// hashes go to a sum of their own, `excludedDigest`.
+    /// hashes go to a sum of their own, `sumOutsideDigest`.
     mutating func addHash(ofHold slot: HoldSlot) {
         let hash = RowHash.hold(holds[slot].row)
-        if holds[slot].row.status.isLive { digest &+= hash } else { excludedDigest &+= hash }
+        if holds[slot].row.status.isLive { digest &+= hash } else { sumOutsideDigest &+= hash }
     }
 
     /// Undoes `addHash(ofHold:)`, before the row changes.
     mutating func subtractHash(ofHold slot: HoldSlot) {
         let hash = RowHash.hold(holds[slot].row)
-        if holds[slot].row.status.isLive { digest &-= hash } else { excludedDigest &-= hash }
+        if holds[slot].row.status.isLive { digest &-= hash } else { sumOutsideDigest &-= hash }
     }
 
     /// The number of a live hold's seats, if the event keeps users' claims. Otherwise zero.

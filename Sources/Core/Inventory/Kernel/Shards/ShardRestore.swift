@@ -22,7 +22,7 @@ extension EventShard {
         try image.checkEventRows(with: sums)
         digest = image.digest
         // The digest excludes ended holds, whose hashes have a sum of their own.
-        excludedDigest = sums.excluded
+        sumOutsideDigest = sums.excluded
         retired = image.retired
         try loadEvents(image.events, group)
         let slots = try loadHolds(pieces(.holds), group)

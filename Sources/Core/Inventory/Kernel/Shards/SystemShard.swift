@@ -21,7 +21,7 @@ struct SystemShard: Sendable {
     private(set) var digest: UInt64 = 0
     /// The same sum for everything that `digest` leaves out: parts of unpublished venues, the
     /// indexes at which venues were published, webhooks, and former histories.
-    private(set) var excludedDigest: UInt64 = 0
+    private(set) var sumOutsideDigest: UInt64 = 0
     private(set) var venues: [VenueID: PublishedVenue] = [:]
     /// By the entry that published them, then by id.
     private(set) var venueOrder: [VenueID] = []
@@ -161,9 +161,9 @@ struct SystemShard: Sendable {
         if index == imports.count || imports[index].venue != part.venue {
             imports.insert(VenueImport(venue: part.venue, startedAt: now), at: index)
         }
-        excludedDigest &-= imports[index].hash
+        sumOutsideDigest &-= imports[index].hash
         imports[index].keep(part)
-        excludedDigest &+= imports[index].hash
+        sumOutsideDigest &+= imports[index].hash
         var row = part
         row.receivedAt = imports[index].startedAt
         changes.venueParts.append(row)
@@ -181,7 +181,7 @@ struct SystemShard: Sendable {
         guard let importIndex = imports.firstIndex(where: { $0.venue == command.venue }),
             let layout = imports[importIndex].layout(publishedBy: command)
         else { return .refused(.layoutIncomplete) }
-        excludedDigest &-= imports.remove(at: importIndex).hash
+        sumOutsideDigest &-= imports.remove(at: importIndex).hash
         let row = VenueRow(content: command, createdAt: now, publishedIndex: index)
         let venue = add(row, layout)
         changes.venues.append(row)
@@ -190,7 +190,7 @@ struct SystemShard: Sendable {
 
     @discardableResult
     private mutating func add(_ row: VenueRow, _ layout: Layout) -> PublishedVenue {
-        excludedDigest &+= RowHash.publishing(row)
+        sumOutsideDigest &+= RowHash.publishing(row)
         digest &+= RowHash.venue(row)
         // Venues with equal layouts share one.
         let shared = layouts[layout.hash] ?? layout
@@ -240,7 +240,7 @@ struct SystemShard: Sendable {
         for row in image.formerHistories { keep(row) }
         for row in image.webhooks where !webhookHashes.contains(row.content.bodyHash) { keep(row) }
         changes = RowChanges()
-        try image.check(digest: digest, excludedDigest: excludedDigest)
+        try image.check(digest: digest, sumOutsideDigest: sumOutsideDigest)
     }
 
     /// If another venue has the same layout, it isn't read again.
@@ -275,7 +275,7 @@ struct SystemShard: Sendable {
     /// with an earlier version don't have it.
     mutating func keep(_ row: FormerHistory) {
         formerHistories.append(row)
-        excludedDigest &+= RowHash.formerHistory(row)
+        sumOutsideDigest &+= RowHash.formerHistory(row)
         changes.formerHistories.append(row)
     }
 
@@ -295,7 +295,7 @@ struct SystemShard: Sendable {
         }
         webhooks.insert(row, at: index)
         webhookHashes.insert(row.content.bodyHash)
-        excludedDigest &+= RowHash.webhook(row)
+        sumOutsideDigest &+= RowHash.webhook(row)
         changes.webhooks.append(row)
     }
 
@@ -314,7 +314,7 @@ struct SystemShard: Sendable {
         where remaining > 0 && pending.startedAt + VenueLimits.unpublishedAgeMax <= now {
             remaining -= 1
             imports.removeAll { $0.venue == pending.venue }
-            excludedDigest &-= pending.hash
+            sumOutsideDigest &-= pending.hash
             // A write to the file deletes rows before it adds new ones. So parts that are still
             // unwritten must be dropped here, or they would be added after the deletion.
             changes.venueParts.removeAll { $0.venue == pending.venue }
@@ -328,7 +328,7 @@ struct SystemShard: Sendable {
     }
 
     private mutating func forgetWebhooks(oldest count: Int) {
-        for row in webhooks.prefix(count) { excludedDigest &-= RowHash.webhook(row) }
+        for row in webhooks.prefix(count) { sumOutsideDigest &-= RowHash.webhook(row) }
         let hashes = webhooks.prefix(count).map(\.content.bodyHash)
         webhooks.removeFirst(count)
         webhookHashes.subtract(hashes)

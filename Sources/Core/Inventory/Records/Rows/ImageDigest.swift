@@ -51,18 +51,19 @@ extension ShardImage {
             digest &+= RowHash.forgetting(row)
         }
         for row in coldOrderTotals { digest &+= row.digest }
-        try check(digest: digest, excludedDigest: sums.excluded)
+        try check(digest: digest, sumOutsideDigest: sums.excluded)
     }
 
     /// Throws unless these sums match the ones that were stored with the rows.
-    /// - Parameter excludedDigest: the sum for the rows that the digest leaves out, such as ended
+    /// - Parameter sumOutsideDigest: the sum for the rows that the digest leaves out, such as ended
     /// holds.
-    func check(digest: UInt64, excludedDigest: UInt64) throws(InventoryRestoreError) {
+    func check(digest: UInt64, sumOutsideDigest: UInt64) throws(InventoryRestoreError) {
         guard digest == self.digest else {
             throw .digestMismatch(stored: self.digest, computed: digest)
         }
         let checksum = FileChecksum.of(
-            appliedIndex: appliedIndex, clock: clock, digest: digest, excludedDigest: excludedDigest
+            appliedIndex: appliedIndex, clock: clock, digest: digest,
+            sumOutsideDigest: sumOutsideDigest
         )
         guard checksum == self.checksum else {
             throw .checksumMismatch(stored: self.checksum, computed: checksum)

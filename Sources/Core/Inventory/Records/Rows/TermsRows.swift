@@ -37,7 +37,7 @@ package struct HoldTermsRow: Hashable, Sendable {
     package var formerHolders: [FormerHolder] = []
     /// For an exchange, short hashes of the old order's annotations (`Annotations.fingerprints`),
     /// which show whether they have changed since.
-    package var inheritedMarks: UInt64?
+    package var inheritedFingerprints: UInt64?
     package init(
         holdNumber: UInt64, pool: UInt8, exchangedOrder: UInt64, exchangedSeats: [SeatIndex]
     ) {
@@ -64,7 +64,7 @@ extension HoldTermsRow {
         try visitor.added("rebates", &rebates, since: .v10)
         try visitor.added("holder_erased", &isHolderErased, since: .v11)
         try visitor.added("former_holders", &formerHolders, since: .v12)
-        try visitor.added("inherited_marks", &inheritedMarks, since: .v12)
+        try visitor.added("inherited_marks", &inheritedFingerprints, since: .v12)
     }
 }
 

@@ -26,7 +26,7 @@ extension NodeCore {
         // `catchUpIndex` is the end of the log before they were proposed, so their entry is after
         // it.
         let areLastApplied = proposals.entriesInFlight == 0 || appliedIndex > expiry.catchUpIndex
-        if areLastApplied, proposals.isEmpty, coldOrders.count == 0, !isCrowded {
+        if areLastApplied, proposals.isEmpty, coldOrders.count == 0, !isTooBusyForCrowds {
             expiry.catchUpIndex = raft.lastPosition.index
             for command in commands { enqueue(command, &effects) }
         }

@@ -70,7 +70,7 @@ extension NodeCore {
 
     /// Puts the work aside if it needs orders from the files, and returns whether it did. Other
     /// work goes on meanwhile.
-    @inline(__always) mutating func awaitsColdOrders(_ work: @autoclosure () -> ColdOrderWork)
+    @inline(__always) mutating func putAsideForColdOrders(_ work: @autoclosure () -> ColdOrderWork)
         -> Bool
     {
         inventory.hasColdOrders && putAside(work())

@@ -92,7 +92,7 @@ extension NodeCore {
 
     /// Ends a call to the provider with a refusal if no payment program can take it.
     /// - Returns: false if the call is for the payment program.
-    mutating func answersItself(_ call: ProviderCall, _ effects: inout Effects) -> Bool {
+    mutating func endCallIfNoProgram(_ call: ProviderCall, _ effects: inout Effects) -> Bool {
         switch call.request {
         case .create(let payment) where isUnpayable(payment):
             let refusal = ObservePayment.nothingPaid(for: payment.id, .requestRefused)

@@ -129,11 +129,11 @@ extension NodeCore {
 
     /// The annotations that a move's new order inherits from the old one, including corrections
     /// that are proposed but not applied. Nil unless the command pays for a move.
-    @inline(__always) mutating func inheritance(of command: Command) -> Annotations? {
+    @inline(__always) mutating func inheritedAnnotations(of command: Command) -> Annotations? {
         // Two cheap checks rule out almost every command. The second ignores the proposed
         // corrections, and only shows whether the command pays for a move.
         if case .shard(_, .hold) = command { return nil }
-        guard inventory.inheritance(of: command, after: []) != nil else { return nil }
+        guard inventory.inheritedAnnotations(of: command, after: []) != nil else { return nil }
         return inheritanceAfterProposals(of: command)
     }
 
@@ -142,7 +142,7 @@ extension NodeCore {
     @inline(never) private mutating func inheritanceAfterProposals(of command: Command)
         -> Annotations?
     {
-        inventory.inheritance(of: command, after: proposals.changesOfInheritance)
+        inventory.inheritedAnnotations(of: command, after: proposals.annotationChanges)
     }
 
     /// The next command of an erasure of the user's personal data, if one is in progress. A move

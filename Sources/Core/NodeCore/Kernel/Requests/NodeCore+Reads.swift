@@ -32,7 +32,7 @@ extension NodeCore {
         {
             return answer(request, .unavailable(.overloaded), &effects)
         }
-        if awaitsColdOrders(.localRead(request, operation)) { return }
+        if putAsideForColdOrders(.localRead(request, operation)) { return }
         buildIndexIfNeeded(operation)
         let found = read(operation)
         // This node may only be behind, so repeat the read as a linearizable one.
@@ -49,7 +49,7 @@ extension NodeCore {
     mutating func perform(_ work: ConfirmedWork, _ effects: inout Effects) {
         switch work {
         case .read(let request, let operation):
-            if awaitsColdOrders(.read(request, operation)) { return }
+            if putAsideForColdOrders(.read(request, operation)) { return }
             buildIndexIfNeeded(operation)
             answer(request, read(operation), &effects)
         case .answer(let waiter, let outcome, let term):
@@ -69,9 +69,9 @@ extension NodeCore {
         case .attempt(let request):
             submit(request, isConfirmed: true, &effects)
         case .providerCall(let id):
-            // If the node has no payment provider for this call, `answersItself` ends it here.
+            // If the node has no payment provider for this call, `endCallIfNoProgram` ends it here.
             if var call = payments.request(of: id, in: inventory, isRestored: isRestored),
-                !answersItself(call, &effects)
+                !endCallIfNoProgram(call, &effects)
             {
                 call.term = raft.term
                 call.history = inventory.history

@@ -43,9 +43,10 @@ extension NodeCore {
             .read(_, .local) where isQueueFull && request.operation.priority == .backOffice:
             answer(request.id, .unavailable(.overloaded), &effects)
         // Only commands that crowds send, such as joining a waiting room, have `traits.user`. They
-        // have a lower limit of their own (`isCrowded`).
-        case .write(.feature(let command)) where command.traits.user != nil && isCrowded,
-            .write(.by(_, .feature(let command))) where command.traits.user != nil && isCrowded:
+        // have a lower limit of their own (`isTooBusyForCrowds`).
+        case .write(.feature(let command)) where command.traits.user != nil && isTooBusyForCrowds,
+            .write(.by(_, .feature(let command)))
+        where command.traits.user != nil && isTooBusyForCrowds:
             answer(request.id, .unavailable(.overloaded), &effects)
         case .write(let operation):
             // If this is a retry of a call that is running or was answered, `admit` takes it over.
@@ -103,7 +104,8 @@ extension NodeCore {
         switch plan(operation) {
         // Postpone the payment for an exchange between events. Its new order inherits the old
         // order's annotations, and a former leader may have corrected those in an unapplied entry.
-        case .propose(let command) where !knowsAllCommitted && inheritance(of: command) != nil:
+        case .propose(let command)
+        where !knowsAllCommitted && inheritedAnnotations(of: command) != nil:
             reads.append(.plan(request, operation))
         case .propose(let command):
             let waiter = waiter(for: operation, request)
@@ -139,7 +141,7 @@ extension NodeCore {
         guard isLeading, !hasOutlastedLeadership(request) else {
             return answer(request, notLeading, &effects)
         }
-        if awaitsColdOrders(.write(request, operation)) { return }
+        if putAsideForColdOrders(.write(request, operation)) { return }
         let waiter = waiter(for: operation, request)
         switch plan(operation) {
         case .propose(let command):
@@ -198,14 +200,14 @@ extension NodeCore {
         _ command: Command, _ waiter: Waiter, _ effects: inout Effects
     ) {
         // The payment for an exchange between events carries a copy of the old order's annotations.
-        let command = inheritance(of: command).map { command.inheriting($0) } ?? command
+        let command = inheritedAnnotations(of: command).map { command.inheriting($0) } ?? command
         let bytes = CommandBatch.encodedBytesMax(of: command)
         guard bytes <= Self.batchBytesMax else {
             // No entry could ever carry this command, however long the client waits.
             return answer(waiter, .unavailable(.overloaded), &effects)
         }
         if inventory.hasColdOrders, command.mayNeedColdOrders,
-            awaitsColdOrders(.command(command, waiter))
+            putAsideForColdOrders(.command(command, waiter))
         {
             return
         }

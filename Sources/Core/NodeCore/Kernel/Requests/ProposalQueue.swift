@@ -26,7 +26,7 @@ package struct ProposalQueue: Sendable {
         var position: LogPosition
         var waiters: [Waiter]
         /// The entry's commands that can change an order's annotations, such as its holder.
-        var changesOfInheritance: [Command] = []
+        var annotationChanges: [Command] = []
     }
 
     /// A proposal that may or may not be committed, usually because its leadership has ended. Its
@@ -94,10 +94,10 @@ package struct ProposalQueue: Sendable {
 
     /// The corrections and erasures that aren't applied yet, in the order of the log. An exchange
     /// between events must see them, because its new order inherits the old order's annotations.
-    var changesOfInheritance: [Command] {
+    var annotationChanges: [Command] {
         var proposals = proposals
-        return proposals.popAll().flatMap(\.changesOfInheritance)
-            + commands.filter(\.changesInheritance)
+        return proposals.popAll().flatMap(\.annotationChanges)
+            + commands.filter(\.mayChangeAnnotations)
     }
 
     /// - Parameter bytes: at least the command's size in an entry.
@@ -170,7 +170,7 @@ package struct ProposalQueue: Sendable {
         proposals.append(
             Proposal(
                 position: position, waiters: Array(waiters[..<count]),
-                changesOfInheritance: commands[..<count].filter { $0.changesInheritance }))
+                annotationChanges: commands[..<count].filter { $0.mayChangeAnnotations }))
         waitersInFlight += count
         hasGatheredBackground = false
         bytesGathered -= bytes[..<count].reduce(0, +)
@@ -252,7 +252,7 @@ package struct ProposalQueue: Sendable {
         for proposal in proposals.popAll() {
             orphans.append(Orphan(proposal: proposal, until: deadline))
             // A planted bug, which only the simulator can switch on.
-            plant(.unknownToldAsRefused) {
+            plant(.unknownReportedAsRefused) {
                 orphans.removeLast()
                 neverAppended += proposal.waiters
                 waitersInFlight -= proposal.waiters.count

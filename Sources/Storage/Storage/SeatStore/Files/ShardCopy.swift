@@ -41,7 +41,7 @@ package final class ShardCopy {
         // SQLite checkpoints when a file's last connection closes. After a failed sync, that could
         // destroy data (see `Connection.failure`), and this connection wouldn't know of the
         // writer's failure.
-        source.leaveWAL()
+        source.skipCheckpointOnClose()
         // Closing another copy locks the file for a moment.
         try source.execute("PRAGMA busy_timeout = \(ShardFile.busyTimeoutMilliseconds)")
         // A transaction's snapshot is taken at its first read, which is the next line's.

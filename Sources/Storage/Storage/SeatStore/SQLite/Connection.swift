@@ -71,7 +71,7 @@ final class Connection {
 
     /// Keeps SQLite from checkpointing and removing the WAL when this connection closes, even if it
     /// is the last.
-    func leaveWAL() { holdfast_sqlite3_leave_wal(handle) }
+    func skipCheckpointOnClose() { holdfast_sqlite3_leave_wal(handle) }
 
     /// The last connection that closes checkpoints, syncs and removes the WAL.
     deinit { sqlite3_close_v2(handle) }
@@ -168,7 +168,7 @@ final class Connection {
         // After a failed sync, the operating system may still show pages that never reached the
         // disk. Closing the last connection would trust them and remove the WAL, which the next
         // startup needs.
-        leaveWAL()
+        skipCheckpointOnClose()
         return .sqlite(
             SQLiteError(
                 file: path, extendedCode: code, cause: sqlite3_system_errno(handle),

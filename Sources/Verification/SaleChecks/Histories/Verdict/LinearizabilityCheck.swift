@@ -11,7 +11,7 @@ package enum LinearizabilityCheck {
     }
 
     /// Checks a whole history.
-    package static func judge(_ history: History, limits: Limits = Limits()) -> Verdict {
+    package static func verdict(of history: History, limits: Limits = Limits()) -> Verdict {
         let translation = Translation(history)
         var counts = Verdict.Counts(history)
         counts.localReads = translation.localReadCount
