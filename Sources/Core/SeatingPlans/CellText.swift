@@ -31,7 +31,8 @@ extension String {
     /// have the same loose form, such as `Block A.` and `block a`, they are probably the same.
     var looseForm: String { lowercased().filter { !$0.isWhitespace && $0 != "." } }
 
-    /// The words in lower case and without accents, also those of `camelCase`.
+    /// The text's words in lower case and without accents: `freiePlätze 2` has `freie` and
+    /// `platze`. Only the beginning of a very long text is read.
     var plainWords: [String] {
         var spaced = ""
         for letter in excerpt {
@@ -86,8 +87,9 @@ extension String {
         // A single word among the numbers must be a month. Without one, a date has three numbers,
         // or two and a final point.
         if others.count == 1 {
-            return months.contains(others[0].prefix(3)) && isMonth(others[0])
-                || otherMonths.contains(others[0]) && !contains { $0 == " " || $0.isUppercase }
+            let isOneLowerCaseTerm = !contains { $0 == " " || $0.isUppercase }
+            return isEnglishOrGermanMonth(others[0])
+                || isOneLowerCaseTerm && otherMonths.contains(others[0])
         }
         return others.isEmpty && contains { "./-".contains($0) }
             && (numbers.count == 3 || numbers.count == 2 && hasSuffix("."))
@@ -125,8 +127,8 @@ private let monthNames: Set<Substring> = [
     "juli", "august", "sept", "september", "october", "oktober", "november", "december", "dezember",
 ]
 
-private func isMonth(_ lowered: Substring) -> Bool {
-    lowered.count == 3 || monthNames.contains(lowered)
+private func isEnglishOrGermanMonth(_ lowered: Substring) -> Bool {
+    months.contains(lowered) || monthNames.contains(lowered)
 }
 
 extension Unicode.Scalar {

@@ -31,7 +31,7 @@ struct AnnotationFields {
 
     var areGiven: Bool { reference != nil || metadata != nil || holder != nil }
     /// Whether the holder's email address was invalid, and was dropped with a warning.
-    var ignoresAddress: Bool { holder??.ignoresAddress == true }
+    var hadInvalidEmail: Bool { holder??.hadInvalidEmail == true }
 
     /// The annotations of a `PATCH`, in which `null` removes a field. Nil if none was sent.
     var change: Annotations? {
@@ -162,7 +162,7 @@ private struct HolderBody: RequestBody {
     var name: String?
     var email: String?
     var language: String?
-    var ignoresAddress = false
+    var hadInvalidEmail = false
 
     private static let emailSchema = Schema.text(bytesMin: 0, bytesMax: EmailAddress.bytesMax)
 
@@ -192,7 +192,7 @@ private struct HolderBody: RequestBody {
             && text.withUTF8(Self.passesOldAddressRule)
         let mayDropAddress = wasAccepted || (holder.name != nil && !isChange)
         guard mayDropAddress else { return body.reject(problem) }
-        ignoresAddress = true
+        hadInvalidEmail = true
         body.ignored.addInvalid("email", problem, wasAccepted: wasAccepted)
     }
 

@@ -97,7 +97,9 @@ struct CommandWriter: CommandVisitor {
     mutating func require(_: Bool) {}
 }
 
-/// Measures how much space a command takes in an entry, and which level can read it.
+/// Measures how much space a command takes in an entry, and the feature level that a node needs to
+/// read it. A release that adds a command or a field has a new level. For example, a command of
+/// level 1 needs level 9 if it sets a field that level 9 has added.
 struct CommandMeasure: CommandVisitor {
     typealias Failure = Never
 
@@ -105,8 +107,8 @@ struct CommandMeasure: CommandVisitor {
     /// bytes.
     private(set) var bytesMax = 0
     private(set) var level = FeatureLevel.v1
-    /// The highest level of a field that is set, among those that an older cluster drops with a
-    /// warning instead of refusing the request (`FieldFallback.ignoredWithWarning`).
+    /// Like `level`, but it counts only lenient fields. A cluster that is too old for such a field
+    /// drops it with a warning, instead of refusing the request.
     private(set) var levelOfLenientFields = FeatureLevel.v1
 
     mutating func begin(_ kind: CommandKind, of _: ShardID) {
@@ -114,6 +116,7 @@ struct CommandMeasure: CommandVisitor {
         level = max(level, kind.level)
     }
 
+    /// Visits a field that the level `first` has added to an existing command.
     mutating func added<Value: FieldValue>(
         _ number: UInt8, _ name: StaticString, _ value: inout Value?, since first: FeatureLevel
     ) {
@@ -121,6 +124,7 @@ struct CommandMeasure: CommandVisitor {
         numbered(number, name, &value)
     }
 
+    /// The same, where `fallback` says what a cluster below that level does with the field.
     mutating func added<Value: FieldValue>(
         _ number: UInt8, _ name: StaticString, _ value: inout Value?, since first: FeatureLevel,
         before fallback: FieldFallback

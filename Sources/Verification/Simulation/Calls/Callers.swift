@@ -143,7 +143,7 @@ extension NodeCluster {
     private static let linkSilenceNanosecondsMax: UInt64 = 5_000_000_000
 
     mutating func take(_ step: CallStep, of attempt: CallAttempt) {
-        let event = ScheduledEvent.call(attempt, step)
+        let event = ScheduledEvent.shopRequest(attempt, step)
         switch step {
         case .arrives:
             guard isUp(attempt.slot, attempt.boot, event) else { return }
@@ -223,6 +223,6 @@ extension NodeCluster {
         _ step: CallStep, of attempt: CallAttempt, after nanoseconds: UInt64
     ) {
         callers.busyUntil = max(callers.busyUntil, time + nanoseconds)
-        schedule(.call(attempt, step), after: nanoseconds)
+        schedule(.shopRequest(attempt, step), after: nanoseconds)
     }
 }

@@ -44,11 +44,11 @@ extension NodeCluster {
         case .requested(let slot, let boot, let request):
             guard isUp(slot, boot, event) else { return }
             feed(.request(request), slot)
-        case .call(let attempt, let step):
+        case .shopRequest(let attempt, let step):
             take(step, of: attempt)
-        case .called(let slot, let boot, let call):
+        case .providerCall(let slot, let boot, let call):
             reachProvider(slot, boot, call)
-        case .calledLate(let call):
+        case .lateProviderCall(let call):
             _ = provider.perform(call, at: time)
         case .answered(let slot, let boot, let call, let result):
             guard isUp(slot, boot, event) else { return }
@@ -104,8 +104,9 @@ extension NodeCluster {
             feed(.coldOrdersLoaded(answers, failed: []), slot)
         case .compaction(_, _, let cut): compactLog(slot, cut)
         case .snapshot(_, _, let source): takeSnapshot(slot, from: source)
-        case .tick, .iteration, .delivery, .requested, .called, .calledLate, .answered, .timer,
-            .call:
+        case .tick, .iteration, .delivery, .requested, .providerCall, .lateProviderCall, .answered,
+            .timer,
+            .shopRequest:
             invariantFailure("\(event) is no thread's work")
         }
     }
@@ -204,7 +205,7 @@ extension NodeCluster {
         for call in effects.providerCalls {
             machine.callsInFlight += 1
             schedule(
-                .called(slot: slot, boot: machine.boot, call),
+                .providerCall(slot: slot, boot: machine.boot, call),
                 after: draw(timings.providerMicroseconds))
         }
         for reply in effects.replies {
@@ -286,7 +287,7 @@ extension NodeCluster {
         if provider.isDown || happens(permille: timings.callsLostPermille) {
             // A call that seems lost may still arrive after the node has given up on it.
             if !provider.isDown, happens(permille: timings.lateCallsPermille) {
-                schedule(.calledLate(call), after: timeout + draw(0...10_000_000))
+                schedule(.lateProviderCall(call), after: timeout + draw(0...10_000_000))
             }
             return schedule(noAnswer, after: timeout)
         }

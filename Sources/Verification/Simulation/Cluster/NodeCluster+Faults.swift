@@ -150,8 +150,8 @@ extension NodeCluster {
         let missed = machines[slot].missed
         machines[slot].missed = []
         // A host reads its sockets before it checks the clock again.
-        for event in missed where !event.isTick { schedule(event, after: 0) }
-        for event in missed where event.isTick { schedule(event, after: 0) }
+        for event in missed where !event.checksClock { schedule(event, after: 0) }
+        for event in missed where event.checksClock { schedule(event, after: 0) }
     }
 
     /// Drops all messages from one node to another from now on.

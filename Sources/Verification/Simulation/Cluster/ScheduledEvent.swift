@@ -34,22 +34,22 @@ enum ScheduledEvent: Sendable {
     /// A snapshot arrives, if its source can still send it.
     case snapshot(slot: Int, boot: Int, from: NodeID)
     /// A node's call reaches the payment provider.
-    indirect case called(slot: Int, boot: Int, ProviderCall)
+    indirect case providerCall(slot: Int, boot: Int, ProviderCall)
     /// A node's call reaches the payment provider after the node has given up on it.
-    indirect case calledLate(ProviderCall)
+    indirect case lateProviderCall(ProviderCall)
     indirect case answered(slot: Int, boot: Int, ProviderCallID, ProviderResult)
-    /// A step of a shop's request to the nodes (see `Callers`). It is unrelated to `called`.
-    indirect case call(CallAttempt, CallStep)
+    /// A step of a shop's request to the nodes (see `Callers`).
+    indirect case shopRequest(CallAttempt, CallStep)
     /// A timer set by the cluster's driver.
     case timer(Int)
 
     /// Whether the event makes the node check its clock.
-    var isTick: Bool {
+    var checksClock: Bool {
         switch self {
         case .tick, .iteration: true
         case .delivery, .requested, .synced, .logIdle, .stored, .checkpoint, .fetched, .compaction,
-            .snapshot, .called, .calledLate, .answered, .timer, .coldOrderQueries,
-            .coldOrderAnswers, .call:
+            .snapshot, .providerCall, .lateProviderCall, .answered, .timer, .coldOrderQueries,
+            .coldOrderAnswers, .shopRequest:
             false
         }
     }
@@ -79,8 +79,8 @@ struct EventQueue {
         static func == (a: Entry, b: Entry) -> Bool { a.sequence == b.sequence }
     }
 
-    /// Events scheduled for the current moment (mostly iterations), oldest first. They follow
-    /// everything scheduled for this moment earlier, so they don't need the heap.
+    /// Events scheduled for the current moment (mostly iterations), oldest first. They skip the
+    /// heap, because they always run after the heap's events for the same moment.
     private var immediate: [(at: UInt64, event: ScheduledEvent)] = []
     private var firstImmediate = 0
     private var heap = BinaryHeap<Entry>()

@@ -15,12 +15,15 @@ struct LoadSetup {
 
     /// Creates everything that the load needs, and returns the load.
     func prepare() throws(BenchError) -> any Workload {
+        // With a secret for buyers' tokens, the requests imitate those of browsers.
         let browsers = try options.tokenSecretFile.map(driver.browsers)
+        // A shop with its own checkout has two API keys. It reports payments with `seller-key`, and
+        // holds seats for its buyers with `shop-key`.
         let payee = try shopKey("seller-key").map(PurchaseWorkload.Payee.checkout)
-        let buyersKey = try shopKey("shop-key")
+        let holdingKey = try shopKey("shop-key")
         let events = try createEvents()
         let holds = HoldWorkload(
-            options, eventIDs: events, run: run, browsers: browsers, key: buyersKey)
+            options, eventIDs: events, run: run, browsers: browsers, key: holdingKey)
         let load: any Workload =
             switch options.kind {
             case .holds: holds
@@ -42,15 +45,15 @@ struct LoadSetup {
     }
 
     /// Has each node write the new events to its database files. It would otherwise do that in the
-    /// background, during the measurement.
+    /// background, during the measurement. Also finds the leader.
     func flush() throws(BenchError) {
         driver.progress.show("writing their rows")
         for node in nodes.indices where isResponding(node) {
             _ = try driver.client.perform("POST /cluster/flush", .node(node)) {
                 $0.appendRequest("POST", inGroup("/cluster/flush"), key: driver.key, body: [])
             }
-            // Find the leader now. Followers forward a request that has a buyer's token, so no
-            // redirect would lead to the leader later.
+            // The load should go straight to the leader. It can't rely on a redirect to get there,
+            // because a follower forwards buyers' requests instead of redirecting them.
             if nodes.indices.count > 1, isResponding(node, "/leaderz", within: Milliseconds(200)) {
                 nodes.leader = node
             }

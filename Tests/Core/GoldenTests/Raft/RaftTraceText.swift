@@ -92,13 +92,15 @@ extension Message {
             case .rejected(let previous, let hint):
                 return (
                     "append rejected",
-                    "\(response.term.traceText)  not after \(previous.traceText), try \(hint.traceText)"
+                    "\(response.term.traceText)  not after \(previous.traceText), "
+                        + "try \(hint.traceText)"
                 )
             }
         case .heartbeat(let heartbeat):
             return (
                 "heartbeat",
-                "\(heartbeat.term.traceText)  commit \(heartbeat.commit.traceText)\(heartbeat.round.traceText)"
+                "\(heartbeat.term.traceText)  commit \(heartbeat.commit.traceText)"
+                    + heartbeat.round.traceText
             )
         case .heartbeatResponse(let response):
             return ("heartbeat heard", "\(response.term.traceText)\(response.round.traceText)")

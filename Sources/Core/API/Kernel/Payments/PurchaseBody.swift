@@ -61,6 +61,7 @@ struct PurchaseBody: RequestBody {
             try incoming.requireSeller("paying")
             return try paying.form()
         }
+        // An empty token means that the buyer pays in the provider's window, or has nothing to pay.
         return .token(token ?? "")
     }
 
@@ -139,8 +140,7 @@ extension Request {
                 hold: hold, key: key, form, proof: purchase.proof, paymentBits: paymentBits,
                 orderBits: orderBits)
             payment.annotations = purchase.annotations.additions
-            // If an invalid email address was dropped, the order may keep the hold's address.
-            payment.keepsAddress = purchase.annotations.ignoresAddress
+            payment.fallsBackToHoldsEmail = purchase.annotations.hadInvalidEmail
             payment.expectedAmount = amount
             return .purchase(payment)
         }
@@ -156,6 +156,7 @@ extension Request {
                 .idempotencyKeyMissing,
                 "This call requires an idempotency_key or an Idempotency-Key header.")
         }
+        // A key in quotes may be stored with or without them, so the header decides what to try.
         return try header.operation(operation)
     }
 }

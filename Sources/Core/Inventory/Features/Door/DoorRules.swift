@@ -8,6 +8,8 @@ import Primitives
 ///
 /// A seat's `CheckInRow` lists its ticket's check-ins. It can also have an *exit without an entry*:
 /// a guest was scanned on the way out before an offline scanner reported their entry.
+/// Clusters below the level `keepsDoorRecords` store neither those exits nor scans of cancelled
+/// tickets.
 extension Doors {
     /// The answer to a code, and the seat's new row if the code changes it.
     private typealias ScanResult = (verdict: ScanVerdict, changedRow: CheckInRow?)
@@ -140,17 +142,17 @@ extension Doors {
         _ scan: Scan, _ row: CheckInRow, isBatch: Bool, at now: WallTime,
         _ kernel: some DoorKernel
     ) -> ScanResult {
-        let stored = row.checkIns.first { $0.isFrom(scan) }
-        // `stored` is the check-in of a scan that looks like this one. A scan that is sent again
-        // gets its first answer. But a single scan without an id could be another guest, even with
-        // the same time and gate, so it never counts as repeated.
-        let repeated = isBatch || scan.id != nil ? stored : nil
+        let lookalike = row.checkIns.first { $0.isFrom(scan) }
+        // A scan that is sent again gets its first answer. But a single scan without an id could be
+        // another guest, even with the same time and gate, so it never counts as repeated.
+        let mayBeRepeated = isBatch || scan.id != nil
+        let repeated = mayBeRepeated ? lookalike : nil
         if let repeated, !repeated.isDuplicate { return (admitted(repeated, row, kernel), nil) }
         var checkIn = CheckIn(at: scan.admittedAt ?? now, gate: scan.gate, scanID: scan.id)
         var changed = row
         // The guest's exit may have been recorded before an offline scanner reported their entry.
         // Then the two become one finished visit.
-        if stored == nil, let time = scan.admittedAt,
+        if lookalike == nil, let time = scan.admittedAt,
             let exit = row.checkIns.firstIndex(where: { $0.isExitWithoutEntry && time <= $0.at })
         {
             checkIn.leftAt = row.checkIns[exit].leftAt
@@ -162,17 +164,18 @@ extension Doors {
         var conflicting = row.inside ?? repeated
         // A planted bug, which only the simulator can switch on.
         plant(.admittedTwice) { conflicting = nil }
-        guard let other = conflicting else {
+        guard let conflicting else {
             changed.append(checkIn, kernel.level)
             return (admitted(checkIn, changed, kernel), changed)
         }
         let seat = name(of: row.seat, ofEvent: row.eventIndex, kernel)
-        // If the scanner has already let this guest in, a duplicate is stored, so that the gate
+        let refusal = ScanVerdict.alreadyAdmitted(seat: seat, conflicting)
+        guard scan.admittedAt != nil, lookalike == nil else { return (refusal, nil) }
+        // An offline scanner has already let this guest in. Store the duplicate, so that the gate
         // that admitted the other guest learns of it.
         checkIn.isDuplicate = true
         changed.append(checkIn, kernel.level)
-        let isNewDuplicate = scan.admittedAt != nil && stored == nil
-        return (.alreadyAdmitted(seat: seat, other), isNewDuplicate ? changed : nil)
+        return (refusal, changed)
     }
 
     private func admitted(_ checkIn: CheckIn, _ row: CheckInRow, _ kernel: some DoorKernel)

@@ -200,7 +200,7 @@ package struct NewPayment: Sendable {
     @Rare package var annotations: Annotations?
     /// Whether the request had an invalid email address, which was dropped. The order then keeps
     /// the hold's address, unless the request names another holder.
-    package var keepsAddress = false
+    package var fallsBackToHoldsEmail = false
     /// The price that the buyer was shown.
     package var expectedAmount: Int64?
     package init(

@@ -22,7 +22,10 @@ enum HoldTable: OriginalTableGroup {
         try column("holds", &row.block)
     }
 
-    /// Views for people who inspect the file. A query takes a second for each 100,000 holds.
+    /// Views for people who inspect the file. `holds` unpacks the blocks into a row for each hold.
+    /// It is materialised, so that a join unpacks them only once. `hold_status` adds the ids of the
+    /// event and the order, and prints times in RFC 3339. A query takes a second for each 100,000
+    /// holds.
     static let views = """
         CREATE VIEW holds AS
             -- All that live, and ended ones for as long as a retry is answered.
@@ -110,6 +113,7 @@ enum HoldTable: OriginalTableGroup {
             } else {
                 try transaction.save((first, block), in: blocks)
             }
+            // Lets the writing thread pause, so that a large write leaves time for the sale.
             transaction.betweenRows()
         }
     }

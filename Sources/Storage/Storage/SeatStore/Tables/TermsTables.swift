@@ -2,9 +2,15 @@ import Inventory
 import Primitives
 
 /// The SQLite tables for the *terms* of holds and orders: details that few of them have, such as
-/// exchanged seats or a new holder. A venue with aisles, accessible seats or standing places has no
-/// rows here, but needs this file format too, so that an older program refuses the file instead of
-/// misreading the layout.
+/// exchanged seats or a new holder.
+///
+/// The amounts say whose payment has an order's money. For example, order 2 has replaced order 1 in
+/// an exchange, and 50 EUR of order 1's payment now pay for it. Then order 2 has a *credit* of 50
+/// EUR with that payment, and order 1 has *lent* 50 EUR. A *pool* is an allotment's number.
+///
+/// Creating these tables raises the file to format 12. They are also created for a venue with
+/// aisles, accessible seats or standing places, although it has no rows here. An older program then
+/// refuses the file, instead of misreading the layout.
 enum TermsTables: TableGroup {
     static let format = 12
     static let schema = holdTerms.schema + orderTerms.schema
