@@ -58,12 +58,12 @@ extension EventShard {
 
     /// A command that names its API key is about to be applied. Returns the facts that the event's
     /// audit log needs and that the command will overwrite.
-    mutating func intentForEventLog(_ command: ShardCommand) -> EventLogs.Intent {
+    mutating func willApplyAttributed(_ command: ShardCommand) -> EventLogs.Intent {
         features.eventLogs.intent(of: command, self)
     }
 
     /// A command that names its API key has changed something, so the event's audit log records it.
-    mutating func recordInEventLog(
+    mutating func didApplyAttributed(
         _ command: ShardCommand, _ intent: EventLogs.Intent, _ outcome: Outcome, at now: WallTime
     ) {
         with(\.eventLogs) { $0.record(command, intent, outcome, at: now, &$1) }

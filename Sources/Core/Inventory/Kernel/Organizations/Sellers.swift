@@ -114,7 +114,7 @@ extension Inventory {
         // `endIndex`. So these two values show afterwards what the command has done.
         let digestBefore = eventShards[shardNumber].digest
         let nextPayment = eventShards[shardNumber].payments.endIndex
-        let intent = eventShards[shardNumber].intentForEventLog(command)
+        let intent = eventShards[shardNumber].willApplyAttributed(command)
         eventShards[shardNumber].requestingKey = seller
         defer { eventShards[shardNumber].requestingKey = nil }
         let outcome = apply(.shard(shard, command))
@@ -124,7 +124,7 @@ extension Inventory {
             eventShards[shardNumber].recordSeller(seller, ofPayment: nextPayment)
         }
         let now = max(eventShards[shardNumber].clock, stamp)
-        eventShards[shardNumber].recordInEventLog(command, intent, outcome, at: now)
+        eventShards[shardNumber].didApplyAttributed(command, intent, outcome, at: now)
         return outcome
     }
 }
