@@ -85,7 +85,7 @@ def take_payment(client: Client, till: Till, purchase: Purchase | Basket | Recor
     """Returns a sale that is `sold` or `undone`. Money that has bought nothing has gone back.
 
     After an exception or a crash, call it again with the purchase or with the saved sale. `give_up`
-    undoes a sale whose charge hasn't begun. `recheck` is for a finished sale after a restore.
+    undoes a sale whose charge hasn't begun. `recheck` is for every sale after a restore.
     """
     basket = _as_basket(purchase)
     while True:
@@ -166,9 +166,14 @@ class _Cashier(baskets._Seller):
         self.may_have_charged = sale["step"] == "charging"
 
     def finish(self, give_up: bool, recheck: bool) -> None:
+        if not self.sale["done"]:
+            self.complete(give_up)
+        # A sale that wasn't done may still have reached its last step before the restore.
+        if recheck and self.reopen():
+            self.complete(give_up)
+
+    def complete(self, give_up: bool) -> None:
         sale = self.sale
-        if sale["done"] and not (recheck and self.reopen()):
-            return
         self.run(give_up)
         if sale["unbooked"]:
             self.give_back()

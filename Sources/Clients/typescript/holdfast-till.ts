@@ -68,7 +68,7 @@ export interface Till {
  * Returns a sale that is `sold` or `undone`. Money that has bought nothing has gone back.
  *
  * After an exception or a crash, call it again with the purchase or with the saved sale. `giveUp`
- * undoes a sale whose charge hasn't begun. `recheck` is for a finished sale after a restore.
+ * undoes a sale whose charge hasn't begun. `recheck` is for every sale after a restore.
  */
 export async function takePayment(
   client: Client, till: Till, purchase: Purchase | Basket | TillRecord,
@@ -153,8 +153,13 @@ class Cashier extends Seller<Sale> {
   }
 
   async finish(giveUp: boolean, recheck: boolean): Promise<void> {
+    if (!this.sale.done) await this.complete(giveUp);
+    // A sale that wasn't done may still have reached its last step before the restore.
+    if (recheck && await this.reopen()) await this.complete(giveUp);
+  }
+
+  async complete(giveUp: boolean): Promise<void> {
     const { sale } = this;
-    if (sale.done && !(recheck && await this.reopen())) return;
     await this.run(giveUp);
     if (sale.charge && sale.unbooked) await this.giveBack(sale.charge);
     if (sale.charge) await this.rememberPayments(sale.charge);

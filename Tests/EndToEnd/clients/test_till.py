@@ -1,6 +1,7 @@
 """`take_payment` and `pay_refunds`, in Python, TypeScript and Swift."""
 
 import itertools
+import json
 import uuid
 
 import pytest
@@ -343,6 +344,17 @@ def test_a_lost_sale_keeps_its_money_only_if_the_repair_has_booked_it(
         assert (sale["step"], sale["parts"][0]["order_id"]) == ("sold", order)
         cancel(shop, order)
         check_refund(shop, "cancelled")
+
+
+@pytest.mark.slow
+def test_a_recheck_finds_a_lost_sale_that_crashed_just_before_it_was_done(shop):
+    with shop.lost():
+        shop.interrupts = lambda request: (
+            request.path == "/till/save" and json.loads(request.body)["done"])
+        expect(shop.pay(), error="Crash")
+    shop.interrupts = lambda _: False
+    expect(shop.pay(recheck=True)["result"], step="undone")
+    assert shop.provider.money() == [[TOTAL], [TOTAL]]
 
 
 def sell_with_staff_report(shop, **fields):

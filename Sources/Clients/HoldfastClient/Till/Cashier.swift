@@ -4,7 +4,7 @@ extension HoldfastClient {
     /// Takes the money for a hold with your own provider. It needs a seller's key.
     ///
     /// After an error or a crash, call it again. Any number of processes may do so at once.
-    /// - Parameter recheck: compares a finished sale with the cluster again, after a restore.
+    /// - Parameter recheck: compares the sale with the cluster again, after a restore.
     /// - Returns: a sale that is `sold` or `undone`. Money that has bought nothing has gone back.
     public func takePayment(_ purchase: Purchase, till: some Till, recheck: Bool = false)
         async throws -> Sale
@@ -19,10 +19,9 @@ extension HoldfastClient {
                 client: lenient, till: till, sale: sale, revision: record?.revision ?? 0,
                 mayHaveCharged: sale.step == .charging)
             do {
-                if record?.isDone == true {
-                    guard recheck, try await cashier.reopen() else { return sale }
-                }
-                try await cashier.finish()
+                if record?.isDone != true { try await cashier.finish() }
+                // A sale that wasn't done may still have reached its last step before the restore.
+                if recheck, try await cashier.reopen() { try await cashier.finish() }
                 return cashier.sale
             } catch is OutdatedError {
                 let reason = "another process has saved the sale"
