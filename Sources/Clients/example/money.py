@@ -8,7 +8,7 @@ from contextlib import closing
 from pathlib import Path
 from uuid import NAMESPACE_URL, uuid5
 
-from holdfast import Client
+from holdfast import Client, OutcomeUnknown, Unavailable
 from holdfast_till import Declined, Record, Refund, Sale, pay_refunds, take_payment
 
 log = logging.getLogger("shop")
@@ -109,8 +109,16 @@ def attempt(call: Callable[..., object], *arguments: object) -> bool:
 
 
 def recheck_sales(cashier: Client, till: Till) -> None:
+    errors = []
     for row in sql(till.path, "SELECT json FROM till WHERE kind = 'sale'"):
-        take_payment(cashier, till, json.loads(row["json"]), recheck=True)
+        try:
+            take_payment(cashier, till, json.loads(row["json"]), recheck=True)
+        except (Unavailable, OutcomeUnknown):
+            raise
+        except Exception as error:  # One sale that keeps failing must not block the others.
+            errors.append(error)
+    if errors:
+        raise errors[0]
 
 
 def store_webhook(till: Till, hook_id: str, body: bytes) -> None:

@@ -169,3 +169,18 @@ def test_the_job_rechecks_the_sales_once_after_a_restore(checkout, monkeypatch):
     checkout.deliver([{"cursor": "1", "type": "cluster.restored"}])
     checkout.run_job()
     assert rechecks == [1]
+
+
+def test_a_sale_whose_recheck_fails_does_not_block_the_others(checkout, monkeypatch):
+    shop, rechecked = checkout.shop, []
+    for key in ("first", "second"):
+        shop.till.save({"key": key, "kind": "sale", "revision": 1, "done": True})
+
+    def take_payment(_cashier, _till, sale, recheck):
+        rechecked.append((sale["key"], recheck))
+        raise RuntimeError("the provider refuses the refund")
+
+    monkeypatch.setattr(shop.money, "take_payment", take_payment)
+    with pytest.raises(RuntimeError):
+        shop.money.recheck_sales(shop.cashier, shop.till)
+    assert sorted(rechecked) == [("first", True), ("second", True)]
