@@ -452,6 +452,8 @@ def test_a_till_takes_money_and_pays_it_out_at_level_11(browser, start_cluster):
         page.get_by_label("Paid out by").select_option("transfer")
         press(page, "Record the payout")
         see(page, "Now pay £48 to Ann (Bank transfer).")
-    assert bodies == [["expected_amount", "method", "reference", "status"],
-                      ["method", "reference", "status"], ["method", "reference"], ["reference"]]
+    # The page repeats each report without the field that the old cluster has refused.
+    assert bodies == [
+        ["expected_amount", "method", "reference", "status"], ["method", "reference", "status"],
+        ["expected_amount", "method", "reference"], ["method", "reference"], ["reference"]]
     assert [row[1:] for row in ledger(old)] == [("cash", 4800), ("transfer", -4800)]
