@@ -117,9 +117,12 @@ extension Comparison {
             var line = Line(id: order.id, order: order, step: step, doubt: doubt)
             line.waits = index > 0 || disputedFamilies.contains(family(of: order.id))
             // Cancellations that follow from the event's cancellation aren't repeated, because the
-            // restore may have been made to undo that.
+            // restore may have been made to undo that. The handover before such a cancellation has
+            // the same time, but is repeated, so that the right person gets the seats or the
+            // refund.
+            let isHandover = if case .give = step { true } else { false }
             if let cancelledAt = input.shop.events[order.event]?.cancelledAt, at >= cancelledAt,
-                books.events[order.event]?.status != .cancelled
+                books.events[order.event]?.status != .cancelled, !isHandover
             {
                 cancelledFamilies.insert(family(of: order.id))
                 return markUnsettled(order.id)
