@@ -6,7 +6,7 @@ import shutil
 
 import pytest
 import test_restore
-from cluster import Cluster
+from cluster import Cluster, wait_until
 from test_own_repairs import Shop
 from test_repairs import SEATS, compare, restore_for_repair
 from test_restore import await_backup, following, state
@@ -24,8 +24,8 @@ def shop(tmp_path, monkeypatch):
         yield shop
 
 
-def lose_and_repair(shop, play):
-    """Repairs with this restore's `left-out.json`, and with those of the earlier ones."""
+def lose(shop, play):
+    """Returns the ledger and the sold seats as they were before the restore."""
     cluster = shop.cluster
     folder = cluster.folder.parent / f"backup-{len(shop.files)}"
     with following(cluster, folder):
@@ -37,8 +37,14 @@ def lose_and_repair(shop, play):
     restore_for_repair(cluster, folder, "--before", kept + 1)
     saved = shutil.copy(cluster.folder / "node-1/left-out.json", folder.with_suffix(".json"))
     shop.files += ["--changes", saved]
-    assert compare(cluster, *shop.files, "--apply")[:2] == (0, [])
-    assert (shop.ledger(), sold_seats(shop)) == (ledger, seats)
+    return ledger, seats
+
+
+def lose_and_repair(shop, play):
+    """Repairs with this restore's `left-out.json`, and with those of the earlier ones."""
+    before = lose(shop, play)
+    assert compare(shop.cluster, *shop.files, "--apply")[:2] == (0, [])
+    assert (shop.ledger(), sold_seats(shop)) == before
 
 
 def sold_seats(shop):
@@ -97,3 +103,22 @@ def test_a_cash_sale_that_was_made_again_is_recognized_after_handovers(shop):
     lose_and_repair(shop, lambda: shop.sell("cash", shop.shows[0], SEATS[:1]))
     shop.hand_over(newest(shop))
     lose_and_repair(shop, lambda: shop.hand_over(newest(shop)))
+
+
+def test_a_restore_that_has_left_out_only_a_hold_is_repaired(shop):
+    body = {"client_reservation_id": "lost", "user_id": "ann", "seat_ids": SEATS[:1]}
+    lose_and_repair(shop, lambda: shop.ask("POST", f"/events/{shop.shows[0]}/reservations", body))
+
+
+def test_a_handover_before_a_lost_cancellation_of_the_show_is_repeated(shop):
+    order = shop.buy(SEATS[0])
+
+    def hand_over_and_cancel():
+        shop.hand_over(order, user_id="zoe")
+        shop.ask("PATCH", f"/events/{order['event_id']}", {"status": "cancelled"})
+        wait_until(shop.owed)
+
+    lose(shop, hand_over_and_cancel)
+    _, lines, _ = compare(shop.cluster, *shop.files, "--apply", "--unlock")
+    assert [line["reference"] for line in lines] == [order["event_id"]]
+    assert sold_seats(shop) == [("zoe", SEATS[:1])]

@@ -58,6 +58,7 @@ final class LeftOut {
     func list(_ read: (_ take: (Entry) throws -> Void) throws -> Void) {
         Trap.watch { [weak self] in
             guard let self, let index = currentIndex else { return }
+            try? markIfEmpty()
             finish([:], "Entry \(index.rawValue) traps, so no money has moved from there on.")
             exitAtOnce(ExitCode.success)
         }
@@ -72,6 +73,7 @@ final class LeftOut {
                     $0.field("organization", erasure.organization)
                 }
             }
+            try markIfEmpty()
             try disk.sync(file)
         } catch {
             caveat = "The list is INCOMPLETE: \(error)"
@@ -134,6 +136,17 @@ final class LeftOut {
             fields(&change)
         }
         try write(json)
+    }
+
+    /// Entries may have no changes, for example if they are only holds. `holdfast order compare`
+    /// takes an empty file for a failed download, so the file then gets a notice, which it skips.
+    private func markIfEmpty() throws {
+        guard bytes == 0 else { return }
+        let notice = jsonBody {
+            $0.field("at", inventory.clock.text)
+            $0.field("type", "cluster.restored")
+        }
+        try write(notice)
     }
 
     private func write(_ json: [UInt8]) throws {
