@@ -109,7 +109,9 @@ class Desk:
 
     def outside(self, function, *values, url=None):
         """Calls a function of outside/buyers.py."""
-        return json.loads(self.run(self.buyers_command(function, *values, url=url)))
+        output = self.run(self.buyers_command(function, *values, url=url))
+        # The client logs each retry, and `run` mixes that into the output.
+        return json.loads(re.sub(r"(?m)^Holdfast: .*\n", "", output))
 
     @contextlib.contextmanager
     def sale(self, event, is_planned=True):
