@@ -198,15 +198,15 @@ class _Cashier(baskets._Seller):
                 return False  # The orders of a forgotten show only look lost.
         if self.sale["step"] == "undone":
             self.sale["step"] = "undoing"
-        elif "charge" in self.sale and self.unbooked_amount():
+        elif "charge" in self.sale and self.unbooked_parts():
             self.sale["step"] = "booking"
         self.sale["done"] = False
         self.save()
         return True
 
-    def unbooked_amount(self) -> int:
-        return sum(part["amount"] for number, part in enumerate(self.parts)
-                   if not self.find_booking(number))
+    def unbooked_parts(self) -> list[baskets.Part]:
+        return [part for number, part in enumerate(self.parts)
+                if part["amount"] and not self.find_booking(number)]
 
     def check_hold(self, hold: Hold, number: int) -> None:
         if self.is_basket:
@@ -238,21 +238,35 @@ class _Cashier(baskets._Seller):
         return ""
 
     def give_back(self) -> None:
-        """Returns money that the ledger has refused, and so will never list as owed."""
+        """Returns money that the ledger has refused or lost, and so will never list as owed."""
         sale = self.sale
         key, made = f"back-{sale['key']}", self.shop.find_refunds(sale["charge"])
-        if key in made:
-            return
-        if self.unbooked_amount() < sale["unbooked"]:  # A repair has booked it meanwhile.
+        # A repair may have booked it meanwhile. But once money has gone back, the sale is over.
+        if key not in made and _total(self.unbooked_parts()) < sale["unbooked"]:
             sale["step"], sale["owed"], sale["unbooked"] = "booking", 0, 0
             sale.pop("failure", None)
             sale.pop("failed_part", None)
             self.save()
             self.run(give_up=False)
-        # If a restore has lost the order, a part of its money may have gone back before.
-        if (amount := min(sale["unbooked"], sale["amount"] - sum(made.values()))) > 0:
+        due = min(sale["unbooked"], self.unrefunded_amount(made)) if made else sale["unbooked"]
+        # A restore can lose another part of a basket after the first part's money has gone back.
+        while key in made:
+            due, key = due - made[key], key + "+"
+        if (amount := min(due, sale["amount"] - sum(made.values()))) > 0:
             self.shop.refund({"key": key, "charge": sale["charge"], "amount": amount,
                               "currency": sale["currency"]})
+
+    def unrefunded_amount(self, made: Mapping[str, int]) -> int:
+        """The amount of the parts without an order, less what `pay_refunds` has paid for them."""
+        # The search works on a copy, because the sale must not take the ids of an order that it
+        # finds now. Other money may have paid for that order, and the next recheck would cancel it.
+        search = _Cashier(self.client, self.shop, copy.deepcopy(self.sale))
+        unbooked = search.unbooked_parts()
+        lost_shows = {part["event_id"] for part in unbooked} - {
+            part["event_id"] for part in search.parts if part not in unbooked}
+        return _total(unbooked) - sum(
+            amount for key, amount in made.items()
+            if (self.shop.load(key) or {}).get("event_id") in lost_shows)
 
     def remember_payments(self) -> None:
         """Saves the names by which `pay_refunds` recognizes this sale's money."""
@@ -266,7 +280,12 @@ class _Cashier(baskets._Seller):
                 names[part["payment_id"]] = fields
         for name, fields in names.items():
             _save(self.shop, {"key": f"payment:{name}", "kind": "payment", "revision": 0,
-                              "done": True, "charge": charge, **fields})
+                              "done": True, "charge": charge, "charge_amount": self.sale["amount"],
+                              **fields})
+
+
+def _total(parts: Iterable[baskets.Part]) -> int:
+    return sum(part["amount"] for part in parts)
 
 
 def _payment_by_other(hold: Hold) -> str:
@@ -290,12 +309,12 @@ class _Payer:
             return
         if not (payment := self.own_payment(owed)):
             return
-        names = ("charge", "event_id", "order_id", "reference")
+        names = ("charge", "charge_amount", "event_id", "order_id", "reference")
         refund = {name: payment[name] for name in names if name in payment} | {
             "kind": "refund", "done": False, "refund_id": owed["refund_id"],
             "amount": owed["amount"], "currency": owed["currency"]}
-        made = self.refunds_made(refund)
-        if made:
+        at_provider = self.till.find_refunds(payment["charge"])
+        if made := self.siblings(at_provider, refund):
             payouts = self.payouts(refund, made)
             lost = [key for key in made if key not in payouts and made[key] == owed["amount"]]
             if lost and _unpaid(payouts, made)[1] >= owed["amount"]:
@@ -306,19 +325,24 @@ class _Payer:
         while key in made:
             key += "+"
         revision = (self.till.load(key) or {}).get("revision", 0)
-        self.finish(refund | {"key": key, "revision": revision}, made)
+        self.finish(refund | {"key": key, "revision": revision}, at_provider)
 
-    def finish(self, refund: Record, made: dict[str, int] | None = None) -> None:
+    def finish(self, refund: Record, at_provider: Mapping[str, int] | None = None) -> None:
         # This save also keeps a slower process from marking the refund done.
         if not _save(self.till, refund):
             return
-        key, made = refund["key"], self.refunds_made(refund) if made is None else made
+        if at_provider is None:
+            at_provider = self.till.find_refunds(refund["charge"])
+        key, made = refund["key"], self.siblings(at_provider, refund)
         if key not in made:
             # Even a report that was accepted is repeated, because a restore may have lost it.
             amount = self.report(refund, key)
             if amount is None or made:
                 amount = _unpaid(self.payouts(refund, [key, *made]), made)[0].get(key, 0)
-            if amount:
+            if "charge_amount" in refund:
+                # `give_back` may have returned the money while a restore had lost this order.
+                amount = min(amount, refund["charge_amount"] - sum(at_provider.values()))
+            if amount > 0:
                 self.till.refund({"key": key, "charge": refund["charge"], "amount": amount,
                                   "currency": refund["currency"]})
         _save(self.till, refund | {"done": True})
@@ -357,10 +381,9 @@ class _Payer:
         saved = self.till.load(key) or {}
         return all(saved.get(name) == refund[name] for name in ("kind", "charge", "event_id"))
 
-    def refunds_made(self, refund: Record) -> dict[str, int]:
-        """What the provider has paid. Read it before `payouts`, or new refunds would look lost."""
-        return {key: amount for key, amount in self.till.find_refunds(refund["charge"]).items()
-                if self.is_sibling(key, refund)}
+    def siblings(self, at_provider: Mapping[str, int], refund: Record) -> dict[str, int]:
+        """Ask the provider before you read `payouts`, or new refunds would look lost."""
+        return {key: amount for key, amount in at_provider.items() if self.is_sibling(key, refund)}
 
     def payouts(self, refund: Record, wanted: Iterable[str]) -> dict[str, int]:
         """What the ledger has recorded, oldest first. Searches the show if a key is missing."""

@@ -179,18 +179,18 @@ class Cashier extends Seller<Sale> {
       if (order && await failureOf(number, client.call("GET", `/events/${event}`))) return false;
     }
     if (sale.step === "undone") sale.step = "undoing";
-    else if (sale.charge && await this.unbookedAmount()) sale.step = "booking";
+    else if (sale.charge && (await this.unbookedParts()).length > 0) sale.step = "booking";
     sale.done = false;
     await this.save();
     return true;
   }
 
-  async unbookedAmount(): Promise<number> {
-    let amount = 0;
+  async unbookedParts(): Promise<Part[]> {
+    const parts = [];
     for (const part of this.sale.parts) {
-      if (!await this.findBooking(part)) amount += part.amount ?? 0;
+      if (part.amount && !await this.findBooking(part)) parts.push(part);
     }
-    return amount;
+    return parts;
   }
 
   override checkHold(hold: Hold, number: number): void {
@@ -222,26 +222,49 @@ class Cashier extends Seller<Sale> {
     return await failureOf(number, hold) ? undefined : paymentByOther(await hold);
   }
 
-  /** Returns money that the ledger has refused, and so will never list as owed. */
+  /** Returns money that the ledger has refused or lost, and so will never list as owed. */
   async giveBack(charge: string): Promise<void> {
-    const { sale } = this, key = `back-${sale.key}`, made = await this.shop.findRefunds(charge);
-    if (key in made) return;
-    if (await this.unbookedAmount() < sale.unbooked) { // A repair has booked it meanwhile.
+    const { sale } = this, made = await this.shop.findRefunds(charge);
+    let key = `back-${sale.key}`;
+    // A repair may have booked it meanwhile. But once money has gone back, the sale is over.
+    if (!(key in made) && total(await this.unbookedParts()) < sale.unbooked) {
       [sale.step, sale.owed, sale.unbooked] = ["booking", 0, 0];
       delete sale.failure;
       delete sale.failed_part;
       await this.save();
       await this.run(false);
     }
-    // If a restore has lost the order, a part of its money may have gone back before.
-    const amount = Math.min(sale.unbooked, sale.amount - sum(Object.values(made)));
+    let due = sale.unbooked;
+    if (Object.keys(made).length > 0) due = Math.min(due, await this.unrefundedAmount(made));
+    // A restore can lose another part of a basket after the first part's money has gone back.
+    for (; key in made; key += "+") due -= made[key] ?? 0;
+    const amount = Math.min(due, sale.amount - sum(Object.values(made)));
     if (amount > 0) await this.shop.refund({ key, charge, amount, currency: sale.currency });
+  }
+
+  /** The amount of the parts without an order, less what `payRefunds` has paid for them. */
+  async unrefundedAmount(made: Record<string, number>): Promise<number> {
+    // The search works on a copy, because the sale must not take the ids of an order that it finds
+    // now. Other money may have paid for that order, and the next recheck would cancel it.
+    const search = new Cashier(this.client, this.shop, structuredClone(this.sale));
+    const unbooked = await search.unbookedParts();
+    const lostShows = new Set(unbooked.map((part) => part.event_id));
+    for (const part of search.sale.parts) {
+      if (!unbooked.includes(part)) lostShows.delete(part.event_id);
+    }
+    let left = total(unbooked);
+    for (const [key, amount] of Object.entries(made)) {
+      const saved = await this.shop.load(key) as SavedRefund | null | undefined;
+      if (saved && lostShows.has(saved.event_id)) left -= amount;
+    }
+    return left;
   }
 
   /** Saves the names by which `payRefunds` recognizes this sale's money. */
   async rememberPayments(charge: string): Promise<void> {
     const remember = (name: string, fields = {}) => save(this.shop, {
-      key: `payment:${name}`, kind: "payment", revision: 0, done: true, charge, ...fields });
+      key: `payment:${name}`, kind: "payment", revision: 0, done: true, charge,
+      charge_amount: this.sale.amount, ...fields });
     await remember(charge);
     for (const part of this.sale.parts) {
       const { payment_id: payment, event_id: event, order_id: order, staff_report: report } = part;
@@ -259,6 +282,7 @@ function paymentByOther({ status }: Hold): string | undefined {
 /** A charge, and the order that it has paid. */
 interface OwnPayment {
   charge: string;
+  charge_amount?: number;
   event_id: string;
   order_id: string;
   /** That of a part's `staff_report`. */
@@ -293,7 +317,8 @@ class Payer {
       ...payment, key: `${id}-${amount}`, kind: "refund", revision: 0, done: false, refund_id: id,
       amount, currency,
     };
-    const made = await this.refundsMade(refund);
+    const atProvider = await this.till.findRefunds(refund.charge);
+    const made = await this.siblings(atProvider, refund);
     if (made.size > 0) {
       const payouts = await this.payouts(refund, [...made.keys()]);
       const [lost] = [...made.keys()].filter((key) => !payouts.has(key) && made.get(key) === amount)
@@ -306,20 +331,25 @@ class Payer {
     // All processes choose the same key. After a restore, a refund's id can be used again.
     while (made.has(refund.key)) refund.key += "+";
     refund.revision = (await this.till.load(refund.key))?.revision ?? 0;
-    await this.finish(refund, made);
+    await this.finish(refund, atProvider);
   }
 
-  async finish(refund: SavedRefund, known?: Amounts): Promise<void> {
+  async finish(refund: SavedRefund, known?: Record<string, number>): Promise<void> {
     // This save also keeps a slower process from marking the refund done.
     if (!await save(this.till, refund)) return;
-    const { key, charge, currency } = refund, made = known ?? await this.refundsMade(refund);
+    const { key, charge, currency } = refund;
+    const atProvider = known ?? await this.till.findRefunds(charge);
+    const made = await this.siblings(atProvider, refund);
     if (!made.has(key)) {
       // Even a report that was accepted is repeated, because a restore may have lost it.
       let amount = await this.report(refund, key);
       if (amount === undefined || made.size > 0) {
         amount = unpaid(await this.payouts(refund, [key, ...made.keys()]), made).amounts.get(key);
       }
-      if (amount) await this.till.refund({ key, charge, amount, currency });
+      // `giveBack` may have returned the money while a restore had lost this order.
+      const left = (refund.charge_amount ?? Infinity) - sum(Object.values(atProvider));
+      amount = Math.min(amount ?? 0, left);
+      if (amount > 0) await this.till.refund({ key, charge, amount, currency });
     }
     await save(this.till, { ...refund, done: true });
   }
@@ -336,7 +366,7 @@ class Payer {
       const payment = paymentsOf(order).find((one) => one.payment_id === owed.payment_id);
       if (payment) {
         const own = await load(payment.reference);
-        return own && { charge: own.charge, event_id: order.event_id, order_id: order.order_id };
+        return own && { ...own, event_id: order.event_id, order_id: order.order_id };
       }
       const former: string | undefined = order.exchange?.order_id;
       order = former ? await readOrder(this.client, former) : undefined;
@@ -367,10 +397,10 @@ class Payer {
       && saved.event_id === refund.event_id;
   }
 
-  /** What the provider has paid. Read it before `payouts`, or new refunds would look lost. */
-  async refundsMade(refund: SavedRefund): Promise<Amounts> {
+  /** Ask the provider before you read `payouts`, or new refunds would look lost. */
+  async siblings(atProvider: Record<string, number>, refund: SavedRefund): Promise<Amounts> {
     const made: Amounts = new Map();
-    for (const [key, amount] of Object.entries(await this.till.findRefunds(refund.charge))) {
+    for (const [key, amount] of Object.entries(atProvider)) {
       if (await this.isSibling(key, refund)) made.set(key, amount);
     }
     return made;
@@ -417,6 +447,10 @@ function unpaid(payouts: Amounts, made: Amounts): { amounts: Amounts; credit: nu
     credit -= covered;
   }
   return { amounts, credit };
+}
+
+function total(parts: Part[]): number {
+  return sum(parts.map((part) => part.amount ?? 0));
 }
 
 function sum(amounts: number[]): number {

@@ -10,6 +10,7 @@ from commands import attempt, make_certificate, require, run
 from ports import free_port
 from remote import Driver
 from swift_programs import build
+from till import Shop
 from two_groups import TwoGroups
 from wire import Server
 
@@ -102,3 +103,16 @@ def driver(request, start_driver):
     "python", "typescript", pytest.param("swift", marks=pytest.mark.slow)])
 def till_driver(request, start_driver):
     yield from start_driver(request.param)
+
+
+@pytest.fixture
+def shop(till_driver, site):
+    shop = Shop(till_driver, site)
+    with Server(shop.serve) as server:
+        shop.url = server.url
+        shop.begin()
+        yield shop
+        if shop.abandoned:
+            till_driver.restart()
+    for connection in shop.abandoned:
+        connection.close()

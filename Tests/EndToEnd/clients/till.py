@@ -142,9 +142,8 @@ class Shop:
         rows = {row["entry_id"]: row for one in payments for row in one["movements"]}.values()
         return [(row["reference"], -row["amount"]) for row in rows if row["type"] == "payout"]
 
-    @contextlib.contextmanager
-    def lost(self):
-        """The cluster forgets what happens in this block, as it does in a restore."""
+    def back_up(self):
+        """Returns a function that restores the first group to its present state."""
         group = self.site.groups[0]
         node, copy = group.folder / "node-1", group.folder / f"copy-{uuid.uuid4()}"
 
@@ -157,5 +156,11 @@ class Shop:
                 group.await_ready(1)
 
         while_down(lambda: shutil.copytree(node, copy, ignore=shutil.ignore_patterns("pid")))
+        return lambda: while_down(lambda: (shutil.rmtree(node), copy.rename(node)))
+
+    @contextlib.contextmanager
+    def lost(self):
+        """The cluster forgets what happens in this block, as it does in a restore."""
+        restore = self.back_up()
         yield
-        while_down(lambda: (shutil.rmtree(node), copy.rename(node)))
+        restore()

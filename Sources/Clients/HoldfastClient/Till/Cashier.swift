@@ -82,7 +82,7 @@ private struct Cashier {
             // `payRefunds` only pays refunds of payments that it finds under one of them.
             let payment = OwnPayment(
                 charge: charge, eventID: sale.eventID ?? event, orderID: sale.orderID ?? "",
-                reference: sale.staffReport?.reference)
+                chargeAmount: sale.amount, reference: sale.staffReport?.reference)
             for name in [charge, sale.paymentID ?? charge] {
                 _ = try await till.save(
                     payment, as: "payment", key: "payment:\(name)", after: 0, isDone: true)
@@ -272,8 +272,7 @@ private struct Cashier {
             try await run()
         }
         // If a restore has lost the order, a part of its money may have gone back before.
-        // So the earlier refunds are subtracted, down to zero.
-        let amount = made.values.reduce(sale.amount) { $0 - min($0, max(0, $1)) }
+        let amount = remainder(of: sale.amount, after: made)
         guard sale.isUnbooked, amount > 0 else { return }
         try await till.refund(amount, sale.currency, of: charge, key: key)
     }

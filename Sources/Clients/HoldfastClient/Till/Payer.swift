@@ -54,7 +54,8 @@ private struct Payout: Decodable {
 ///
 /// A *restore* resets the cluster to a backup, so its ledger may lack refunds that the provider has
 /// made. An operator's *repair* then books lost orders again, with new ids but the same payment
-/// references. Throughout, `made` has the amounts that the provider has refunded, by key.
+/// references. Throughout, `atProvider` has all refunds of the charge by their keys, and `made` has
+/// those that the payer has made.
 private struct Payer {
     let client: HoldfastClient
     let till: any Till
@@ -65,7 +66,8 @@ private struct Payer {
         else { return }
         let refund = SavedRefund(
             id: id, amount: owed.amount, currency: owed.currency, payment: payment)
-        let made = try await refundsMade(of: payment)
+        let atProvider = try await till.findRefunds(of: payment.charge)
+        let made = try await ownRefunds(among: atProvider, of: payment)
         if !made.isEmpty {
             let payouts = try await payouts(of: payment, wanted: Array(made.keys))
             let lost = made.keys.filter { key in
@@ -82,16 +84,20 @@ private struct Payer {
         // refund may have the id of a paid one, so `+` is added until the key is unused.
         var key = "\(id)-\(owed.amount)"
         while made[key] != nil { key += "+" }
-        try await finish(refund, key: key, after: till.load(key)?.revision ?? 0, made: made)
+        let revision = try await till.load(key)?.revision ?? 0
+        try await finish(refund, key: key, after: revision, atProvider: atProvider)
     }
 
     func finish(
-        _ refund: SavedRefund, key: String, after revision: Int, made known: [String: Int64]? = nil
+        _ refund: SavedRefund, key: String, after revision: Int,
+        atProvider known: [String: Int64]? = nil
     ) async throws {
         // Raises the record's revision, so that the final save of a slower process fails.
         guard try await till.save(refund, as: "refund", key: key, after: revision, isDone: false)
         else { return }
-        let made = if let known { known } else { try await refundsMade(of: refund.payment) }
+        let charge = refund.payment.charge
+        let atProvider = if let known { known } else { try await till.findRefunds(of: charge) }
+        let made = try await ownRefunds(among: atProvider, of: refund.payment)
         if made[key] == nil {
             // Even a report that was accepted is repeated, because a restore may have lost it.
             var amount = try await report(refund, as: key)
@@ -101,8 +107,10 @@ private struct Payer {
                 let payouts = try await payouts(of: refund.payment, wanted: [key] + made.keys)
                 amount = unpaid(payouts, made).amounts[key].map { Int64(clamping: $0) }
             }
-            if let amount, amount > 0 {
-                try await till.refund(amount, refund.currency, of: refund.payment.charge, key: key)
+            // The sale may have given the money back while a restore had lost this order.
+            let left = remainder(of: refund.payment.chargeAmount ?? .max, after: atProvider)
+            if let amount, min(amount, left) > 0 {
+                try await till.refund(min(amount, left), refund.currency, of: charge, key: key)
             }
         }
         _ = try await till.save(refund, as: "refund", key: key, after: revision + 1, isDone: true)
@@ -121,7 +129,9 @@ private struct Payer {
         while let order: Order = try await client.findOrder(next) {
             if let payment = order.payments?.first(where: { $0.id == id }) {
                 return try await load(payment.reference ?? "").map {
-                    OwnPayment(charge: $0.charge, eventID: order.eventID ?? "", orderID: order.id)
+                    OwnPayment(
+                        charge: $0.charge, eventID: order.eventID ?? "", orderID: order.id,
+                        chargeAmount: $0.chargeAmount)
                 }
             }
             next = order.exchange?.orderID
@@ -147,9 +157,11 @@ private struct Payer {
         return saved?.payment.charge == payment.charge && saved?.payment.eventID == payment.eventID
     }
 
-    /// What the provider has paid. Read it before `payouts`, or new refunds would look lost.
-    private func refundsMade(of payment: OwnPayment) async throws -> [String: Int64] {
-        var made = try await till.findRefunds(of: payment.charge)
+    /// Ask the provider before you read `payouts`, or new refunds would look lost.
+    private func ownRefunds(among atProvider: [String: Int64], of payment: OwnPayment)
+        async throws -> [String: Int64]
+    {
+        var made = atProvider
         for key in made.keys.sorted() where try await !isRefund(key, of: payment) {
             made[key] = nil
         }

@@ -128,8 +128,14 @@ public enum TillError: Error, Sendable {
 /// A charge, and the order that it has paid.
 struct OwnPayment: Codable {
     var charge, eventID, orderID: String
+    var chargeAmount: Int64?
     /// The `StaffReport`'s reference, if there is one.
     var reference: String?
+}
+
+/// What is left of a charge's amount after these refunds, but at least zero.
+func remainder(of amount: Int64, after refunds: [String: Int64]) -> Int64 {
+    refunds.values.reduce(max(0, amount)) { $0 - min($0, max(0, $1)) }
 }
 
 extension Till {
