@@ -122,3 +122,19 @@ def test_a_handover_before_a_lost_cancellation_of_the_show_is_repeated(shop):
     _, lines, _ = compare(shop.cluster, *shop.files, "--apply", "--unlock")
     assert [line["reference"] for line in lines] == [order["event_id"]]
     assert sold_seats(shop) == [("zoe", SEATS[:1])]
+
+
+def test_an_erasure_and_a_new_reference_are_repeated_despite_a_lost_cancellation(shop):
+    order = shop.buy(SEATS[0])
+
+    def hand_over_cancel_and_erase():
+        shop.hand_over(order, user_id="zoe", holder={"name": "Zoe"}, reference="new")
+        shop.ask("PATCH", f"/events/{order['event_id']}", {"status": "cancelled"})
+        wait_until(lambda: not sold_seats(shop))
+        shop.hand_over(order, holder=None)
+
+    lose(shop, hand_over_cancel_and_erase)
+    compare(shop.cluster, *shop.files, "--apply", "--unlock")
+    repaired = shop.read(order)
+    assert (repaired["user_id"], repaired.get("holder"), repaired.get("reference")) == (
+        "zoe", None, "new")

@@ -39,6 +39,7 @@ extension Comparison {
         // that remained. Repeating the goodwill would then deduct it twice.
         let repeatsGoodwill = history.record.hasGoodwill && !isPartial(order, of: history)
         var previous: OrderState?
+        var stopsAtEventCancellation = false
         for snapshot in history.course {
             let state = snapshot.order
             // Work out how much this change has refunded. If the previous change is missing,
@@ -50,40 +51,55 @@ extension Comparison {
             let hasRefund = (refund ?? 0) > 0
             let creditor = hasRefund ? history.creditor(at: snapshot.stamp.at) : nil
             let lost = replay.seats.filter { !state.seats.contains($0) }
-            replay.at = snapshot.stamp.at
-            if !lost.isEmpty {
-                // Seats were cancelled or exchanged. First hand the order to the person who had it
-                // then.
-                replay.give(to: creditor ?? (state.seats.isEmpty ? state.holder : nil))
-                let next = exchanges.first {
-                    $0.booking.order.exchange?.seats.contains(where: lost.contains) == true
-                }
-                guard next == nil, snapshot.movedTo == nil else {
-                    return awaitExchange(next, of: lost, after: replay)
-                }
-                replay.cancel(lost, leaving: state.seats.isEmpty ? 0 : state.amount, refund: refund)
-            } else if repeatsGoodwill, let refund, refund > 0, snapshot.movedTo == nil,
-                snapshot.isFinal, !snapshot.isBooking, Set(state.seats) == Set(replay.seats),
-                followsPrevious || previous == nil
+            let next = exchanges.first {
+                $0.booking.order.exchange?.seats.contains(where: lost.contains) == true
+            }
+            let holderThen = creditor ?? (state.seats.isEmpty ? state.holder : nil)
+            if !lost.isEmpty, next != nil || snapshot.movedTo != nil {
+                replay.give(to: holderThen)
+                return awaitExchange(next, of: lost, after: replay)
+            }
+            // Goodwill is money that was refunded although no seat was cancelled.
+            let isGoodwill =
+                repeatsGoodwill && hasRefund && snapshot.movedTo == nil && snapshot.isFinal
+                && !snapshot.isBooking && Set(state.seats) == Set(replay.seats)
+                && (followsPrevious || previous == nil)
+            if !lost.isEmpty || isGoodwill, followsLostEventCancellation(snapshot, of: order.event)
             {
-                // Money was refunded and no seat was cancelled, so this is goodwill.
+                stopsAtEventCancellation = true
+                break
+            }
+            if !lost.isEmpty {
+                replay.give(to: holderThen)
+                replay.cancel(lost, leaving: state.seats.isEmpty ? 0 : state.amount, refund: refund)
+            } else if isGoodwill, let refund {
                 replay.give(to: creditor)
                 replay.giveBack(refund)
             }
             if snapshot.isFinal { previous = state }
         }
-        if let next = exchanges.first(where: { $0.current?.isBooked != true }) {
+        if stopsAtEventCancellation {
+            cancelledFamilies.insert(family(of: order.id))
+            markUnsettled(order.id)
+        } else if let next = exchanges.first(where: { $0.current?.isBooked != true }) {
             return awaitExchange(next, of: [], after: replay)
         }
-        if feed.hasLost(history.last.stamp, of: order.id) {
-            replay.annotate(as: history.last)
-        }
-        if feed.hasLost(history.last.stamp, of: order.id)
-            || feed.ends(with: history.last.stamp, of: order.id)
-        {
+        let isLost = feed.hasLost(history.last.stamp, of: order.id)
+        if isLost { replay.annotate(as: history.last) }
+        if isLost || feed.ends(with: history.last.stamp, of: order.id) {
             replay.erase(as: history.last)
         }
         add(replay)
+    }
+
+    /// Whether the change came with or after a cancellation of its event that the restore has lost.
+    /// Seats and money then stay as they are, because the restore may have been made to undo that
+    /// cancellation. The order still gets its last holder, so that the right person has the seats.
+    private func followsLostEventCancellation(_ snapshot: ShopRecords.Snapshot, of event: String)
+        -> Bool
+    {
+        guard let cancelledAt = input.shop.events[event]?.cancelledAt else { return false }
+        return snapshot.stamp.at >= cancelledAt && books.events[event]?.status != .cancelled
     }
 
     /// Ends the order's steps at an exchange. The exchange becomes due once no step is left.
@@ -113,20 +129,9 @@ extension Comparison {
         if doubt == nil, replay.namesUnnamedOrder, !input.lock.covers(order.id) {
             doubt = "unclear: was the name on \(order.id) erased since the restore? If not, "
         }
-        for (index, (step, at)) in replay.steps.enumerated() {
+        for (index, step) in replay.steps.enumerated() {
             var line = Line(id: order.id, order: order, step: step, doubt: doubt)
             line.waits = index > 0 || disputedFamilies.contains(family(of: order.id))
-            // Cancellations that follow from the event's cancellation aren't repeated, because the
-            // restore may have been made to undo that. The handover before such a cancellation has
-            // the same time, but is repeated, so that the right person gets the seats or the
-            // refund.
-            let isHandover = if case .give = step { true } else { false }
-            if let cancelledAt = input.shop.events[order.event]?.cancelledAt, at >= cancelledAt,
-                books.events[order.event]?.status != .cancelled, !isHandover
-            {
-                cancelledFamilies.insert(family(of: order.id))
-                return markUnsettled(order.id)
-            }
             add(blocking: line)
         }
     }
@@ -242,9 +247,7 @@ private struct Replay {
     private(set) var refunded: Int64
     private var amount: Int64
     private var holder: Holder
-    /// The time of the change that is being repeated.
-    var at = RecordedTime.unknown
-    private(set) var steps: [(step: Step, at: RecordedTime)] = []
+    private(set) var steps: [Step] = []
     /// Whether a step could undo a newer change.
     private(set) var overwrites = false
     /// Whether a step gives a name to an order that has none, perhaps because it was erased.
@@ -262,7 +265,7 @@ private struct Replay {
         }
         if new.user == order.user, order.holder.details == nil { namesUnnamedOrder = true }
         (holder, overwrites) = (new, true)
-        steps.append((.give(order, to: new), at))
+        steps.append(.give(order, to: new))
     }
 
     /// - Parameter refund: nil if the records don't say.
@@ -270,14 +273,13 @@ private struct Replay {
         let price = amount - rest
         // Nil if the full price was refunded, which is a cancellation's default.
         let reducedRefund = refund.flatMap { $0 < price ? $0 : nil }
-        steps.append((.cancel(order, seats: lost, refund: reducedRefund), at))
+        steps.append(.cancel(order, seats: lost, refund: reducedRefund))
         seats.removeAll(where: lost.contains)
         (amount, refunded) = (rest, refunded + (reducedRefund ?? price))
     }
 
     mutating func giveBack(_ sum: Int64) {
-        steps.append(
-            (.refund(order, sum, key: "repair-\(order.id)-\(refunded)-\(seats.count)"), at))
+        steps.append(.refund(order, sum, key: "repair-\(order.id)-\(refunded)-\(seats.count)"))
         refunded += sum
     }
 
@@ -292,7 +294,7 @@ private struct Replay {
         let changed = fields.filter { $1 != $2 && ($1 != nil || last.stamp.history != nil) }
         guard !changed.isEmpty else { return }
         overwrites = true
-        steps.append((.annotate(order, changed.map { .init($0.0, $0.1 ?? .null) }), at))
+        steps.append(.annotate(order, changed.map { .init($0.0, $0.1 ?? .null) }))
     }
 
     /// Repeats `"holder": null`, which erases the names of the holder and of all former holders.
@@ -307,6 +309,6 @@ private struct Replay {
             holder.details != nil || wereCreditorsErased && clusterNamesCreditor
         else { return }
         overwrites = true
-        steps.append((.eraseHolder(order), at))
+        steps.append(.eraseHolder(order))
     }
 }
