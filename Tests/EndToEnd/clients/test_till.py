@@ -21,6 +21,7 @@ from till_stories import (
     problem,
     report,
     sell,
+    with_baskets,
 )
 from two_groups import PRICE
 
@@ -174,6 +175,7 @@ def test_a_used_key_is_refused_for_another_hold(shop):
     expect(shop.pay(hold_id=shop.site.hold(shop.event, "S-A-3")), error="Misuse")
 
 
+@with_baskets
 def test_a_basket_returns_its_refused_part_and_refunds_the_other(shop):
     make_basket(shop)
     begin_sale(shop, "too-late")

@@ -18,6 +18,7 @@ from till_stories import (
     reissue,
     report,
     sell,
+    with_baskets,
 )
 from two_groups import PRICE
 
@@ -221,6 +222,7 @@ def recheck_twice(shop):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("is_paid", [True, False], ids=["refund-paid", "refund-due"])
+@with_baskets
 def test_a_basket_that_partly_went_back_returns_the_rest_if_its_other_order_is_lost(shop, is_paid):
     make_basket(shop, group=0)
     with shop.lost():
@@ -233,6 +235,7 @@ def test_a_basket_that_partly_went_back_returns_the_rest_if_its_other_order_is_l
 
 @pytest.mark.slow
 @pytest.mark.parametrize("fee", [0, 500])
+@with_baskets
 def test_a_basket_does_not_return_a_lost_order_that_was_refunded_before(shop, fee):
     make_basket(shop)
     with shop.lost():

@@ -138,10 +138,12 @@ CALLS = {story: (begin_sale, Shop.pay, check_sale) for story in SALES} | {
     story: (begin_refund, Shop.pay_refunds, check_refund) for story in REFUNDS}
 
 
+# Swift has no baskets.
+with_baskets = pytest.mark.parametrize("till_driver", ["python", "typescript"], indirect=True)
+
+
 def make_basket(shop, group=1):
     """Adds a seat of a second show to the purchase. `lost` resets only the shows of group 0."""
-    if shop.driver.language == "swift":
-        pytest.skip("Swift has no baskets")
     holds = [shop.hold, shop.site.hold(shop.site.show(group), "S-A-1")]
     shop.purchase = {"key": "season", "user_id": "ann", "reference": "Season",
                      "parts": [{"hold_id": hold} for hold in holds]}
