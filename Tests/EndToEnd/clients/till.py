@@ -100,10 +100,12 @@ class Shop:
         return [one for one in self.records.values() if one["kind"] == kind and not one["done"]]
 
     def call(self, name, *arguments):
-        outer, self.replies = getattr(self, "replies", None), queue.SimpleQueue()
+        # A second process's call replaces `self.replies`, perhaps before this call begins to wait.
+        outer, replies = getattr(self, "replies", None), queue.SimpleQueue()
+        self.replies = replies
         client = Client(self.driver, [self.url], SELLER_KEY, PATIENCE_SECONDS, strict=True)
-        self.driver.send(client.name, name, arguments, self.replies)
-        reply, self.replies = self.replies.get(timeout=STUCK_SECONDS), outer
+        self.driver.send(client.name, name, arguments, replies)
+        reply, self.replies = replies.get(timeout=STUCK_SECONDS), outer
         if reply.get("error") == "Crash" and self.driver.language == "swift":
             self.driver.restart()  # Its clock is real, so the caller would try again.
         return reply
