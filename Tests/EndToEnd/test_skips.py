@@ -17,6 +17,12 @@ def test_ci_accepts_a_listed_skip():
     assert run(SKIPS, input=LISTED, env=IN_CI).startswith("1 skipped (0 not listed")
 
 
+def test_ci_accepts_a_skip_in_a_listed_file_only_for_the_listed_reason():
+    skip = "SKIPPED kubernetes/test_overlays.py::test_a[b]: kubectl is missing\n"
+    assert run(SKIPS, input=skip, env=IN_CI).startswith("1 skipped (0 not listed")
+    assert attempt(SKIPS, input=skip.replace("kubectl", "sed"), env=IN_CI).returncode == 1
+
+
 @pytest.mark.parametrize("skip", [
     '➜ Test theatreRunsForManyYears() skipped: "another reason"\n',
     "\x1b[90m➜\x1b[0m Test withoutAReason() skipped.\n",
