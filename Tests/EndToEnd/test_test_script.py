@@ -1,11 +1,12 @@
 """The parts of scripts/test, in a tree whose builds and tests only write down that they ran."""
 
 import os
+import re
 import shutil
 
 import pytest
 from cluster import ROOT
-from commands import attempt
+from commands import attempt, run
 
 STAND_IN = """#!/bin/sh
 [ "$1" != --version ] || exec echo Swift version 99
@@ -27,6 +28,7 @@ class Tree:
             (root / name).chmod(0o755)
         for name in (".gitignore", "Tests/Skips.txt"):
             shutil.copy(ROOT / name, root / name)
+        (root / ".commit").write_text("0000000a12 1800000000 Ada <ada@example.org>\n")
 
     def run(self, arguments, during="", action="exit 1"):
         """Returns the script's status. A call that has the words `during` runs the action."""
@@ -67,6 +69,38 @@ def test_a_part_does_not_count_if_its_last_run_failed_or_saw_a_change(tree, acti
     assert tree.run("--release chaos", "run-all", action) == 1
     (tree.root / "New.swift").unlink(missing_ok=True)
     assert tree.run("--release --resume chaos") == 0 and "run-all" in tree.calls
+
+
+def seeds_of_release(tree):
+    """Returns the seeds that were run, which must be those that were announced."""
+    assert tree.run("--release seeds") == 0
+    calls = re.findall(r"holdfast-sim run (\d+) --seeds (\d+)", tree.calls)
+    seeds = [int(first) + step for first, count in calls for step in range(int(count))]
+    assert len(set(seeds)) == 2000 and f"seeds {min(seeds)} to {max(seeds)}" in tree.output
+    return set(seeds)
+
+
+def test_each_commit_has_its_own_seeds_in_a_clone_and_in_its_archive(tree):
+    shutil.copy(ROOT / ".gitattributes", tree.root)
+    (tree.root / ".commit").write_text("$Format:%H %ct %an <%ae>$\n")
+    assert tree.run("--release seeds") == 1 and "no commit" in tree.output
+    git = ["git", "-C", tree.root, "-c", "user.name=Ada", "-c", "user.email=ada@example.org"]
+    run(*git, "init")
+    run(*git, "add", ".commit", ".gitattributes")
+    ranges = []
+    for subject in ("first", "second"):
+        run(*git, "commit", "--no-gpg-sign", "--allow-empty", "-m", subject)
+        ranges.append(seeds_of_release(tree))
+    assert not ranges[0] & ranges[1]
+    run("sh", "-ec", "git archive HEAD | tar -x; rm -r .git", cwd=tree.root)
+    assert seeds_of_release(tree) == ranges[1]
+
+
+def test_the_empty_machine_needs_no_build_and_is_tried_only_by_its_own_part(tree):
+    trial = "package/test_empty_machine.py"
+    assert tree.run("--release empty-machine") == 0
+    assert f"-s {trial}" in tree.calls and "swift build" not in tree.calls
+    assert tree.run("--release package") == 0 and f"--ignore={trial}" in tree.calls
 
 
 def test_a_resumed_release_counts_the_earlier_skips(tree):

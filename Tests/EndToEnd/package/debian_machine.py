@@ -14,22 +14,28 @@ from commands import attempt, require, run, running
 PARTS = Path(__file__).parent
 # All processes and mounts in there end with the first process.
 ENCLOSED = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
+# Runs a program in the control group that follows these words.
+JOIN = ["sh", "-c", 'echo $$ >"$0/cgroup.procs" && exec "$@"']
 
 
-def make_debian(root: Path) -> None:
-    """Installs the smallest system of this machine's release that can boot."""
+def this_release() -> str:
+    return run("sh", "-c", '. /etc/os-release && printf %s "$VERSION_CODENAME"')
+
+
+def make_debian(root: Path, boots: bool = True) -> None:
+    """Installs the smallest system of this machine's release, with systemd if it is to boot."""
     if os.geteuid() or attempt(*ENCLOSED, "true").returncode:
         pytest.skip("a system in a folder needs root and namespaces")
     require("debootstrap", "debootstrap")
     require("ip", "iproute2")
-    release = run("sh", "-c", '. /etc/os-release && printf %s "$VERSION_CODENAME"')
+    release = this_release()
     mirrors = run(
-        *("apt-get", "indextargets", "--format", "$(SITE)", "Created-By: Packages"),
-        *(f"Release: {release}", "Component: main"),
+        *("apt-get", "indextargets", "--no-release-info", "--format", "$(SITE)"),
+        *("Created-By: Packages", f"Release: {release}", "Component: main"),
     )
     # A temporary folder is private, but the machine's other users must be able to enter `/`.
     root.chmod(0o755)
-    options = ["--variant=minbase", "--include=systemd"]
+    options = ["--variant=minbase", *(["--include=systemd"] if boots else [])]
     run(*ENCLOSED, "debootstrap", *options, release, root, mirrors.split()[0])
 
 
@@ -86,11 +92,10 @@ def boot(root: Path) -> Iterator[Machine]:
     (root / "root/trial").write_text((PARTS / "trial").read_text())
     # Without apt's and certbot's daily jobs.
     run("ln", "-sf", "/dev/null", root / "etc/systemd/system/timers.target")
-    join = ["sh", "-c", 'echo $$ >"$0/cgroup.procs" && exec "$@"']
     start = [*ENCLOSED, "--net", "--uts", "--ipc", "--cgroup", PARTS / "enter", root, "machine"]
     with (
         control_group() as group,
-        running(*join, group, *start, stdin=subprocess.DEVNULL) as process,
+        running(*JOIN, group, *start, stdin=subprocess.DEVNULL) as process,
     ):
         children = Path(f"/proc/{process.pid}/task/{process.pid}/children")
         first = wait_until(lambda: children.read_text().strip(), "the first process")
