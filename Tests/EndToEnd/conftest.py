@@ -8,8 +8,9 @@ from cluster import Cluster
 LOG_LINES_SHOWN = 30
 # These parts start first, so that no worker is left alone with a long one at the end.
 LONGEST_FIRST = [
-    "test_health.py", "test_repairs.py", "test_restore.py", "test_backup_folder.py", "test_mail.py",
-    "test_past.py", "test_statements.py", "test_chaos.py", "edge", "offsite", "openapi", "pages"]
+    "package", "test_health.py", "test_repairs.py", "test_restore.py", "test_backup_folder.py",
+    "test_mail.py", "test_past.py", "test_statements.py", "test_chaos.py", "edge", "offsite",
+    "openapi", "pages"]
 
 
 def pytest_addoption(parser):

@@ -34,7 +34,7 @@ def test_money_moves_once(shop, story):
     check(shop, story)
 
 
-@pytest.mark.slow
+@pytest.mark.slow_except("python-crash-sold")
 @pytest.mark.parametrize("story", CALLS)
 @pytest.mark.parametrize("interruption", ["crash", "second-process"])
 def test_money_moves_once_after_an_interruption_at_any_step(shop, story, interruption):

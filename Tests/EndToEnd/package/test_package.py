@@ -1,5 +1,6 @@
 """The Debian package. HOLDFAST_PACKAGE names one that is already built, or its folder."""
 
+import shutil
 from pathlib import Path
 
 import pytest
@@ -7,6 +8,8 @@ from commands import attempt, run, run_script
 from holdfast import Client
 from ports import reserve_base_port
 from test_one_machine import find_package
+from test_restoring_a_site import Shop, undo_a_mistake
+from test_three_machines import INSTALL, WRITE, Network, running_on_shops_server
 
 pytestmark = pytest.mark.timeout(3600)
 
@@ -26,6 +29,20 @@ def test_the_unpacked_package_sells_a_seat_without_a_toolchain(tmp_path):
             assert order["status"] == "confirmed"
         finally:
             attempt(script, "down", env=environment)
+
+
+def test_a_site_is_installed_sells_and_is_restored_to_before_a_mistake(tmp_path):
+    """The slow tests beside this one also lose machines, and restore in two more ways."""
+    folder = tmp_path / "shop"
+    with Network(tmp_path, 3) as network:
+        network.install()
+        first, *_ = [network.switch_on(number) for number in (1, 2, 3)]
+        first.run(WRITE + INSTALL)
+        shutil.copytree(first.root / "root", folder)
+        with running_on_shops_server(network, "single_sales.py", folder) as process:
+            undo_a_mistake(first, Shop(process, folder))
+    # This can take a minute, which the suite would otherwise spend at its end with nothing to do.
+    run("rm", "-rf", "--one-file-system", *network.roots.values())
 
 
 @pytest.mark.slow
