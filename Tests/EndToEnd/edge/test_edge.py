@@ -482,6 +482,7 @@ def test_haproxy_never_repeats_a_call_that_is_not_idempotent(cluster, tmp_path):
     check_orders(cluster, tmp_path, cluster.base_port + 3010)
 
 
+@pytest.mark.slow_except("nginx")
 def test_no_request_is_lost_while_nodes_stop_die_and_hang(cluster, port, event):
     check_sale(cluster, port, event)
 

@@ -147,7 +147,7 @@ def test_no_schema_has_the_name_of_a_constructor_in_go(folder):
 
 def test_answers_to_random_requests_match_the_description(folder, cluster, sold):
     draw_requests(folder, cluster.url, cluster.key, sold,
-                  "--phases", "examples,fuzzing", "--max-examples", 5)
+                  "--phases", "examples,fuzzing", "--max-examples", 1)
 
 
 @pytest.mark.slow

@@ -242,6 +242,7 @@ def test_resuming_a_show_after_its_date_needs_a_confirmation(page, theatre):
     see(page, "Sales have resumed.")
 
 
+@pytest.mark.slow
 def test_a_closed_presale_offers_to_release_its_seats(page, theatre):
     event = theatre.add_show()
     theatre.add_presale(event, ["STALLS-B-1", "STALLS-B-2"], closes_at="2020-01-10T10:00:00Z")

@@ -56,6 +56,7 @@ def test_a_map_without_a_stream_polls_seats_prices_and_the_waiting_room(browser,
         await_poll(page, page.get_by_role("button", name="Join"))
 
 
+@pytest.mark.slow
 def test_the_operators_page_polls_without_a_stream(browser, full_shop):
     shop, event = full_shop, full_shop.make_event()
     with visit(browser, "about:blank", refusals=[401, 404, 503]) as page:

@@ -251,6 +251,7 @@ def test_a_table_is_imported_as_a_hall(browser, cluster):
     assert rows_of(venue) == rows_of(expected)
 
 
+@pytest.mark.slow
 def test_an_import_says_which_seats_go_first_and_lets_that_change(browser, cluster):
     with editor(browser, cluster, refusals=[UNREADABLE], phone=True) as page:
         press(page, "Import")

@@ -101,6 +101,7 @@ def test_the_selection_follows_sales_prices_and_properties(browser, cluster, sit
         await_event(page, "change", amount=100)
 
 
+@pytest.mark.slow
 def test_a_cleared_selection_is_reported_even_without_a_map(browser, cluster, site, event):
     with site.showing(browser, cluster.url, element(event)) as (page, _):
         assign(page, selected=seats(1))
@@ -116,6 +117,7 @@ def test_properties_from_before_the_script_win_over_attributes(browser, cluster,
         assert {name: page.evaluate(f"map.{name}") for name in early} == early
 
 
+@pytest.mark.slow
 def test_the_map_says_why_an_event_is_not_on_sale(browser, cluster, site):
     event = cluster.make_event("Later", HALL, {"*": 4500}, on_sale_at="2031-01-01T10:00:00Z")
     with site.showing(browser, cluster.url, element(event), refusals=[404]) as (page, frame):
@@ -130,6 +132,7 @@ def test_the_map_says_why_an_event_is_not_on_sale(browser, cluster, site):
         await_event(page, "error", code="not_found")
 
 
+@pytest.mark.slow
 def test_a_tab_learns_of_a_pause_that_began_while_it_was_hidden(browser, cluster, site, event):
     hide = """(value) => {
         Object.defineProperty(document, "hidden", { value, configurable: true });
@@ -143,6 +146,7 @@ def test_a_tab_learns_of_a_pause_that_began_while_it_was_hidden(browser, cluster
         expect(frame.locator(".note")).to_contain_text("paused")
 
 
+@pytest.mark.slow
 def test_a_presales_code_opens_its_seats(browser, cluster, site, event):
     cluster.ask("POST", f"/events/{event}/blocks",
                 {"seat_ids": seats(1, 2, 3), "blocked": True, "allotment": "fans"})

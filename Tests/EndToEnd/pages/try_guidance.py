@@ -157,6 +157,7 @@ def test_the_checkout_takes_the_addresses_that_the_api_takes(browser, theatre, t
         see(page, f"sent to {typed.removeprefix('mailto:')}")
 
 
+@pytest.mark.slow
 def test_a_sellers_ticket_type_is_not_offered_but_shows_on_a_reservation(browser, cluster):
     event = make_show(cluster, "Till", ticket_types=[*TYPES[:2], TYPES[2] | {"sellers_only": True}])
     hold = cluster.ask("POST", f"/events/{event}/reservations", {

@@ -99,6 +99,7 @@ def see_texts(page, *texts):
     page.wait_for_function("(all) => all.every((one) => texts.includes(one))", arg=list(texts))
 
 
+@pytest.mark.slow
 def test_each_seat_is_where_the_drawing_puts_it(browser, cluster):
     """Each seat is at its position and has its name, also after a correction."""
     event = make_hall(cluster)

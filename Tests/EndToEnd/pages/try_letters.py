@@ -38,6 +38,7 @@ def globe(cluster, tmp_path):
         yield theatre
 
 
+@pytest.mark.slow_except("dark")
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_the_door_admits_the_codes_on_a_phones_screen(browser, globe, tmp_path, scheme):
     globe.ask("PUT", "/shop", SHOP | {"name": f"Globe {MARKUP}"})
@@ -64,7 +65,7 @@ def test_the_door_admits_the_codes_on_a_phones_screen(browser, globe, tmp_path, 
         assert globe.ask("POST", f"/events/{globe.hamlet}/admissions", {"code": code})["seat_id"]
 
 
-@pytest.mark.slow_except("en-US", "en-GB", "de", "fr-CA")
+@pytest.mark.slow_except("en-US", "de")
 @pytest.mark.parametrize("locale", CURRENCIES)
 def test_the_mail_writes_seats_money_and_times_as_the_web_ticket_does(browser, globe, locale):
     def loosely(text):

@@ -65,6 +65,7 @@ def test_a_lost_seat_is_replaced_at_once_and_above_a_phones_sheet(browser, clust
         assert 0 < top < bottom < page.locator(".chosen").bounding_box()["y"]
 
 
+@pytest.mark.slow
 def test_a_buyers_own_hold_is_not_taken_for_a_lost_seat(browser, cluster, event):
     with open_event(browser, cluster, event) as page:
         choose(page, 1)
@@ -93,6 +94,7 @@ def test_a_basket_follows_its_show_and_keeps_the_payment_form(browser, cluster, 
         expect(page.locator("#hold")).to_have_text("Add 1 seat · €50")
 
 
+@pytest.mark.slow
 def test_a_streaming_page_learns_of_its_halls_new_time_zone_and_address(browser, cluster, event):
     venue = f"/venues/{cluster.ask('GET', f'/events/{event}')['venue_id']}"
     with open_event(browser, cluster, event) as page:
@@ -119,6 +121,7 @@ def test_a_move_that_the_page_has_missed_stops_the_payment_once(browser, cluster
         expect(news(page)).to_be_visible()
 
 
+@pytest.mark.slow_except("crowd")
 @pytest.mark.parametrize("place", ["crowd", "line", "presale"])
 def test_a_page_without_a_stream_learns_of_a_move(browser, cluster, event, place):
     address = f"{cluster.url}/#event/{event}"
@@ -137,6 +140,7 @@ def test_a_page_without_a_stream_learns_of_a_move(browser, cluster, event, place
         await_poll(page, news(page))
 
 
+@pytest.mark.slow
 def test_enter_leads_through_the_checkout_and_a_held_key_does_not_pay(browser, cluster, event):
     with open_event(browser, cluster, event) as page:
         reserve(page, 1)
@@ -153,6 +157,7 @@ def test_enter_leads_through_the_checkout_and_a_held_key_does_not_pay(browser, c
         see_ticket(page, 1)
 
 
+@pytest.mark.slow
 def test_the_embedded_map_works_in_the_oldest_browser_and_tells_of_a_move(
         browser, cluster, site, event):
     with site.showing(browser, cluster.url, "") as (page, frame):
@@ -164,6 +169,7 @@ def test_the_embedded_map_works_in_the_oldest_browser_and_tells_of_a_move(
         expect(news(frame)).to_contain_text("prices have changed")
 
 
+@pytest.mark.slow
 def test_an_older_browser_is_told_so(browser, cluster, site, event):
     with visit(browser, "about:blank", phone=True) as page:
         page.add_init_script(SAFARI_16_3)

@@ -288,6 +288,7 @@ def test_a_healthy_cluster_shows_all_is_well(browser, url, phone):
     see_all_is_well(browser, url, phone)
 
 
+@pytest.mark.slow
 def test_under_another_name_the_page_does_not_call_nodes_silent(browser, url):
     with browser.new_page() as page:
         page.goto(url.replace("127.0.0.1", "plain.test"))

@@ -51,6 +51,7 @@ def test_orphans_respect_aisles_row_ends_and_wheelchair_spaces(judge):
     assert dict(judge(list(SHIFTS))) == SHIFTS
 
 
+@pytest.mark.slow
 def test_a_shift_in_any_short_row_leaves_fewer_orphans_and_moves_only_to_free_seats(judge):
     rows = [f"{''.join(signs)}." for signs in itertools.product(".x#mwW ", repeat=5)]
     shifts = [(before, after) for before, after in judge(rows) if after]

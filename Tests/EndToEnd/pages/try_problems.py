@@ -30,6 +30,7 @@ def test_both_pages_show_a_problem_until_it_is_repaired(browser, cluster):
         expect(office.get_by_text(DETAIL)).to_have_count(0)
 
 
+@pytest.mark.slow
 def test_the_operators_page_sends_you_to_the_network_of_a_node_that_hears_too_little(
     browser, cluster
 ):
@@ -51,6 +52,7 @@ def test_the_operators_page_sends_you_to_the_network_of_a_node_that_hears_too_li
             assert page.evaluate(advice, [status, code, detail]) == [expected]
 
 
+@pytest.mark.slow
 def test_the_operators_page_warns_of_a_disk_that_fills_up(browser, cluster):
     with visit(browser, f"{cluster.url}/operate", free_bytes=1e6) as page:
         expect(page.locator("#sentence")).to_have_text("Node 1 is running out of disk space")

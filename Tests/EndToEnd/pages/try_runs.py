@@ -16,6 +16,7 @@ def set_price(page, section, amount):
     page.get_by_label(section, exact=True).first.fill(amount)
 
 
+@pytest.mark.slow
 def test_prices_and_times_change_on_the_ticked_dates(page, theatre):
     first = theatre.add_show(ends_at="2031-03-28T21:30:00Z")
     theatre.add_show(starts_at="2031-03-29T14:00:00Z")

@@ -121,6 +121,7 @@ def test_the_page_stops_selling_when_a_show_is_over(browser, cluster):
         assert sell(cluster, event, 1)
 
 
+@pytest.mark.slow
 def test_a_wheelchair_space_is_named_in_list_basket_and_ticket(browser, cluster):
     rows = [{"id": "A", "seats": [{"id": "1", "accessible": True}, "2"]}]
     event = make_show(cluster, "Access", hall=[HALL[0] | {"rows": rows}, HALL[1]])
@@ -232,6 +233,7 @@ def test_a_phone_keeps_the_tapped_seat_and_a_declined_card_in_view(browser, thea
         expect(page.locator("#pay")).to_be_in_viewport()
 
 
+@pytest.mark.slow
 def test_the_selection_moves_a_tapped_map_out_of_its_way(browser, cluster):
     hall = [HALL[0] | {"rows": [{"id": "A", "seats": ["1"]}]}]
     event = cluster.make_event("Low", hall, {"*": 4500})

@@ -192,6 +192,7 @@ def see(page, pattern):
     expect(page.locator("main")).to_contain_text(re.compile(pattern), use_inner_text=True)
 
 
+@pytest.mark.slow
 def test_a_show_is_listed_until_it_ends(browser, cluster):
     def in_hours(hours):
         time = datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=hours)
@@ -293,6 +294,7 @@ def test_an_old_link_leads_to_the_exchanged_tickets(browser, cluster):
         see_now("no longer valid for entry", [])
 
 
+@pytest.mark.slow
 def test_a_party_gets_one_wheelchair_space_with_seats_beside_it(browser, cluster):
     """There are two wheelchair spaces side by side, and a party needs only one of them."""
     spaces = [{"id": "1", "accessible": True}, {"id": "2", "accessible": True}]

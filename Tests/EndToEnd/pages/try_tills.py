@@ -141,6 +141,7 @@ def test_a_buyers_metadata_does_not_pass_a_reservation_off_as_paid(till, theatre
     expect(page.get_by_role("main")).not_to_contain_text("already paid")
 
 
+@pytest.mark.slow
 def test_no_shows_are_released_together(till, theatre):
     event = theatre.add_show()
     guests = [book(theatre, event, name, front(seat))

@@ -222,6 +222,7 @@ def test_sold_out_free_paused_and_refunded_are_labelled(browser, cluster):
         check_looks(page, "the list with labels")
 
 
+@pytest.mark.slow
 def test_a_draft_can_be_previewed_until_it_goes_on_sale(browser, cluster):
     event = cluster.make_event("Draft", HALL, PRICES, status="paused", listed=False)
     cluster.ask("PUT", f"/events/{event}/queue", {"state": "open"})

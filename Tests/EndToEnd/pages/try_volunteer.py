@@ -183,6 +183,7 @@ def test_hand_scanners_work_with_any_keyboard_layout(browser, cluster):
                 expect(page.locator(".verdict")).to_contain_text(f"AdmitStalls, row A, seat {seat}")
 
 
+@pytest.mark.slow
 def test_the_camera_uses_an_installed_decoder_even_offline(browser, cluster, camera):
     event, order, _ = show_with_tickets(cluster, "iPhone", 2)
     with visit(browser, f"{cluster.url}/#order/{order}") as page:
