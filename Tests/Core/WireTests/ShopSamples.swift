@@ -56,7 +56,7 @@ extension CommandSamples {
                 { .observeRefund($0) }
             ).only(["method": { $0.method = "cash" }]),
             CommandForms(
-                "unreleased", "settleRefund",
+                "9308924", "settleRefund",
                 ObserveRefund(refund: id(2), reference: "r", status: .paidOut),
                 { .observeRefund($0) }
             ).only(["expected amount": { $0.expectedAmount = 500 }]),

@@ -10,7 +10,7 @@ from cluster import ROOT
 from commands import PROGRAMS, attempt, require, run
 
 HERE = Path(__file__).parent
-RELEASE = "8ba0282f"
+RELEASE = "93089247"
 NGINX = re.search(
     "image: nginx:(.*)", (ROOT / "cluster-configs/kubernetes/base/edge/edge.yaml").read_text()
 )[1]

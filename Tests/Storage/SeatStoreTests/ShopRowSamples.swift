@@ -29,7 +29,7 @@ extension RowSample {
                 "772d743 payment", \.payments, payment(1, order: 1),
                 ["reserved": { $0.reservedUntil = WallTime(9) }])
             + others(
-                "unreleased payment", \.payments, payment(1, order: 1),
+                "9308924 payment", \.payments, payment(1, order: 1),
                 [
                     "with refused reports": { row in
                         row.refusedReports = RefusedReport.Cause.allCases.map {

@@ -123,7 +123,7 @@ extension RowSample {
                         createdAt: WallTime(1_795_343_400_000), publishedIndex: LogIndex(1))
                 ]
             },
-            RowSample("unreleased venue, amended", shard: .system) {
+            RowSample("9308924 venue, amended", shard: .system) {
                 var row = VenueRow(
                     content: PublishVenue(
                         venue: VenueID(group: .first, shard: .system, bits: 9), owner: "o",

@@ -41,6 +41,8 @@ package struct ClockSamples: Sendable {
     private struct Peer {
         var id: NodeID
         var heardAt: MonotonicTime?
+        /// The clock in the frame that arrived then.
+        var reading: WallTime?
         var samples = Ring<Sample>(capacity: ClockSamples.samplesPerPeer)
         var roundTrip = RoundTrip()
         /// The last member list in the peer's status reports: when it was sent, by the peer's
@@ -55,6 +57,8 @@ package struct ClockSamples: Sendable {
     /// arrive at once, and must not replace the older samples.
     private static let sampleSpan = Milliseconds(100)
     private static let freshFor = Milliseconds.seconds(10)
+    /// Shorter than `Clocks.gossipTime`, so that frames which waited during a pause never count.
+    private static let readingFreshFor = Milliseconds(500)
     /// Longer than `freshFor`, because round trips can be rare. `RoundTrip` times only the first
     /// heartbeat of each round, and a new leader starts no second round until its first entry is
     /// committed. A follower may have to catch up before that.
@@ -71,6 +75,8 @@ package struct ClockSamples: Sendable {
     /// The other members. Samples of members that stay are kept.
     private var peers: [Peer]
     private let skewMax: Milliseconds
+    /// Earlier times of the monotonic clock can't be compared with later ones.
+    private var steadySince = MonotonicTime.zero
 
     package init(of own: NodeID, among voterSets: VoterSets, skewMax: Milliseconds) {
         self.own = own
@@ -83,6 +89,7 @@ package struct ClockSamples: Sendable {
     package mutating func record(_ clock: WallTime, from peer: NodeID, at now: MonotonicTime) {
         guard let slot = slot(of: peer) else { return }
         peers[slot].heardAt = now
+        peers[slot].reading = clock
         let origin = WallTime(clock.rawValue - now.milliseconds(since: .zero).rawValue)
         // Merge the frame into the newest sample, if that began only a moment ago.
         if let last = peers[slot].samples.last,
@@ -129,7 +136,8 @@ package struct ClockSamples: Sendable {
         guard let slot = slot(of: peer) else { return }
         peers[slot].list = (list.sentAt, now)
         guard let echo = list.members.first(where: { $0.instance.node == own })?.echo,
-            echo.sentAt <= now, now.milliseconds(since: echo.sentAt) < Self.freshFor
+            echo.sentAt >= steadySince, echo.sentAt <= now,
+            now.milliseconds(since: echo.sentAt) < Self.freshFor
         else { return }
         // By this node's clock, the earliest time at which the peer can have read its own.
         let askedAt = echo.sentAt + echo.age
@@ -172,8 +180,43 @@ package struct ClockSamples: Sendable {
         return isOutvoted ? .disagreed(offset: median) : .undecided(offset: median, all: all)
     }
 
+    /// The latest time that the clocks of a majority of all voters have shown. It relies on no
+    /// monotonic clock, and delays only make it earlier. Nil unless a majority was just heard.
+    /// - Parameter earliestRight: earlier clocks are known to be wrong, so they don't hold the time
+    ///   back, unless they are a majority.
+    package func timeOfMajority(
+        at now: Instant, ignoringClocksBefore earliestRight: WallTime = .zero
+    ) -> WallTime? {
+        guard !voterSets.voters.isEmpty else { return now.wall }
+        func reading(of id: NodeID) -> WallTime? {
+            guard let slot = slot(of: id) else { return now.wall }
+            guard let heardAt = peers[slot].heardAt,
+                now.monotonic.milliseconds(since: heardAt) <= Self.readingFreshFor
+            else { return nil }
+            return peers[slot].reading
+        }
+        func isWrong(_ id: NodeID) -> Bool { reading(of: id).map { $0 < earliestRight } ?? false }
+        let ignoresWrong = earliestRight > .zero && !voterSets.hasMajority(isWrong)
+        var latest: WallTime?
+        for member in voterSets.members {
+            guard let time = reading(of: member), time > latest ?? .zero else { continue }
+            func hasReached(_ id: NodeID) -> Bool { reading(of: id).map { $0 >= time } ?? false }
+            var isBacked = voterSets.hasMajority { hasReached($0) || ignoresWrong && isWrong($0) }
+            plant(.fastestClockFollowed) { isBacked = true }
+            plant(.heardClocksFollowed) {
+                let heard = voterSets.voters.filter { reading(of: $0) != nil }
+                if heard.count > 2, heard.count(where: hasReached) * 2 > heard.count {
+                    isBacked = true
+                }
+            }
+            if isBacked { latest = time }
+        }
+        return latest
+    }
+
     /// Samples rely on this node's monotonic clock, so they are worthless if it may have jumped.
-    package mutating func forgetSamples() {
+    package mutating func forgetSamples(at now: MonotonicTime) {
+        steadySince = now
         for slot in peers.indices {
             peers[slot] = Peer(id: peers[slot].id, heardAt: peers[slot].heardAt)
         }
@@ -198,9 +241,7 @@ package struct ClockSamples: Sendable {
             offsets[index] = offset
             count += 1
         }
-        var median = offsets[(count - 1) / 2]
-        plant(.fastestClockFollowed) { median = offsets[count - 1] }
-        return (median, offsets[0]...offsets[count - 1])
+        return (offsets[(count - 1) / 2], offsets[0]...offsets[count - 1])
     }
 
     /// Members whose clocks are known to differ too much from this node's.
