@@ -26,8 +26,9 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     package static let v11 = FeatureLevel(rawValue: 11)
     package static let v12 = FeatureLevel(rawValue: 12)
     package static let v13 = FeatureLevel(rawValue: 13)
-    /// The level of this program. Releases have levels 3 and 8 to 12, whose rules never change.
-    package static let current = v13
+    package static let v14 = FeatureLevel(rawValue: 14)
+    /// The level of this program. Releases have levels 3 and 8 to 13, whose rules never change.
+    package static let current = v14
 
     package static func < (a: FeatureLevel, b: FeatureLevel) -> Bool { a.rawValue < b.rawValue }
 }
@@ -160,6 +161,8 @@ extension FeatureLevel {
     var evictsWebhooks: Bool { self >= .v13 }
     /// Whether a refund that succeeds late also settles the later refunds that owe the same money.
     var confirmsRenewals: Bool { self >= .v13 }
+    /// Whether an event keeps the grace of an `EndedPause` when a second pause ends.
+    var keepsGraceOfPauses: Bool { self >= .v14 }
 }
 
 // Features that a leader doesn't use until every member supports them.
@@ -178,4 +181,5 @@ extension FeatureLevel {
     package var hasHistoriesInTags: Bool { self >= .v9 }
     package var hasDisputes: Bool { self >= .v9 }
     package var hasLanguages: Bool { self >= .v10 }
+    package var hasCallsInEntries: Bool { self >= .v14 }
 }

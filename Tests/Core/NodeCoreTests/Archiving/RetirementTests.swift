@@ -57,6 +57,27 @@ import Wire
         #expect(cluster.safety.violations == [])
     }
 
+    @Test func secondPauseDoesNotCutTheGraceOfTheFirstShort() throws {
+        var cluster = Self.cluster(archive: 5, purge: 1_000)
+        let sale = cluster.openSale()
+        _ = cluster.answer(to: sale.hold([0], key: "k", number: 1))
+        let order = cluster.answer(to: sale.purchase(sale.holdID(1), key: "k", number: 1))
+        try #require(order.summary == "order confirmed")
+        // The show is overdue when its first pause ends, but not when the second does.
+        for pauseSeconds in [10, 2] as [Int64] {
+            var change = AmendEvent(event: sale.event)
+            change.startsAt = cluster.wall(NodeID(1)) + .seconds(1)
+            change.status = .paused
+            _ = cluster.answer(to: .amendEvent(change))
+            cluster.run(for: .seconds(pauseSeconds))
+            change.startsAt = nil
+            change.status = .onSale
+            _ = cluster.answer(to: .amendEvent(change))
+        }
+        cluster.run(for: .seconds(15))
+        #expect(Self.stages(cluster, sale.event) == [.live])
+    }
+
     /// The log's time follows a wrong clock, and never goes back.
     @Test func brieflyWrongClockPurgesNothing() {
         var cluster = NodeCluster(nodes: 1) {

@@ -58,6 +58,14 @@ extension EventShard {
             || before.scheduledCancellation != nil && row.scheduledCancellation == nil
         let agedFrom = before.agedFrom(history)
         guard hasEnded, agedFrom <= now, events[index].orderCount > 0 else { return row.endedPause }
+        // The event may have got a new date during the grace of an earlier pause. It then counts as
+        // no less overdue than it was, or this pause would cut that grace short.
+        if level.keepsGraceOfPauses, let earlier = row.endedPause,
+            now < earlier.at + EndedPause.grace
+        {
+            return EndedPause(
+                at: now, agedFrom: min(agedFrom, earlier.agedFrom + (now - earlier.at)))
+        }
         return EndedPause(at: now, agedFrom: agedFrom)
     }
 }
