@@ -65,10 +65,10 @@ extension NodeCore {
         let stamp = clocks.log?.stamp(at: now.monotonic) ?? now.wall
         // A planted bug, which only the simulator can switch on.
         if Mutant.offerBeyondQuota.isPlanted { return plan }
-        // `dryRun` returns nil only for a new wish. A repeated wish isn't refused, because it must
-        // get its first answer again.
+        // A repeated wish isn't refused, because it must get its first answer again. But any wish
+        // that goes into the log may turn out to be new.
         if wish.isBeyondQuota, case .propose(let proposed) = plan,
-            dryRun(proposed, at: stamp) == nil,
+            knownOutcome(of: proposed) == nil,
             inventory.wouldServe(command, at: stamp, by: members.featureLevel)
         {
             return .refuse(.feature(.wishes(.beyondQuota)))
