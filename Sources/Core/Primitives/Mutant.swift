@@ -255,6 +255,10 @@
     case laterClockFollowed = "later-clock-followed"
     /// Of two clocks that run at different rates, the log follows the faster one.
     case fasterClockFollowed = "faster-clock-followed"
+    /// The log follows most of the clocks that are heard, although those may be a minority.
+    case heardClocksFollowed = "heard-clocks-followed"
+    /// A log that has followed a slow clock doesn't catch up with the majority.
+    case lagNotClosed = "lag-not-closed"
     /// A payment that took too long is given up without cancelling it at the provider.
     case cancelNotAsked = "cancel-not-asked"
     /// A payment counts as declined when the provider's response is lost.

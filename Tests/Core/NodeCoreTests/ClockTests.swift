@@ -161,15 +161,29 @@ import Testing
         #expect(hold.expiresAt - cluster.wall(NodeID(2)) > .seconds(29))
     }
 
-    @Test(arguments: [Milliseconds.zero, .seconds(3_600)])
+    @Test func twoWrongClocksOfFiveEndNoHoldIfTheyBootFirst() throws {
+        var cluster = NodeCluster(nodes: 5)
+        let sale = cluster.openSale()
+        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).summary == "held")
+        cluster.run(for: .seconds(1))
+        for id in cluster.ids { cluster.crash(id, .killed) }
+        for id in cluster.ids.prefix(2) { cluster[id].skew = .seconds(3_600) }
+        for id in cluster.ids.prefix(3) { cluster.start(id) }
+        try #require(cluster.elect() != nil)
+        cluster.run(for: .seconds(1))
+        let rival = cluster.answer(to: sale.hold([0], key: "b", number: 2))
+        #expect(rival.summary == "seats unavailable")
+    }
+
+    @Test(arguments: [Milliseconds.zero, .seconds(8), .seconds(3_600)])
     func jumpOfTheLeadersMonotonicClockEndsNoHold(wallJump: Milliseconds) throws {
         var checkout = Checkout()
         let old = checkout.leader
-        checkout.cluster[old].advanceMonotonic(by: .seconds(3_600))
+        checkout.cluster[old].advanceMonotonic(by: wallJump > .zero ? wallJump : .seconds(3_600))
         checkout.cluster[old].skew = wallJump
         checkout.cluster.run(for: .seconds(5))
         #expect(checkout.commit().summary == "order confirmed")
-        #expect(checkout.inventory.clock - NodeCluster.epoch < .seconds(30))
+        #expect(checkout.cluster.safety.violations == [])
     }
 
     /// A node can't know the time until it has heard the clocks of a quorum.

@@ -9,56 +9,65 @@ import Testing
         MonotonicTime(nanoseconds: milliseconds * 1_000_000)
     }
 
-    @Test func aLeadershipStartsAtTheLaterOfLastStampAndMedian() {
-        let late = LogClock(lastStamp: WallTime(500), median: WallTime(200), at: Self.at(9))
-        #expect(late.stamp(at: Self.at(9)) == WallTime(500))
-        let early = LogClock(lastStamp: WallTime(500), median: WallTime(700), at: Self.at(9))
-        #expect(early.stamp(at: Self.at(9)) == WallTime(700))
+    /// A clock that a majority has just confirmed at second 1,000.
+    private static func confirmedClock() -> LogClock {
+        var clock = LogClock(.zero, at: at(0))
+        clock.confirm(WallTime(1_000_000), at: at(0))
+        return clock
     }
 
-    @Test func stampAdvancesWithTheMonotonicClock() {
-        let clock = LogClock(lastStamp: .zero, median: WallTime(1_000), at: Self.at(50))
-        #expect(clock.stamp(at: Self.at(50 + 3_600_000)) == WallTime(3_601_000))
-        #expect(clock.stamp(at: Self.at(10)) == WallTime(1_000))
-    }
-
-    @Test func theClockIsSlewedByAtMostOnePercent() {
-        for (median, gained) in [(WallTime(9_000_000), 1_010), (WallTime(0), 990)] {
-            var clock = LogClock(
-                lastStamp: .zero, median: WallTime(1_000_000), at: Self.at(0))
-            clock.aim(at: median, now: Self.at(0))
-            var last = clock.stamp(at: Self.at(0))
-            for tick in stride(from: 10, through: 1_000, by: 10) {
-                clock.aim(at: median + Milliseconds(Int64(tick)), now: Self.at(UInt64(tick)))
-                let stamp = clock.stamp(at: Self.at(UInt64(tick)))
-                #expect(stamp >= last)
-                last = stamp
-            }
-            #expect(last == WallTime(1_000_000 + Int64(gained)))
+    /// Runs for ten seconds, and returns how far the clock has moved.
+    /// - Parameter majority: how far the majority's time has moved after so many milliseconds.
+    private static func progress(
+        aimingAt lead: Int64 = 0, majority: (Int64) -> Int64
+    ) -> Int64 {
+        var clock = confirmedClock()
+        var last = clock.stamp(at: at(0))
+        for tick in stride(from: 10, through: 10_000, by: 10) as StrideThrough<Int64> {
+            let (now, target) = (at(UInt64(tick)), WallTime(1_000_000 + tick + lead))
+            clock.confirm(WallTime(1_000_000 + majority(tick)), at: now)
+            clock.aim(at: target...target, now: now)
+            #expect(clock.stamp(at: now) >= last)
+            last = clock.stamp(at: now)
         }
+        return last.rawValue - 1_000_000
+    }
+
+    @Test func monotonicClockFillsInForAQuarterOfASecond() {
+        let clock = Self.confirmedClock()
+        #expect(clock.stamp(at: Self.at(100)) == WallTime(1_000_100))
+        #expect(clock.stamp(at: Self.at(3_600_000)) == WallTime(1_000_250))
+    }
+
+    @Test func logClockCatchesUpWithTheMajorityAndReportsTheStep() {
+        var clock = Self.confirmedClock()
+        #expect(clock.confirm(WallTime(1_005_000), at: Self.at(1_000)) == .seconds(4))
+        #expect(clock.stamp(at: Self.at(1_000)) == WallTime(1_005_000))
+    }
+
+    @Test func logClockRunsNoFasterThanTheMajority() {
+        #expect(Self.progress { $0 / 2 } == 5_250)
+    }
+
+    @Test func logClockGoesOnWhenTheMajorityIsSetBack() {
+        #expect(Self.progress { $0 < 3_000 ? $0 : $0 - 60_000 } == 10_000)
+    }
+
+    @Test func logClockIsSlewedByAtMostOnePercent() {
+        #expect(Self.progress(aimingAt: 200) { $0 } == 10_099)
+        #expect(Self.progress(aimingAt: -200) { $0 - 200 } == 9_900)
     }
 
     @Test func networkDelaysDoNotSlewTheLogClock() {
-        var clock = LogClock(lastStamp: .zero, median: WallTime(1_000), at: Self.at(0))
-        for tick in stride(from: 10, through: 1_000, by: 10) as StrideThrough<Int64> {
-            clock.aim(at: WallTime(1_000 + tick - 5), now: Self.at(UInt64(tick)))
-        }
-        #expect(clock.stamp(at: Self.at(1_000)) == WallTime(2_000))
+        #expect(Self.progress(aimingAt: -5) { $0 - 5 } == 10_000)
     }
 
-    @Test func logClockCountsALongPauseInFull() {
-        var clock = LogClock(lastStamp: .zero, median: WallTime(0), at: Self.at(0))
-        clock.aim(at: WallTime(1_000_000), now: Self.at(0))
-        #expect(clock.stamp(at: Self.at(60_000)) == WallTime(60_600))
-    }
-
-    @Test func singleClockIsFollowedForwardAndItsStepIsReported() {
-        var clock = LogClock(lastStamp: .zero, median: WallTime(1_000), at: Self.at(0))
-        #expect(clock.follow(WallTime(1_100), now: Self.at(100)) == nil)
-        #expect(clock.follow(WallTime(5_200), now: Self.at(200)) == .seconds(4))
-        #expect(clock.stamp(at: Self.at(200)) == WallTime(5_200))
-        #expect(clock.follow(WallTime(100), now: Self.at(300)) == nil)
-        #expect(clock.stamp(at: Self.at(300)) == WallTime(5_300))
+    @Test func raisingTheLogClockNeverSetsItBack() {
+        var clock = Self.confirmedClock()
+        clock.raise(to: WallTime(500), at: Self.at(0))
+        #expect(clock.stamp(at: Self.at(0)) == WallTime(1_000_000))
+        clock.raise(to: WallTime(2_000_000), at: Self.at(0))
+        #expect(clock.stamp(at: Self.at(0)) == WallTime(2_000_000))
     }
 }
 
@@ -221,6 +230,17 @@ import Testing
             samples.record(clock, from: NodeID(peer), at: Self.now(0).monotonic)
         }
         #expect(samples.agreement(at: Self.now(0)) == .agreed(offset: .zero))
+    }
+
+    @Test func timeOfMajorityCountsSilentVotersAsBehind() throws {
+        var samples = try Self.samples(5)
+        let (now, ahead) = (Self.now(0), Self.now(3_600_000).wall)
+        samples.record(ahead, from: NodeID(2), at: now.monotonic)
+        #expect(samples.timeOfMajority(at: now) == nil)
+        samples.record(ahead, from: NodeID(3), at: now.monotonic)
+        #expect(samples.timeOfMajority(at: now) == now.wall)
+        samples.record(ahead, from: NodeID(4), at: now.monotonic)
+        #expect(samples.timeOfMajority(at: now) == ahead)
     }
 
     @Test func clocksOfNonMembersAreIgnored() throws {

@@ -15,18 +15,14 @@ struct Clocks: Sendable {
     var peers: ClockSamples
     /// The result of that comparison at the last tick.
     private(set) var agreement: ClockSamples.Agreement
-    /// Gives a leader's entries their stamps. Nil while this node does not lead.
-    private(set) var log: LogClock?
+    private var clock: LogClock
+    private var isLeading = false
+    /// Whether a majority's clocks were heard just before the last tick.
+    private var isConfirmed = false
     /// How far the log's clock was ahead of the quorum's at the last tick, or zero.
     private(set) var logLead = Milliseconds.zero
     /// What to add to this machine's wall clock to get the cluster's time. Zero while they agree.
     private(set) var correction = Milliseconds.zero
-    /// The last time that a majority agreed on, and when that was.
-    private var majorityTime: (time: WallTime, at: MonotonicTime)?
-    /// Measures this node's monotonic clock against the earliest clock that it hears.
-    private var rate = ClockRate()
-    /// Whether the log's clock has followed a guess since a majority last agreed on the time.
-    private var hasGuessed = false
     /// When the agreement last became `undecided`.
     private var undecidedSince = MonotonicTime.zero
     /// When the last pause of this process, or jump of its monotonic clock, ended.
@@ -42,6 +38,7 @@ struct Clocks: Sendable {
     ) {
         peers = ClockSamples(of: own, among: voterSets, skewMax: configuration.clockSkewMax)
         agreement = peers.agreement(at: now)
+        clock = LogClock(logTime, at: now.monotonic)
         retirement = RetirementClock(
             age: configuration.retirement.archiveAge, last: logTime, at: now.monotonic)
         feed = RetirementClock(age: configuration.feedAge, last: logTime, at: now.monotonic)
@@ -53,13 +50,20 @@ struct Clocks: Sendable {
     /// Within this time, every member that is up has sent gossip twice.
     private static let gossipTime = Milliseconds(600)
 
+    /// Gives a leader's entries their stamps. Nil while this node does not lead.
+    @inline(__always) var log: LogClock? { isLeading ? clock : nil }
+
+    /// Whether this node leads, and knows that its stamps aren't far behind the true time.
+    @inline(__always) var mayStamp: Bool { isLeading && isConfirmed }
+
     /// Forgets everything that relies on the monotonic clock.
     mutating func skipGap(from before: MonotonicTime, to now: MonotonicTime) {
         // A planted bug, which only the simulator can switch on.
-        if Mutant.monotonicJumpCounted.isPlanted { return }
-        peers.forgetSamples()
-        log?.skipGap(from: before, to: now)
-        majorityTime = nil
+        plant(.monotonicJumpCounted) {
+            clock.raise(to: clock.stamp(at: before) + now.milliseconds(since: before), at: now)
+        }
+        peers.forgetSamples(at: now)
+        isConfirmed = false
         gapEndedAt = now
     }
 
@@ -77,42 +81,51 @@ struct Clocks: Sendable {
         case (.disagreed, .agreed), (.undecided, .agreed): effects.events.append(.clockAgrees)
         case (_, _): break
         }
-        followSlowerClock(at: now)
-        guard let time = clusterTime(by: agreement, at: now, logTime: logTime) else { return }
-        correction = time - now.wall
-        switch agreement {
-        case .agreed:
-            correction = .zero
-            majorityTime = (time, now.monotonic)
-            retirement.follow(time, at: now.monotonic)
-            feed.follow(time, at: now.monotonic)
-            // While no majority agreed, the log may have followed a clock that was behind.
-            if hasGuessed { log?.catchUp(with: time, at: now.monotonic) }
-            hasGuessed = false
-        case .disagreed: majorityTime = (time, now.monotonic)
-        case .undecided: hasGuessed = true
-        case .unknown: break
-        }
-        // Steer the log's clock, which only a leader has. With peers it drifts toward their time.
-        // The only node of a cluster follows its own wall clock.
-        log?.closeGap(toward: time)
-        if peers.voterSets.members.count > 1 {
-            log?.aim(at: time, now: now.monotonic)
-            if !hasGuessed { log?.checkRate(against: time, at: now) }
-        } else if let step = log?.follow(now.wall, now: now.monotonic) {
+        let step = follow(agreement, at: now, logTime: logTime)
+        if isLeading, step > .seconds(1), peers.voterSets.members.count == 1 {
             effects.events.append(.clockStepped(step))
+        }
+        switch agreement {
+        case .agreed(let offset):
+            correction = .zero
+            retirement.follow(now.wall + offset, at: now.monotonic)
+            feed.follow(now.wall + offset, at: now.monotonic)
+        case .disagreed(let offset): correction = offset
+        case .undecided: correction = clock.stamp(at: now.monotonic) - now.wall
+        case .unknown: break
         }
     }
 
-    /// If two clocks run at different rates and neither has a majority, time passes at the slower
-    /// rate, so that no hold ends early.
-    private mutating func followSlowerClock(at now: Instant) {
-        guard case .undecided(_, let all) = agreement else { return rate = ClockRate() }
-        if Mutant.fasterClockFollowed.isPlanted { return }
-        let earliest = now.wall + all.lowerBound
-        let gain = rate.gain(on: earliest, at: now.monotonic)
-        majorityTime = majorityTime.map { ($0.time + Milliseconds(-gain.rawValue), $0.at) }
-        log?.pause(for: gain, toward: earliest, at: now.monotonic)
+    /// Moves the cluster's clock on to the majority's time.
+    ///
+    /// Suppose that two nodes are left, and their clocks say 12:00 and 13:00. The majority's time
+    /// is 12:00, which ends no hold early. If the cluster's clock has reached 12:05 already, it
+    /// goes on from there. But if the log has an entry from 12:05, the earlier clock must be the
+    /// wrong one, so it is 13:00.
+    /// - Returns: the step by which the clock has caught up.
+    @discardableResult
+    private mutating func follow(
+        _ agreement: ClockSamples.Agreement, at now: Instant, logTime: WallTime
+    ) -> Milliseconds {
+        isConfirmed = false
+        var earliestRight = WallTime.zero
+        let times: ClosedRange<WallTime>
+        switch agreement {
+        case .unknown: return .zero
+        case .agreed(let offset), .disagreed(let offset):
+            times = now.wall + offset...now.wall + offset
+        case .undecided(_, let all):
+            times = now.wall + all.lowerBound...now.wall + all.upperBound
+            earliestRight = logTime + (.zero - LogClock.leadMax)
+            plant(.laterClockFollowed) { earliestRight = times.upperBound + Milliseconds(-500) }
+        }
+        if !isLeading { clock.set(within: times, at: now.monotonic) }
+        guard let reached = peers.timeOfMajority(at: now, ignoringClocksBefore: earliestRight)
+        else { return .zero }
+        isConfirmed = true
+        let step = clock.confirm(reached, at: now.monotonic)
+        clock.aim(at: times, now: now.monotonic)
+        return step
     }
 
     /// The comparison with the peers' clocks, or `unknown` if they seem to differ right after a
@@ -124,37 +137,12 @@ struct Clocks: Sendable {
         return wasJustPaused ? .unknown : found
     }
 
-    /// The best estimate of the true time. Nil if too few clocks are heard.
-    ///
-    /// Suppose that two nodes are left, and their clocks say 12:00 and 13:00. If a majority agreed
-    /// on 12:50 ten minutes ago, it is 13:00. Without such a memory it is 12:00, because a log that
-    /// is behind ends no hold early. But if the log has already reached 12:30, the earlier clock
-    /// must be wrong, so it is 13:00.
-    private func clusterTime(
-        by agreement: ClockSamples.Agreement, at now: Instant, logTime: WallTime
-    ) -> WallTime? {
-        switch agreement {
-        case .agreed(let offset), .disagreed(let offset): return now.wall + offset
-        case .unknown: return nil
-        case .undecided(let offset, let all):
-            let (earliest, latest) = (now.wall + all.lowerBound, now.wall + all.upperBound)
-            if Mutant.laterClockFollowed.isPlanted { return latest }
-            // Continue from the majority's last time, but stay within the range of the clocks.
-            if let (time, at) = majorityTime {
-                return min(max(earliest, time + now.monotonic.milliseconds(since: at)), latest)
-            }
-            let median = now.wall + offset
-            let isFarBehindLog = median + LogClock.leadMax < logTime
-            return isFarBehindLog ? latest : median
-        }
-    }
-
     /// Whether this node knows the time well enough to begin a leadership. If the clocks are
-    /// undecided and it remembers no majority's time, it first waits for other members' gossip.
+    /// undecided, it first waits for other members' gossip.
     func mayBeginLeadership(at now: MonotonicTime) -> Bool {
         switch agreement {
         case .agreed: true
-        case .undecided: majorityTime != nil || undecidedSince + Self.gossipTime <= now
+        case .undecided: undecidedSince + Self.gossipTime <= now
         case .disagreed, .unknown: false
         }
     }
@@ -177,15 +165,15 @@ struct Clocks: Sendable {
         logLead = lead
     }
 
-    /// The log's clock starts from what the peers say now, because this node's own clock may have
-    /// jumped since the last tick.
     /// - Parameter logTime: the stamp of the last entry in the log.
     mutating func beginLeadership(logTime: WallTime, at now: Instant) {
-        let time = clusterTime(by: peers.agreement(at: now), at: now, logTime: logTime)
-        log = LogClock(lastStamp: logTime, median: time ?? now.wall, at: now.monotonic)
+        follow(settledAgreement(at: now), at: now, logTime: logTime)
+        isLeading = true
+        if Mutant.stampGoesBack.isPlanted { return }
+        clock.raise(to: logTime, at: now.monotonic)
     }
 
-    mutating func endLeadership() { log = nil }
+    mutating func endLeadership() { isLeading = false }
 
     /// The time that decides when past events are archived and purged. Nil while this node does not
     /// lead.

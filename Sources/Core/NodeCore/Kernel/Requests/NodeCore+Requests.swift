@@ -246,10 +246,9 @@ extension NodeCore {
     private static let batchBytesMax = Entry.dataBytesMax - CommandBatch.overheadBytesMax
 
     /// Whether commands are waiting and an entry may be proposed now. An entry needs a time stamp
-    /// from `clocks.log`, which only a leader has. After the process was paused, that clock
-    /// `hasGap` until the peers have confirmed the time.
+    /// from `clocks.log`, which only a leader has, and which a majority must have just confirmed.
     @inline(__always) var mayPropose: Bool {
-        !proposals.isEmpty && clocks.log?.hasGap == false && space.ofCluster != .exhausted
+        !proposals.isEmpty && clocks.mayStamp && space.ofCluster != .exhausted
             && proposals.entriesInFlight < configuration.proposalsInFlightMax
     }
 
