@@ -4,6 +4,7 @@ import itertools
 import re
 import shutil
 import struct
+import time
 
 import pytest
 from cluster import ROOT, Cluster, wait_until
@@ -11,7 +12,7 @@ from commands import PROGRAMS, attempt, require, run
 from holdfast import Client, HoldfastError
 from ports import free_port
 from problems import await_problems
-from test_restore import HALL, HOLDFAST, buy
+from test_restore import HALL, HOLDFAST, buy, hold
 
 RUNBOOK = ROOT / "Sources/Documentation/Operations/Runbook"
 RECORD_HEAD_BYTES = 20
@@ -35,7 +36,7 @@ def record_with(text, segment):
 class Outage:
     """`order` is in the log of node `keeper` alone. The two other nodes have just been started."""
 
-    def __init__(self, shop):
+    def __init__(self, shop, sell=buy, keeper_writes_rows=False):
         self.shop = shop
         shop.event, shop.seats = shop.make_event("Show", HALL, {"S": 1000}), itertools.count(7001)
         self.keeper = int(shop.ask("GET", "/cluster/status")["leader_id"])
@@ -47,8 +48,10 @@ class Outage:
         shop.do("start", str(self.torn))
         shop.await_ready(self.torn)
         shop.do("kill", str(behind))
-        self.order = buy(shop)
+        self.order = sell(shop)
         shop.do("kill", str(self.torn))
+        if keeper_writes_rows:
+            shop.ask("POST", "/cluster/flush", at=shop.nodes[self.keeper - 1])
         shop.do("kill", str(self.keeper))
         shutil.rmtree(rows)
         earlier_rows.rename(rows)
@@ -115,3 +118,46 @@ def test_node_that_returns_too_late_keeps_the_sale_and_the_runbook_finds_it(outa
     command = compare.replace("http://NODE:8101", outage.others[0]).replace("repair-", "admin-")
     report = run("bash", "-c", f"PATH={PROGRAMS}:$PATH\n{command}", cwd=tmp_path)
     assert re.search(rf"{outage.order} +/#order/", report), report
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("has_rows", [False, True])
+def test_node_that_returns_too_late_with_only_a_hold_drops_it_and_rejoins(tmp_path, has_rows):
+    with Cluster(tmp_path / "cluster") as shop:
+        outage = Outage(shop, sell=hold, keeper_writes_rows=has_rows)
+        order = buy(shop)
+        shop.do("start", str(outage.keeper))
+        shop.await_ready(outage.keeper)
+        keeper = shop.nodes[outage.keeper - 1]
+        wait_until(lambda: "because they only made holds" in outage.log(outage.keeper), "its line")
+        assert shop.ask("GET", f"/orders/{order}", at=keeper)["status"] == "confirmed"
+        with pytest.raises(HoldfastError, match="not_found"):
+            shop.ask("GET", f"/reservations/{outage.order['hold_id']}", at=keeper)
+
+
+def tear_a_write_beside_a_dead_node(shop):
+    """Returns the seconds from the torn node's start to the next sale, and that node's log."""
+    shop.event, shop.seats = shop.make_event("Show", HALL, {"S": 1000}), itertools.count(1)
+    leader = int(shop.ask("GET", "/cluster/status")["leader_id"])
+    torn, dead = (number for number in shop.numbers if number != leader)
+    shop.do("kill", str(dead))
+    buy(shop)
+    shop.do("kill", str(torn))
+    path = max((shop.folder / f"node-{torn}/wal").glob("*.wal"))
+    segment = path.read_bytes()
+    end = -(-len(segment.rstrip(b"\0")) // 8) * 8
+    path.write_bytes(segment[:end] + b"unfinished write" * 4 + segment[end + 64 :])
+    leader_log = shop.folder / f"node-{leader}/node.log"
+    wait_until(lambda: "no longer leads" in leader_log.read_text(), "the leader's resignation")
+    begin = time.monotonic()
+    shop.do("start", str(torn))
+    buy(shop, shop.client(node=shop.nodes[leader - 1]))
+    return time.monotonic() - begin, (shop.folder / f"node-{torn}/node.log").read_text()
+
+
+def test_torn_write_does_not_stop_a_cluster_whose_leader_kept_running(tmp_path):
+    with Cluster(tmp_path / "cluster") as shop:
+        seconds, log = tear_a_write_beside_a_dead_node(shop)
+    print(f"sales resumed after {seconds:.2f} s")
+    assert "may have lost its last entries" in log
+    assert "no longer waits" not in log and "only copy" not in log

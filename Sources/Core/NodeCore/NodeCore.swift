@@ -255,7 +255,7 @@ package struct NodeCore: Sendable {
     /// nothing if the missing entries have arrived in the meantime. This node may have acknowledged
     /// them, and must not lose them.
     private mutating func haltToInstallSnapshot(_ position: LogPosition, _ effects: inout Effects) {
-        guard raft.commitIndex < position.index, raft.term(at: position.index) != position.term
+        guard lastTrustedIndex < position.index, raft.term(at: position.index) != position.term
         else { return }
         halt(.snapshotArrived(position), &effects)
     }
@@ -284,6 +284,8 @@ extension NodeCore {
     /// The most ticks that one iteration passes to Raft. If the process was paused, this must not
     /// look like a hundred ticks without a message from the others.
     private static let ticksPerIterationMax = 3
+    /// The most ticks that one iteration counts towards waits that are measured in elapsed time.
+    private static let countedTicksMax: Int64 = 200
 
     private mutating func tick(_ effects: inout Effects) {
         let elapsed = now.monotonic.milliseconds(since: lastTickAt).rawValue
@@ -311,8 +313,10 @@ extension NodeCore {
         // Everything below depends on the node's role after the ticks.
         followRole(&effects)
         watchRemoval(&effects)
-        watchDoubt(&effects)
-        calls.forgetOldAnswers(at: now.monotonic)
+        // A longer gap may be a jump of the monotonic clock, which must not end any wait early.
+        let counted = min(ticks, Self.countedTicksMax)
+        watchDoubt(for: Int(counted), &effects)
+        calls.pass(Milliseconds(counted * NodeCoreConfiguration.tick.rawValue))
         // Requests that have waited too long make space before the node proposes work of its own.
         expireReads(&effects)
         expirePurchases(&effects)
@@ -336,7 +340,7 @@ extension NodeCore {
         followRole(&effects)
         emitRaftEffects(&effects)
         applyCommitted(&effects)
-        while let ready = reads.popReady(appliedThrough: appliedIndex) {
+        while let ready = reads.popReady(appliedThrough: lastReadableIndex) {
             for work in ready { perform(work, &effects) }
         }
     }

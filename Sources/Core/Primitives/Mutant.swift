@@ -53,6 +53,20 @@
     case onlyCopyDropped = "only-copy-dropped"
     /// The only node with a sale can't lead because of its clock, although the others wait for it.
     case wrongClockBarsOnlyCopy = "wrong-clock-bars-only-copy"
+    /// A node in doubt waits for silent members, although the latest leader has kept running.
+    case latestLeaderIgnored = "latest-leader-ignored"
+    /// A node in doubt relies on the log of a leader that had a successor.
+    case deposedLeaderTrusted = "deposed-leader-trusted"
+    /// A forced election passes over a newer log that is heard.
+    case newerLogPassedOver = "newer-log-passed-over"
+    /// The minute of a node in doubt runs while no election could succeed.
+    case minuteRunsAlone = "minute-runs-alone"
+    /// A node in doubt votes again in a term whose record it has lost.
+    case termsNotSkipped = "terms-not-skipped"
+    /// Only the latest forced election is remembered.
+    case earlierElectionsForgotten = "earlier-elections-forgotten"
+    /// A late node stops for good, although the cluster lacks only holds of its log.
+    case lateHoldsHalt = "late-holds-halt"
 
     /// Held seats are given to the next buyer who asks.
     case heldSeatsGiven = "held-seats-given"

@@ -51,6 +51,8 @@ package struct Raft: Sendable {
     var unknownIncarnations: [UnknownIncarnation] = []
     /// Nil unless the log may have lost entries that this node had acknowledged.
     var doubt: LogDoubt?
+    /// The last term that this node has led since it started.
+    var ledTerm: Term?
     /// Elections whose winner may have lacked committed entries (`LogDoubt.swift`), oldest first.
     /// Each is kept until every voter has an entry of its term or a later one.
     package internal(set) var forcedElections: [ForcedElection]

@@ -18,7 +18,7 @@ private let settings = SharedSettings(
 }
 
 private let logReport = LogReport(
-    last: LogPosition(term: Term(1), index: LogIndex(2)), awaitsAllLogs: true,
+    LogClaim(last: LogPosition(term: Term(1), index: LogIndex(2)), isInDoubt: true),
     forcedElections: [
         ForcedElection(term: Term(4), lastKept: LogPosition(term: Term(3), index: LogIndex(5)))
     ])
@@ -31,9 +31,19 @@ private let logReport = LogReport(
     #expect(Hex.encode(writer.bytes) == expected)
 }
 
+private let logReportWithStanding = LogReport(
+    LogClaim(last: .zero, standing: LogClaim.Standing(term: Term(6), hasLed: true)))
+
+@Test func logReportOfProtocolTenIsUnchanged() {
+    var writer = ByteWriter()
+    logReportWithStanding.encode(into: &writer)
+    let last = String(repeating: "00", count: 16)
+    #expect(Hex.encode(writer.bytes) == "fe" + last + "0e" + "0600000000000000" + "00")
+}
+
 @Test(
     arguments: [nil, MemoryReport(headroom: .scarce, spareBytes: 7)],
-    [nil, LogReport(last: .zero), logReport])
+    [nil, LogReport(LogClaim(last: .zero)), logReport, logReportWithStanding])
 func gossipKeepsEachOfItsOptionalParts(memory: MemoryReport?, log: LogReport?) throws {
     let gossip = Gossip(
         state: StateDigest(index: .zero, digest: 1),

@@ -5,26 +5,65 @@
 // (`LogScan.swift`). For example, A and B commit entry 20 while C is down. Then both lose power,
 // and B's copy is damaged. B and C could now elect a leader without entry 20.
 //
-// So a node in doubt votes only once it has heard from every voter, and only for a log that is as
-// new as all of theirs. A has entry 20, so its log is the newest. If all machines return, this
-// takes no longer than any election. The doubt ends when the node has caught up with a leader.
+// So a node in doubt votes only for a log that has everything that it may have lost. It can know
+// that in two ways, and neither takes longer than any election:
 //
-// A may never return, so B stops waiting after a minute. If B then votes for a log that may not be
-// the newest, that is a *forced election*. The members store it and tell each other. If A comes
-// back and the leader wants to replace its entries, A halts instead of dropping them.
+// - It has heard from every voter, and the log is as new as all of theirs.
+// - The log is as new as that of the latest leader, which has run ever since (`latestLeadersEnd`).
+//
+// A may never return, so B stops waiting once it has heard a majority for a minute. If B then votes
+// for a log that may not be the newest, that is a *forced election*. The members store it and tell
+// each other, so that A doesn't drop entry 20 in silence if it comes back. Even then, B passes over
+// no newer log that it hears, so a forced election loses only what silent members have.
+//
+// The doubt ends when the node has caught up with a leader.
 
 package import Primitives
 
+/// What a member says about its log, four times a second.
+package struct LogClaim: Hashable, Sendable {
+    /// The member's part in elections.
+    package struct Standing: Hashable, Sendable {
+        package var term: Term
+        /// Whether the member has led that term and stepped down, without a restart since.
+        package var hasLed: Bool
+        package var canCampaign: Bool
+        package init(term: Term, hasLed: Bool = false, canCampaign: Bool = true) {
+            self.term = term
+            self.hasLed = hasLed
+            self.canCampaign = canCampaign
+        }
+    }
+
+    /// The member's `lastPositionForVoting`.
+    package var last: LogPosition
+    package var isInDoubt: Bool
+    /// Nil before peer protocol 10.
+    package var standing: Standing?
+    package init(last: LogPosition, isInDoubt: Bool = false, standing: Standing? = nil) {
+        self.last = last
+        self.isInDoubt = isInDoubt
+        self.standing = standing
+    }
+
+    fileprivate var term: Term { standing?.term ?? last.term }
+}
+
 /// What a node in doubt knows of the other members' logs.
 struct LogDoubt: Sendable {
-    /// How long the node still waits for the others.
+    /// How long the node still waits for silent voters.
     fileprivate var ticksLeft: Int
-    /// The last entry that each member has reported.
-    fileprivate var lastPositions: [NodeID: LogPosition] = [:]
+    /// Each member's latest claim.
+    fileprivate var claims: [NodeID: LogClaim] = [:]
+    /// The other voters that are heard at the moment.
+    fileprivate var heard: [NodeID] = []
+    /// The end of a log that is known to have everything that this node has lost.
+    fileprivate var sufficientEnd: LogPosition?
+    fileprivate var hasSkippedTerms = false
 
-    /// The number of terms that a node skips when it stops waiting. It may also have lost the
-    /// record of a newer term. If a forced election reused that term, two different entries could
-    /// have the same term and index, and Raft would take them for the same entry.
+    /// The number of terms that a node skips before it votes without having heard everybody. It may
+    /// also have lost the record of a vote. If the election reused that term, two different entries
+    /// could have the same term and index, and Raft would take them for the same entry.
     fileprivate static let skippedTerms: UInt64 = 1_000
 
     init(_ configuration: RaftConfiguration) { ticksLeft = configuration.doubtTicks }
@@ -38,6 +77,17 @@ package struct ForcedElection: Hashable, Sendable {
     package init(term: Term, lastKept: LogPosition) {
         (self.term, self.lastKept) = (term, lastKept)
     }
+
+    /// Records an election whose winner had every entry up to the end of `keptTerm`.
+    fileprivate init(term: Term, keptTerm: Term) {
+        self.init(term: term, lastKept: LogPosition(term: keptTerm, index: Self.endOfTerm))
+    }
+
+    /// Whether the winner lacked nothing, unless a disk has lost more than its last write. Nobody
+    /// is warned of such an election, but a member with later entries still keeps them.
+    package var isPrecaution: Bool { lastKept.index == Self.endOfTerm }
+
+    private static let endOfTerm = LogIndex(UInt64(Int64.max))
 
     /// A node remembers the latest ones, up to this number.
     package static let countMax = 8
@@ -58,41 +108,108 @@ extension Raft {
     /// Whether this node may lack entries that it had acknowledged before it started.
     package var isInDoubt: Bool { doubt != nil }
 
-    /// Whether this node is in doubt, and still refuses to vote without having heard all logs.
+    /// Whether this node is in doubt, and its time to wait for silent voters hasn't run out.
     package var awaitsAllLogs: Bool { doubt.map { $0.ticksLeft > 0 } ?? false }
 
-    /// Records where a member says that its log ends (its `lastPositionForVoting`).
-    package mutating func record(logEnd: LogPosition, of member: NodeID) {
-        doubt?.lastPositions[member] = logEnd
+    /// Whether this node has led the current term since it started, and has stepped down.
+    package var hasLedThisTerm: Bool { ledTerm == term && role != .leader }
+
+    /// Records what a member says about its log.
+    package mutating func record(
+        _ claim: LogClaim, of member: NodeInstance, effects: inout RaftEffects
+    ) {
+        doubt?.claims[member.node] = claim
+        guard membership.hasMember(member) else {
+            // A wiped member has forgotten its votes, too.
+            doubt?.claims[member.node]?.isInDoubt = true
+            return
+        }
+        if doubt?.heard.contains(member.node) == false { doubt?.heard.append(member.node) }
+        // The member has skipped terms. Learning that from a rejection would cost another timeout.
+        guard claim.isInDoubt, claim.term > term, leader == nil else { return }
+        follow(term: claim.term, effects: &effects)
+        issueWrite(&effects)
     }
 
-    mutating func tickDoubt(_ effects: inout RaftEffects) {
-        guard awaitsAllLogs else { return }
-        doubt?.ticksLeft -= 1
-        // If the wait has just ended without a leader, skip the terms that may have been lost.
-        guard !awaitsAllLogs, leader == nil else { return }
-        follow(term: Term(term.rawValue + LogDoubt.skippedTerms), effects: &effects)
+    /// Lets time pass for a node in doubt.
+    /// - Parameter heard: the other voters from which frames are arriving.
+    package mutating func wait(ticks: Int, hearing heard: [NodeID], effects: inout RaftEffects) {
+        guard var doubt else { return }
+        doubt.heard = heard
+        var hearsMajority = voterSets.hasMajority { $0 == id || heard.contains($0) }
+        // A planted bug, which only the simulator can switch on.
+        plant(.minuteRunsAlone) { hearsMajority = true }
+        if hearsMajority { doubt.ticksLeft = max(0, doubt.ticksLeft - ticks) }
+        doubt.sufficientEnd = doubt.sufficientEnd ?? latestLeadersEnd(doubt)
+        let hasWaitedEnough = doubt.ticksLeft == 0 || doubt.sufficientEnd != nil
+        if hasWaitedEnough, !doubt.hasSkippedTerms, leader == nil {
+            doubt.hasSkippedTerms = true
+            skipTerms(after: doubt.claims.values.reduce(term) { max($0, $1.term) }, &effects)
+        }
+        self.doubt = doubt
+    }
+
+    private mutating func skipTerms(after highest: Term, _ effects: inout RaftEffects) {
+        if Mutant.termsNotSkipped.isPlanted { return }
+        follow(term: Term(highest.rawValue + LogDoubt.skippedTerms), effects: &effects)
+        issueWrite(&effects)
+    }
+
+    /// Where the log of the latest leader ends, if this node hears it and it has run ever since.
+    /// That log has every entry that this node has acknowledged.
+    ///
+    /// The latest leader is that of the highest term which a majority knows. Any later leader would
+    /// have needed this node's vote, and then its acknowledgement. Those are two writes, and a torn
+    /// log loses only the last, so this node would know the term. That isn't true of two nodes in
+    /// doubt, because one may have lost the vote and the other the entries. So they don't both
+    /// count towards the majority.
+    private func latestLeadersEnd(_ doubt: LogDoubt) -> LogPosition? {
+        if Mutant.latestLeaderIgnored.isPlanted { return nil }
+        let isKnownToMajority = voterSets.hasMajority { voter in
+            voter == id || doubt.claims[voter].map { $0.standing != nil && !$0.isInDoubt } == true
+        }
+        guard isKnownToMajority else { return nil }
+        var highest = doubt.claims.values.reduce(term) { max($0, $1.term) }
+        let leaders = doubt.heard.compactMap { doubt.claims[$0] }
+            .filter { $0.standing?.hasLed == true && !$0.isInDoubt }
+        plant(.deposedLeaderTrusted) { highest = leaders.first?.term ?? highest }
+        return leaders.first { $0.term == highest }?.last
     }
 
     /// Whether the doubt, if any, lets this node vote for a log that ends at `last`.
     func doubtAllowsVote(for last: LogPosition) -> Bool {
-        // A planted bug, which only the simulator can switch on.
         if Mutant.doubtIgnored.isPlanted { return true }
-        return !awaitsAllLogs || isAtLeastAsNewAsAllVoters(last)
+        guard let doubt, !isAtLeastAsNewAsAllVoters(last) else { return true }
+        var passesOverNewerLog = doubt.heard.contains { voter in
+            guard voterSets.isVoter(voter), let claim = doubt.claims[voter] else { return false }
+            return claim.last > last && claim.standing?.canCampaign != false
+        }
+        plant(.newerLogPassedOver) { passesOverNewerLog = false }
+        guard doubt.hasSkippedTerms, !passesOverNewerLog else { return false }
+        return doubt.ticksLeft == 0 || isSufficient(last)
     }
 
     /// Records a forced election if this node votes for a log that may not be the newest. Called
     /// when this node votes in the current term, for itself or for another.
     mutating func recordVote(for last: LogPosition) {
-        guard isInDoubt, !awaitsAllLogs, !isAtLeastAsNewAsAllVoters(last) else { return }
-        store(forcedElections + [ForcedElection(term: term, lastKept: last)])
+        guard isInDoubt, !isAtLeastAsNewAsAllVoters(last) else { return }
+        let election =
+            isSufficient(last)
+            ? ForcedElection(term: term, keptTerm: last.term)
+            : ForcedElection(term: term, lastKept: last)
+        store(forcedElections + [election])
+    }
+
+    private func isSufficient(_ last: LogPosition) -> Bool {
+        guard let end = doubt?.sufficientEnd else { return false }
+        return last >= end
     }
 
     /// Whether all other voters have reported their logs, and none of them ends after `last`.
     private func isAtLeastAsNewAsAllVoters(_ last: LogPosition) -> Bool {
         voterSets.members.allSatisfy { member in
             member == id || !voterSets.isVoter(member)
-                || doubt?.lastPositions[member].map { $0 <= last } ?? false
+                || doubt?.claims[member].map { $0.last <= last } ?? false
         }
     }
 
@@ -110,8 +227,11 @@ extension Raft {
     }
 
     private mutating func store(_ elections: [ForcedElection]) {
-        let sorted = Set(elections).sorted { ($0.term, $0.lastKept) < ($1.term, $1.lastKept) }
-        let latest = Array(sorted.suffix(ForcedElection.countMax))
+        var latest = Set(elections).sorted { ($0.term, $0.lastKept) < ($1.term, $1.lastKept) }
+        while latest.count > ForcedElection.countMax {
+            latest.remove(at: latest.firstIndex(where: \.isPrecaution) ?? 0)
+        }
+        plant(.earlierElectionsForgotten) { latest = latest.suffix(1) }
         guard latest != forcedElections else { return }
         forcedElections = latest
         writeTracker.stage(doubtMarks)
@@ -124,10 +244,10 @@ extension Raft {
     /// The index of this node's first entry that the winner of a forced election may have lacked.
     /// Nil if this node has no such entry.
     package var firstEntryMissedByElection: LogIndex? {
-        // Find an election that came after this log's last term, but whose winner's log ended
+        // Find the elections that came after this log's last term, but whose winner's log ended
         // before this one. The missed entries begin after the last one that both logs can share.
-        forcedElections.first { log.last.term < $0.term && log.last > $0.lastKept }
-            .map { log.newest(atMost: $0.lastKept).index.next }
+        forcedElections.filter { log.last.term < $0.term && log.last > $0.lastKept }
+            .map { log.newest(atMost: $0.lastKept).index.next }.min()
     }
 
     /// Whether the leader's message may make this node drop entries.

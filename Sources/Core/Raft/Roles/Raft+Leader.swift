@@ -70,7 +70,6 @@ extension Raft {
     package mutating func tick(effects: inout RaftEffects) {
         defer { issueWrite(&effects) }
         guard case .leader = state else {
-            tickDoubt(&effects)
             // A candidate whose own vote is still waiting for the disk has not asked anybody yet.
             // Another term would have to wait for the disk, too, so a node with a slow disk could
             // never win.
@@ -92,6 +91,7 @@ extension Raft {
         guard let firstEntry = termStartEntry else {
             return becomeFollower(of: nil, effects: &effects)
         }
+        ledTerm = term
         appendToLog([firstEntry])
         let peers = voterSets.members.filter { $0 != id }.map {
             Progress(id: $0, nextIndex: firstEntry.index, configuration: configuration)

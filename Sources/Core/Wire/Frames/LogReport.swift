@@ -9,9 +9,7 @@ package import Raft
 
 /// What a node says about its log. Part of the gossip from protocol 9.
 package struct LogReport: Hashable, Sendable {
-    package var last: LogPosition
-    /// Whether the node votes only for the newest log.
-    package var awaitsAllLogs: Bool
+    package var claim: LogClaim
     /// Each election is passed on until every voter has an entry of its term or a later one.
     package var forcedElections: [ForcedElection]
 
@@ -19,19 +17,36 @@ package struct LogReport: Hashable, Sendable {
     /// `SharedSettings`, so a reader can tell which part of the gossip comes next.
     static let tag = UInt8.max - 1
 
-    package init(
-        last: LogPosition, awaitsAllLogs: Bool = false, forcedElections: [ForcedElection] = []
-    ) {
-        (self.last, self.awaitsAllLogs) = (last, awaitsAllLogs)
+    /// The bits of the byte with the flags. Protocol 9 has only the first.
+    private struct Flags: OptionSet {
+        let rawValue: UInt8
+        static let isInDoubt = Flags(rawValue: 1)
+        static let hasStanding = Flags(rawValue: 2)
+        static let hasLed = Flags(rawValue: 4)
+        static let canCampaign = Flags(rawValue: 8)
+    }
+
+    package init(_ claim: LogClaim, forcedElections: [ForcedElection] = []) {
+        self.claim = claim
         self.forcedElections = forcedElections
     }
 
-    /// The tag, the last entry, the flag, the number of elections, and each one's term and entry.
+    private var flags: Flags {
+        var flags: Flags = claim.isInDoubt ? .isInDoubt : []
+        guard let standing = claim.standing else { return flags }
+        if standing.hasLed { flags.insert(.hasLed) }
+        if standing.canCampaign { flags.insert(.canCampaign) }
+        return flags.union(.hasStanding)
+    }
+
+    /// The tag, the last entry, the flags, the standing's term if there is one, the number of
+    /// elections, and each one's term and entry.
     func encode(into writer: inout ByteWriter) {
         writer.u8(Self.tag)
-        writer.u64(last.term.rawValue)
-        writer.u64(last.index.rawValue)
-        writer.u8(awaitsAllLogs ? 1 : 0)
+        writer.u64(claim.last.term.rawValue)
+        writer.u64(claim.last.index.rawValue)
+        writer.u8(flags.rawValue)
+        if let standing = claim.standing { writer.u64(standing.term.rawValue) }
         writer.u8(UInt8(forcedElections.count))
         for election in forcedElections {
             writer.u64(election.term.rawValue)
@@ -42,10 +57,17 @@ package struct LogReport: Hashable, Sendable {
 
     /// Reads what follows the tag. Nil if a field has a value that no sender writes.
     static func decode(from reader: inout ByteReader) throws(ByteReaderError) -> LogReport? {
-        guard let last = try position(from: &reader), case let flag = try reader.u8(), flag <= 1,
-            case let count = try reader.u8(), count <= ForcedElection.countMax
-        else { return nil }
-        var report = LogReport(last: last, awaitsAllLogs: flag == 1)
+        guard let last = try position(from: &reader) else { return nil }
+        let flags = Flags(rawValue: try reader.u8())
+        var report = LogReport(LogClaim(last: last, isInDoubt: flags.contains(.isInDoubt)))
+        if flags.contains(.hasStanding) {
+            guard let term = Term(encoded: try reader.u64()) else { return nil }
+            report.claim.standing = LogClaim.Standing(
+                term: term, hasLed: flags.contains(.hasLed),
+                canCampaign: flags.contains(.canCampaign))
+        }
+        let count = try reader.u8()
+        guard report.flags == flags, count <= ForcedElection.countMax else { return nil }
         for _ in 0..<count {
             guard let term = Term(encoded: try reader.u64()), let kept = try position(from: &reader)
             else { return nil }

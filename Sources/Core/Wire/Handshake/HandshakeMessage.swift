@@ -25,11 +25,13 @@ package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible
     package static let withSharedSettings: UInt8 = 8
     /// Gossip also says where the sender's log ends.
     package static let withLogReports: UInt8 = 9
+    /// Gossip also has the sender's standing in elections.
+    package static let withStandings: UInt8 = 10
 
     /// The versions that Holdfast 0.1 speaks.
     package static let firstRelease = ProtocolVersionRange(oldest: checksummed, newest: checksummed)
     /// The versions that this program speaks.
-    package static let supported = ProtocolVersionRange(oldest: checksummed, newest: withLogReports)
+    package static let supported = ProtocolVersionRange(oldest: checksummed, newest: withStandings)
 
     package var description: String { oldest == newest ? "\(newest)" : "\(oldest) to \(newest)" }
 

@@ -51,8 +51,8 @@ extension Node {
                 "clocks differ, and too few nodes are heard to tell which is right",
                 ["difference_ms": .integer(difference.rawValue)])
         case .logInDoubt(let stage): log(stage)
-        case .clockAgrees:
-            logger.info("clock agrees with the quorum's again")
+        case .holdsDropped(let index): logDroppedHolds(from: index)
+        case .clockAgrees: logger.info("clock agrees with the quorum's again")
         case .logClockAhead(let lead): logClockAhead(aheadBy: lead)
         case .logStalled(let span):
             logger.error(
@@ -108,7 +108,7 @@ extension Node {
         case .waiting:
             logger.warn(
                 "the log may have lost its last entries",
-                ["votes": "when it has heard all members, or after a minute"])
+                ["votes": "when it has heard all members or the last leader, or after a minute"])
         case .waitingEnded:
             logger.warn("this node no longer waits for all members before it votes")
         case .resolved: logger.info("the log is complete again")
@@ -117,6 +117,12 @@ extension Node {
                 "an absent member may have the only copy of the last sales; keep its disk",
                 ["last_kept_index": .integer(Int64(index.rawValue))])
         }
+    }
+
+    private func logDroppedHolds(from index: LogIndex) {
+        logger.warn(
+            "this node drops entries that the cluster lacks, because they only made holds",
+            ["first_index": .integer(Int64(index.rawValue))])
     }
 
     private func logClockAhead(aheadBy lead: Milliseconds) {

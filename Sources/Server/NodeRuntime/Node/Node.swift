@@ -338,7 +338,7 @@ final class Node {
         }
         // This node needs a snapshot, and the core has chosen the member to download it from.
         if let leader = effects.snapshotSource, isRunning {
-            _ = snapshotInbox.offer(.download(core.raft.commitIndex, from: leader))
+            _ = snapshotInbox.offer(.download(core.lastTrustedIndex, from: leader))
         }
         if !effects.providerCalls.isEmpty { callProvider(effects.providerCalls) }
         log(effects.events)

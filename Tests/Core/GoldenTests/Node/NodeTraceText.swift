@@ -33,6 +33,7 @@ extension NodeEvent {
         case .clocksUndecided(let difference):
             .ofNode("clocks undecided", "they differ by \(difference.seconds)")
         case .logInDoubt(let stage): .ofNode("log in doubt", "\(stage)")
+        case .holdsDropped(let index): .ofNode("holds dropped", "from \(index.rawValue)")
         case .clockAgrees: .ofNode("clock agrees", "")
         case .logStalled: .ofNode("disk stalls", "")
         case .logRecovered: .ofNode("disk recovers", "")

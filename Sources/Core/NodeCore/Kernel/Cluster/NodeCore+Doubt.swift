@@ -1,6 +1,6 @@
 // Protects sales when a node's log may have lost its last entries. Such a node is "in doubt", and
-// votes only for the newest of all logs (`LogDoubt.swift`). If it stops waiting for a silent voter,
-// the election is "forced", and its winner may lack committed entries. This file passes two things
+// is careful with its vote (`LogDoubt.swift`). If it stops waiting for a silent voter, the
+// election is "forced", and its winner may lack committed entries. This file passes two things
 // between Raft and the gossip, the nodes' regular status reports: where each member's log ends, and
 // which elections were forced.
 //
@@ -9,8 +9,12 @@
 // committed, and can forget that in a restart. So A drops no entries until it has gossip from B's
 // own term, which lists the forced election. A then halts instead. B knows of that election,
 // because a voter gossips before its forced vote is on the disk (`announceForcedElection`).
+//
+// If A's entries only make holds, A drops them after all. Nobody has paid for a hold, and its buyer
+// learns of the loss as they would of an expiry.
 
-import Primitives
+import Inventory
+package import Primitives
 import Raft
 import Wire
 
@@ -23,20 +27,45 @@ struct DoubtState: Sendable {
     /// The latest message that waits for its sender's gossip.
     fileprivate var withheld: (message: Message, sender: NodeInstance)?
     fileprivate var announcedElection: ForcedElection?
+    /// The first of the entries with holds that this node is giving up.
+    fileprivate var droppedFrom: LogIndex?
+    /// The ticks since this node could last campaign.
+    fileprivate var unfitTicks = 0
 }
 
 extension NodeCore {
+    /// A member counts as heard for this long after each frame.
+    private static let silenceMax = Milliseconds.seconds(2)
+    /// A node can't campaign for a moment after each start or pause. It tells the others only after
+    /// 5 s, because a node in doubt may then pass over its log.
+    private static let unfitTicksMax = 500
+
     var logReport: LogReport {
-        LogReport(
-            last: raft.lastPositionForVoting, awaitsAllLogs: raft.awaitsAllLogs,
+        let standing = LogClaim.Standing(
+            term: raft.term, hasLed: raft.hasLedThisTerm,
+            canCampaign: doubt.unfitTicks < Self.unfitTicksMax)
+        return LogReport(
+            LogClaim(
+                last: raft.lastPositionForVoting, isInDoubt: raft.isInDoubt, standing: standing),
             forcedElections: raft.forcedElections)
+    }
+
+    /// A snapshot is of use to this node if it is from after this entry.
+    package var lastTrustedIndex: LogIndex {
+        min(raft.commitIndex, doubt.droppedFrom?.previous ?? raft.commitIndex)
+    }
+
+    /// The last applied entry that the cluster has, too. No read may rely on later ones.
+    @inline(__always) var lastReadableIndex: LogIndex {
+        if raft.forcedElections.isEmpty { return appliedIndex }
+        return min(appliedIndex, raft.firstEntryMissedByElection?.previous ?? appliedIndex)
     }
 
     /// Takes what a peer's gossip says about its log.
     /// - Parameter report: nil from an earlier version. Nobody waits for such a member's log.
-    mutating func receive(_ report: LogReport?, from peer: NodeID) {
-        doubt.reports.updateValue(report, forKey: peer)
-        raft.record(logEnd: report?.last ?? .zero, of: peer)
+    mutating func receive(_ report: LogReport?, from peer: NodeInstance) {
+        doubt.reports.updateValue(report, forKey: peer.node)
+        raft.record(report?.claim ?? LogClaim(last: .zero), of: peer, effects: &raftEffects)
         guard let news = report?.forcedElections.filter(concernsAnyVoter), !news.isEmpty else {
             return
         }
@@ -63,26 +92,50 @@ extension NodeCore {
     }
 
     /// Whether this node must keep the entries that the leader of `term` wants to replace. Halts
-    /// the node if a forced election has missed them.
+    /// the node if a forced election has missed more than holds.
     private mutating func keepsEntries(
         from leader: NodeID, _ term: Term, _ effects: inout Effects
     ) -> Bool {
         // A planted bug, which only the simulator can switch on.
         if Mutant.onlyCopyDropped.isPlanted { return false }
-        if let index = raft.firstEntryMissedByElection {
-            halt(.entriesMissingInCluster(from: index), &effects)
+        let missed = raft.firstEntryMissedByElection
+        if let missed, !hasOnlyHolds(from: missed) {
+            halt(.entriesMissingInCluster(from: missed), &effects)
             return true
         }
         // Keep them until the leader has sent gossip from its own term. An earlier version sends no
         // report of its log, so there is nothing to wait for.
         guard let report = doubt.reports[leader] else { return true }
-        return report.map { $0.last.term < term } ?? false
+        if let report, report.claim.last.term < term { return true }
+        guard let missed else { return false }
+        if doubt.droppedFrom != missed { effects.events.append(.holdsDropped(from: missed)) }
+        doubt.droppedFrom = missed
+        // The state may have these holds already. Only a snapshot can take them out again.
+        guard missed <= raft.commitIndex else { return false }
+        raftEffects.snapshotSource = leader
+        return true
+    }
+
+    /// Whether the entries from `first` on have nothing but new holds, the places that lead to
+    /// them in a waiting room, and routine work that the next leader repeats.
+    private func hasOnlyHolds(from first: LogIndex) -> Bool {
+        if Mutant.lateHoldsHalt.isPlanted { return false }
+        guard first >= raft.firstCachedIndex else { return false }
+        return raft.entries(from: first, through: raft.lastPosition.index).allSatisfy { entry in
+            switch entry.kind {
+            case .noop: true
+            case .configuration: false
+            case .commands:
+                (try? CommandBatch(decoding: entry.data))?.commands.allSatisfy(\.isHoldOrRoutine)
+                    ?? false
+            }
+        }
     }
 
     /// Whether a member may have entries that the cluster lacks, because its log ends before the
     /// term of a forced election.
     func mayHaveOnlyCopy(_ member: NodeID) -> Bool {
-        raft.forcedElections.contains { lastTerm(of: member) < $0.term }
+        raft.forcedElections.contains { !$0.isPrecaution && lastTerm(of: member) < $0.term }
     }
 
     /// Whether the election still matters, because a voter has no entry yet from its term or a
@@ -92,18 +145,19 @@ extension NodeCore {
     }
 
     private func lastTerm(of member: NodeID) -> Term {
-        member == raft.id ? raft.lastPosition.term : doubt.reports[member]??.last.term ?? .zero
+        if member == raft.id { return raft.lastPosition.term }
+        return doubt.reports[member]??.claim.last.term ?? .zero
     }
 
-    /// Whether a voter in doubt is up and has an older log than this node. It votes only for the
-    /// newest log, so it may be waiting for this node to campaign.
+    /// Whether a voter in doubt is up. It may be waiting for this node to campaign, because it
+    /// can't do so itself, and votes for no older log.
     var isLogAwaited: Bool {
-        raft.otherVoters.contains { voter in
-            guard let report = doubt.reports[voter] ?? nil, report.awaitsAllLogs else {
-                return false
-            }
-            let silence = clocks.peers.silence(of: voter, at: now.monotonic) ?? .zero
-            return silence < .seconds(2) && report.last < raft.lastPositionForVoting
+        heardVoters.contains { doubt.reports[$0]??.claim.isInDoubt == true }
+    }
+
+    private var heardVoters: [NodeID] {
+        raft.otherVoters.filter { voter in
+            clocks.peers.silence(of: voter, at: now.monotonic).map { $0 < Self.silenceMax } ?? false
         }
     }
 
@@ -113,18 +167,29 @@ extension NodeCore {
         guard raft.forcedElections.last != doubt.announcedElection else { return }
         doubt.announcedElection = raft.forcedElections.last
         guard let election = doubt.announcedElection else { return }
-        effects.events.append(.logInDoubt(.electionForced(lastKept: election.lastKept.index)))
+        if !election.isPrecaution {
+            effects.events.append(.logInDoubt(.electionForced(lastKept: election.lastKept.index)))
+        }
         gossipSoon()
         gossip(&effects)
     }
 
     /// Forgets forced elections that every voter has passed, tells the operator how this node's
     /// doubt stands, and ends the doubt once the node has caught up. Called with each tick.
-    mutating func watchDoubt(_ effects: inout Effects) {
+    /// - Parameter ticks: the time since the last call, including ticks that Raft has missed.
+    mutating func watchDoubt(for ticks: Int, _ effects: inout Effects) {
+        let canCampaign = raft.eligibility == .full && raft.isVoter
+        doubt.unfitTicks = canCampaign ? 0 : doubt.unfitTicks + ticks
         if !raft.forcedElections.isEmpty {
             raft.remember(raft.forcedElections.filter(concernsAnyVoter), effects: &raftEffects)
         }
+        if doubt.droppedFrom != nil, raft.firstEntryMissedByElection == nil {
+            doubt.droppedFrom = nil
+        }
         guard raft.isInDoubt else { return }
+        let term = raft.term
+        raft.wait(ticks: ticks, hearing: heardVoters, effects: &raftEffects)
+        if raft.term != term { gossipSoon() }
         if raft.awaitsAllLogs != doubt.wasWaiting {
             doubt.wasWaiting.toggle()
             effects.events.append(.logInDoubt(doubt.wasWaiting ? .waiting : .waitingEnded))
@@ -134,5 +199,21 @@ extension NodeCore {
         guard reads.freshAsOf != nil else { return }
         raft.endDoubt(effects: &raftEffects)
         effects.events.append(.logInDoubt(.resolved))
+    }
+}
+
+extension Command {
+    fileprivate var isHoldOrRoutine: Bool {
+        if case .system(.expireDue) = self { return true }
+        guard case .shard(_, let command) = unattributed else { return false }
+        return switch command {
+        case .hold, .expireDue, .archiveEvent, .purgeEvent: true
+        case .feature(.waitingRoom(.join)), .feature(.waitingRoom(.admit)): true
+        case .createEvent, .amendEvent, .setBlocked, .feature, .amendHold, .releaseHold,
+            .beginPayment, .bookPaid, .trackPayment, .observePayment, .observeDispute,
+            .settlePayment, .cancelOrder, .cancelSeats, .giveOrder, .correctOrder, .moveStep,
+            .erasePersonalData, .observeRefund:
+            false
+        }
     }
 }

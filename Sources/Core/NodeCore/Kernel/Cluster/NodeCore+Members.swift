@@ -165,7 +165,7 @@ extension NodeCore {
             checkOwnMembership(in: list)
         }
         raft.recordIncarnation(peer)
-        receive(gossip.log, from: peer.node)
+        receive(gossip.log, from: peer)
         if raft.membership.hasMember(peer) {
             health.digests.claim(gossip.state, by: peer.node)
             members.reports.record(gossip, from: peer.node, at: now.monotonic)

@@ -124,6 +124,8 @@ package enum NodeEvent: Hashable, Sendable {
     case clockAgrees
     /// This node's log may have lost its last entries.
     case logInDoubt(DoubtStage)
+    /// The cluster went on without this node's entries from here on, which only made holds.
+    case holdsDropped(from: LogIndex)
     /// The log's clock is this far ahead of a quorum's.
     case logClockAhead(Milliseconds)
     /// This node's log has taken this long to sync a write, so the node does not lead.
@@ -159,9 +161,9 @@ package enum NodeEvent: Hashable, Sendable {
 
 /// The stages of a node that may have lost the last entries of its log (`LogDoubt.swift`).
 package enum DoubtStage: Hashable, Sendable {
-    /// It votes only for the newest log of all voters.
+    /// It votes only for a log that is known to have everything that it may have lost.
     case waiting
-    /// It has waited long enough, and votes as usual.
+    /// It has waited long enough, and votes for the newest log that it hears.
     case waitingEnded
     /// It has caught up with a leader.
     case resolved
