@@ -136,12 +136,16 @@ extension NodeCore {
         // Prefetching brings the commands' rows into the processor's cache. The node that proposed
         // the entry skips it, because it has just read those rows to check the commands.
         if !isOwn, batch.commands.count > 1 { inventory.prefetch(for: batch.commands) }
+        var namedCalls = batch.calls[...]
         for (offset, command) in batch.commands.enumerated() {
             record(applying: (entry.index, offset))
             let isRepeat = repeatsRefundReport(command)
             let outcome = applyToInventory(command)
             // `follow` starts and ends calls to the payment provider, and reports to the operator.
             if !isRepeat { follow(command, outcome, isOwn: isOwn, &effects) }
+            if namedCalls.first?.offset == offset {
+                calls.record(outcome, of: CallID(namedCalls.removeFirst().id))
+            }
             if let waiters { deliver(outcome, to: waiters[offset], &effects) }
         }
         inventory.endEntry()

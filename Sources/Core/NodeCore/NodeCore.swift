@@ -42,7 +42,7 @@ package struct NodeCore: Sendable {
     // Waiting requests and work.
     var proposals = ProposalQueue()
     var reads = ReadBatches()
-    var calls = RecentCalls()
+    var calls: RecentCalls
     var payments = PaymentDriver()
     var paymentWaiters = PaymentWaiters()
     var coldOrders = ColdOrderLoader()
@@ -81,9 +81,10 @@ package struct NodeCore: Sendable {
     ///   - inventory: every shard at `log.committed`, restored from the files and brought up to
     ///     date by `Inventory.replay`.
     ///   - log: its tail must have every entry above `log.committed`.
+    ///   - calls: those of the last minute up to `log.committed` (`CallID.recent`).
     package init(
         _ configuration: NodeCoreConfiguration, inventory: Inventory, log: RestoredLog,
-        random: PRNG, at now: Instant
+        calls: [CallID] = [], random: PRNG, at now: Instant
     ) {
         let areShardsAtCommit =
             inventory.smallestAppliedIndex == log.committed
@@ -94,6 +95,7 @@ package struct NodeCore: Sendable {
                 + " committed \(log.committed), \(log.tail.count) entries to \(log.last)")
         self.configuration = configuration
         buggify = configuration.buggify
+        self.calls = RecentCalls(logged: calls, bytesMax: configuration.recentCallBytesMax)
         self.inventory = inventory
         var log = log
         // Take the members from the state, unless that state is still a restored backup, which ends

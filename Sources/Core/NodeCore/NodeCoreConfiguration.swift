@@ -26,8 +26,8 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     /// Requests that may be in progress at once. Further requests are answered with a 503
     /// immediately.
     package var queueDepthMax: Int = 16_384
-    /// How many answers a leader keeps for repeated attempts of the same calls.
-    package var recentCallsMax = 32_768
+    /// The limit for each of a node's memories of calls (`CallMemory`).
+    package var recentCallBytesMax = CallMemory.bytesMaxDefault
     /// Entries proposed and not yet committed. At this limit, new requests wait, so that batches
     /// grow with the load.
     package var proposalsInFlightMax: Int = 4

@@ -253,6 +253,12 @@
     case oldTermAttemptServed = "old-term-attempt-served"
     /// A leader carries out an attempt that is older than the answers that it remembers.
     case forgottenAttemptServed = "forgotten-attempt-served"
+    /// A leader carries out a call that its predecessor has carried out.
+    case predecessorsCallRepeated = "predecessors-call-repeated"
+    /// A new leader admits a call before it has applied its predecessors' entries.
+    case callAdmittedEarly = "call-admitted-early"
+    /// A node forgets the calls in its log when it restarts.
+    case callsLostInRestart = "calls-lost-in-restart"
     /// Rows go to the files before the node's own log is on its disk.
     case rowsBeforeLog = "rows-before-log"
     /// A new leader's clock begins before the last stamp in the log.

@@ -13,6 +13,13 @@ struct CallIDTests {
         try Client().incoming("POST", path, headers: headers).callID(body: body)
     }
 
+    /// A new leader of the next version must find its predecessor's calls.
+    @Test func idOfACallIsUnchanged() throws {
+        let call = try Client().incoming("PUT", "/shop", headers: [("Holdfast-Call", "1")])
+        let id = CallID(high: 3_262_890_447_147_519_466, low: 17_310_810_815_612_832_891)
+        #expect(call.callID(body: [1]) == id)
+    }
+
     @Test func anotherRequestWithTheSameIDIsAnotherCall() throws {
         let call = ("Holdfast-Call", "1")
         let ids = try [

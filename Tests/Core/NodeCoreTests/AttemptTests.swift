@@ -71,13 +71,64 @@ import Testing
 
     @Test(arguments: [(1, 0), (1_000, 61)])
     func attemptOlderThanTheLeadersMemoryIsRejected(callsMax: Int, seconds: Int64) throws {
-        var shop = Shop { $0.recentCallsMax = callsMax }
+        var shop = Shop { $0.recentCallBytesMax = 2 * callsMax * CallMemory.bytesPerCall }
         let late = try shop.attempt(ofCall: 1)
         shop.give(to: "bob", as: try shop.attempt(ofCall: 1))
         shop.give(to: "cy", as: try shop.attempt(ofCall: 2))
         shop.checkout.cluster.run(for: .seconds(seconds))
         #expect(shop.give(to: "bob", as: late) == nil)
         #expect(shop.holder == "cy")
+    }
+
+    @Test func nextLeaderRepeatsTheAnswerAndNotTheCall() throws {
+        var shop = Shop()
+        shop.give(to: "bob", as: try shop.attempt(ofCall: 1))
+        shop.checkout.changeLeader()
+        shop.give(to: "cy", as: try shop.attempt(ofCall: 2))
+        #expect(shop.give(to: "bob", as: try shop.attempt(ofCall: 1)) == "bob")
+        #expect(shop.holder == "cy")
+    }
+
+    @Test func callFromBeforeARestartOfAllNodesHasAnUnknownOutcome() throws {
+        var shop = Shop()
+        shop.give(to: "bob", as: try shop.attempt(ofCall: 1))
+        shop.give(to: "cy", as: try shop.attempt(ofCall: 2))
+        // The shards' files get both handovers, so that no start applies them again.
+        shop.checkout.cluster.run(for: .seconds(10))
+        for id in shop.checkout.cluster.ids {
+            shop.checkout.cluster.crash(id, .killed)
+            shop.checkout.cluster.start(id)
+        }
+        shop.checkout.cluster.elect()
+        let retry = shop.send(to: "bob", as: try shop.attempt(ofCall: 1))
+        shop.checkout.cluster.run(for: .seconds(1))
+        #expect(shop.checkout.summary(retry) == Optional(Answer.outcomeUnknown).summary)
+        #expect(shop.holder == "cy")
+    }
+
+    @Test func memoryOfCallsGivesUpLargeAnswersBeforeIds() throws {
+        var checkout = Checkout()
+        var order = try #require(checkout.commit()?.order)
+        order.terms = HoldTermsView(exchange: nil)
+        order.terms?.annotations.reference = String(repeating: "x", count: 2_048)
+        var memory = CallMemory(bytesMax: 1 << 20)
+        let calls = (0..<4_000).map { CallID(high: 0, low: $0) }
+        for call in calls { memory.record(.outcome(.order(order, .first)), of: call) }
+        let answered = calls.count { memory[$0]?.order != nil }
+        #expect(answered > 0 && answered * 2_048 <= 1 << 19)
+        #expect(memory[calls[0]].summary == Optional(Answer.outcomeUnknown).summary)
+        #expect(memory[calls[3_999]]?.order?.id == order.id)
+    }
+
+    @Test func crowdPushesNoOtherCallOutOfMemory() {
+        var memory = CallMemory(bytesMax: 1 << 16)
+        let calls = (0..<4_000).map { CallID(high: 0, low: $0) }
+        memory.record(.outcome(.released), of: calls[0])
+        for call in calls[1...] {
+            memory.record(.outcome(.refused(.feature(.wishes(.closed)))), of: call)
+        }
+        #expect(memory[calls[0]].summary == "released")
+        #expect(memory[calls[1]] == nil && memory[calls[3_999]] != nil)
     }
 
     /// Its successor may be carrying out another attempt of the call.

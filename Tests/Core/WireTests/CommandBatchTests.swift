@@ -64,7 +64,7 @@ private func error(_ bytes: [UInt8]) -> CommandCodecError? {
     let bytes = batch(CommandSamples.all).encoded()
     #expect(CommandBatch.head(of: bytes)?.stamp == WallTime(1_234_567_890_123))
     #expect(CommandBatch.head(of: Array(bytes.prefix(10)))?.stamp == nil)
-    #expect(CommandBatch.head(of: [2] + bytes.dropFirst())?.stamp == nil)
+    #expect(CommandBatch.head(of: [3] + bytes.dropFirst())?.stamp == nil)
     #expect(CommandBatch.head(of: [])?.stamp == nil)
 }
 
@@ -72,8 +72,30 @@ private func error(_ bytes: [UInt8]) -> CommandCodecError? {
     var bytes = batch([CommandSamples.all[0]]).encoded()
     bytes[CommandBatch.overheadBytesMax] = 200
     #expect(error(bytes) == .unknownCommand(kind: 200))
-    bytes[0] = 2
-    #expect(error(bytes) == .unknownVersion(2))
+    bytes[0] = 3
+    #expect(error(bytes) == .unknownVersion(3))
+}
+
+private func batch(level: FeatureLevel = .v14, callsAt offsets: [Int]) -> CommandBatch {
+    let step = Command.system(.expireDue(ExpireDue(limit: 1)))
+    var batch = CommandBatch(stamp: WallTime(5), level: level, commands: [step, step])
+    batch.calls = offsets.map { CommandBatch.Call(offset: $0, id: 7) }
+    return batch
+}
+
+@Test func batchWithCallsKeepsItsBytes() throws {
+    let (named, plain) = (batch(callsAt: [1]), batch(callsAt: []).encoded())
+    let bytes = named.encoded()
+    let calls = "01000000" + "01000000" + "07" + String(repeating: "00", count: 15)
+    #expect(Hex.encode(bytes) == "020e000500000000000000" + calls + Hex.encode(Array(plain[11...])))
+    #expect(try CommandBatch(decoding: bytes) == named)
+    #expect(CommandBatch.calls(of: bytes) == named.calls)
+    #expect(CommandBatch.head(of: bytes)?.stamp == WallTime(5))
+}
+
+@Test(arguments: [batch(callsAt: [2]), batch(callsAt: [1, 1]), batch(level: .v13, callsAt: [0])])
+func callsThatNoLeaderWritesAreInvalid(_ batch: CommandBatch) {
+    #expect(error(batch.encoded()) != nil)
 }
 
 @Test func aCommandOfTheWrongShardIsInvalid() {

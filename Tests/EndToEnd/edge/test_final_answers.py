@@ -261,6 +261,20 @@ def test_attempts_in_a_frozen_follower_do_nothing_when_it_resumes(cluster, port,
     assert [story.look() for story in stories] == [state for _, state in results]
 
 
+def test_a_call_is_not_repeated_by_the_next_leader(cluster):
+    stage = Stage(cluster.nodes, cluster.key)
+    story = writes.hand_an_order_over(stage)
+    request = request_of(story.call, cluster.key)
+    request.headers["holdfast-call"] = uuid.uuid4().hex
+    first = ask_node(cluster.base_port + 1, request)
+    term = cluster.ask("GET", "/cluster/status")["term"]
+    cluster.ask("POST", "/cluster/transfer", {})
+    wait_until(lambda: cluster.ask("GET", "/cluster/status")["term"] > term, "the next leader")
+    story.then.make(stage.client)
+    assert ask_node(cluster.base_port + 1, request) == first
+    assert story.look() == "cy"
+
+
 @pytest.mark.slow
 def test_a_hold_that_a_lonely_leader_has_is_not_reported_as_undone(cluster, edge, port, relays):
     stage = Stage(cluster.nodes, cluster.key)

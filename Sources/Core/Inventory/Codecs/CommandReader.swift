@@ -29,7 +29,8 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
 
     package var hasMore: Bool { input.remaining > 0 }
 
-    private mutating func read<Value>(
+    /// Reads something other than a command.
+    package mutating func read<Value>(
         _ read: (inout ByteReader) throws(ByteReaderError) -> Value
     ) throws(CommandCodecError) -> Value {
         do { return try read(&input) } catch { throw .bytes(error) }

@@ -1,5 +1,5 @@
 package import Inventory
-import NodeCore
+package import NodeCore
 package import Primitives
 package import Raft
 package import Storage
@@ -17,6 +17,8 @@ package struct RecoveredNode<D: Disk> {
     package private(set) var inventory: Inventory
     package let restored: RestoredLog
     package private(set) var log: WriteAheadLog<D>
+    /// The recent calls that the shards' files include, so that the node doesn't repeat them.
+    package private(set) var calls: [CallID] = []
     /// The shards' open files, to be passed to the storage thread.
     package let store: HandOver<SeatStore>
     /// The last damaged log segment that was removed because it was no longer needed.
@@ -73,6 +75,9 @@ package struct RecoveredNode<D: Disk> {
         try catchUp(directory)
         try checkLevel(directory.configuration)
         try checkMembers(directory)
+        calls = CallID.recent(through: committed) { index in
+            index > log.base.index ? try? log.read(from: index, bytesMax: 0).first : nil
+        }
     }
 
     /// Makes a waiting node found a cluster with these members.

@@ -49,9 +49,8 @@ struct NodeAssembly {
         var random = random
         let core = NodeCore(
             recovered.identity.adapt(configuration.core),
-            inventory: recovered.inventory, log: recovered.restored,
-            random: PRNG(seed: random.next()),
-            at: loop.instant)
+            inventory: recovered.inventory, log: recovered.restored, calls: recovered.calls,
+            random: PRNG(seed: random.next()), at: loop.instant)
         let node = Node(
             of: configuration.clusterID, loop: loop, core: core, logger: logger,
             metrics: shared.metrics, mailboxes: mailboxes,

@@ -128,7 +128,7 @@ package struct NodeLimits: Hashable, Sendable {
     package var tailBytesMax: Int?
     package var inflightMessagesMax: Int?
     package var proposalsInFlightMax = 4
-    var recentCallsMax = 32_768
+    var recentCallBytesMax = CallMemory.bytesMaxDefault
     package var writeBehindRowsMax = 400_000
     package var writeBehindInterval = Milliseconds(4_000)
     package var timeout = Milliseconds(2_000)
@@ -190,7 +190,7 @@ package struct NodeLimits: Hashable, Sendable {
         if let tailBytesMax { node.raft.tailBytesMax = tailBytesMax }
         if let inflightMessagesMax { node.raft.inflightMessagesMax = inflightMessagesMax }
         node.proposalsInFlightMax = proposalsInFlightMax
-        node.recentCallsMax = recentCallsMax
+        node.recentCallBytesMax = recentCallBytesMax
         node.writeBehindRowsMax = writeBehindRowsMax
         node.writeBehindInterval = writeBehindInterval
         node.purchaseTimeout = timeout

@@ -150,7 +150,8 @@ extension Scenario {
         clientLoad.operationsPerSecond = 10
         clientLoad.saleInterval = .seconds(3)
         limits.featureLevelAtFirst = .current
-        limits.recentCallsMax = [8, 32_768].pick(&random)
+        let forEightCalls = 16 * CallMemory.bytesPerCall
+        limits.recentCallBytesMax = [forEightCalls, limits.recentCallBytesMax].pick(&random)
         plan.addFreezes(nodes: nodes, within: span, &random)
     }
 

@@ -186,7 +186,8 @@ extension Incoming {
     /// without `Holdfast-Call`.
     ///
     /// The id also covers the request and its API key. So a caller who reuses a `Holdfast-Call` by
-    /// mistake, or learns somebody else's, doesn't get the answer to another request.
+    /// mistake, or learns somebody else's, doesn't get the answer to another request. Entries name
+    /// calls by these ids, so every version must compute the same ones.
     package func callID(body: [UInt8]) -> CallID? {
         guard endpoint != .hold, endpoint.method != .get,
             let id = head.fields.first("holdfast-call"), !id.isEmpty
@@ -194,7 +195,8 @@ extension Incoming {
         // `round` counts how often the request was decoded again, for example without a field that
         // the core rejected. It is part of the id, because the leader would otherwise repeat its
         // answer to the first decoding.
-        var hash = StableHash(seed: UInt64(endpoint.rawValue) | UInt64(decoding.round) << 32)
+        var hash = StableHash(seed: UInt64(decoding.round))
+        endpoint.method.name.withUTF8Buffer { hash.combine(UnsafeRawBufferPointer($0)) }
         id.withUnsafeBytes { hash.combine($0) }
         let high = hash.value
         head.pathAndQuery.withUnsafeBytes { hash.combine($0) }

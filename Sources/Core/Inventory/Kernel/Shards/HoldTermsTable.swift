@@ -85,7 +85,7 @@ extension Annotations {
         self.init(reference: reference, holder: holder == .blank ? nil : holder)
     }
 
-    fileprivate var bytes: Int {
+    var bytes: Int {
         func bytes(_ text: String?) -> Int { text.map { Self.bytesPerText + $0.utf8.count } ?? 0 }
         let names = bytes(reference) + bytes(holder?.name) + bytes(holder?.email)
         return (metadata ?? []).reduce(names) { $0 + bytes($1.key) + bytes($1.value) }

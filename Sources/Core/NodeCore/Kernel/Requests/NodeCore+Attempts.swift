@@ -6,7 +6,7 @@
 // reached the leader now, the order would be Bob's again.
 //
 // Raft's thesis (§6.3) prevents that with sessions in the log, which would cost every sale memory
-// and time. Here, only the leader remembers, and only for its own term:
+// and time. Here, nodes remember calls for a minute, and store no rows for them:
 //
 // 1. All attempts of a call have one id. The leader carries out one of them, and gives its answer
 //    to the others.
@@ -15,27 +15,16 @@
 //    the next attempt. So the stamp is older than any answer to a later attempt.
 // 3. The leader rejects a stamp from another term, and a stamp that is older than an answer which
 //    it has forgotten. If the caller still waits, the handler stamps the attempt again.
+// 4. An entry names the calls of its commands, so every node learns their outcomes. A new leader
+//    applies its predecessors' entries before it admits a call, and then repeats none of them.
 //
 // No clocks have to agree for this. Holds are exempt, because they are most of the load, and a hold
-// that nobody wants expires.
+// that nobody wants expires. Writes that need an idempotency key skip step 4.
 
 import Inventory
 package import Primitives
 package import Raft
-
-/// Names a call. It is a digest of the id that the caller has chosen, and of the request.
-package struct CallID: Hashable, Sendable {
-    package var high, low: UInt64
-    package init(high: UInt64, low: UInt64) { (self.high, self.low) = (high, low) }
-
-    // swift-format-ignore: NoLeadingUnderscores
-    /// `Dictionary` calls this in place of SipHash, which costs 1 % of a purchase. Its random seed
-    /// still keeps callers from choosing ids that collide.
-    package func _rawHashValue(seed: Int) -> Int {
-        let seed = UInt64(truncatingIfNeeded: seed)
-        return Int(truncatingIfNeeded: mix64(mix64(high ^ seed) ^ low))
-    }
-}
+import Wire
 
 /// A moment in a leadership: its term, and the number of the leader's latest round of heartbeats.
 /// Rounds only rise, so the leader can tell which of two moments came first.
@@ -56,45 +45,78 @@ package struct Attempt: Hashable, Sendable {
     package init(call: CallID, stamp: LeadershipStamp) { (self.call, self.stamp) = (call, stamp) }
 }
 
-/// The calls that this leadership is carrying out, or has recently answered.
+/// The calls that this node is carrying out, or knows to have been carried out.
 struct RecentCalls: Sendable {
-    fileprivate enum State {
-        /// One attempt is being carried out, and these wait for it.
-        case open(waiting: [ClientRequest])
-        case answered(Answer)
+    fileprivate struct Running {
+        var attempt: Attempt
+        var kind: Operation.CallKind
     }
 
-    fileprivate var states: [CallID: State] = [:]
+    /// The calls of which this leadership is carrying out one attempt, and the attempts that wait.
+    fileprivate var open: [CallID: [ClientRequest]] = [:]
     /// The attempts that are being carried out. They may outlast their leadership.
-    fileprivate var running: [RequestID: (attempt: Attempt, isPurchase: Bool)] = [:]
-    /// The answered calls, oldest first.
-    fileprivate var answered = Ring<(call: CallID, at: MonotonicTime, round: ReadRound)>()
-    /// The round of the newest answer that was forgotten. An attempt whose stamp isn't newer may
-    /// belong to that call, so it is rejected.
-    fileprivate var forgottenRound: ReadRound?
+    fileprivate var running: [RequestID: Running] = [:]
+    /// This leadership's answers. An attempt whose stamp isn't newer than every forgotten answer
+    /// may belong to one of those calls, so it is rejected.
+    fileprivate var answered: CallMemory
+    /// The outcomes of the calls that entries have named. Those from before a restart are unknown.
+    fileprivate var logged: CallMemory
+    private var runningToLogCount = 0
     /// If full disks have stalled the commits, the last entry whose requests were told that their
     /// outcome is unknown. Those entries may still be committed.
     var unknownThrough = LogIndex.zero
     /// The newest heartbeat that this node has received.
     fileprivate var heard = LeadershipStamp.none
 
-    fileprivate static let lifetime = Milliseconds.seconds(60)
     /// The most attempts that may wait for one call. An edge proxy makes seven attempts at most.
     fileprivate static let waitingMax = 16
+
+    init(logged calls: [CallID], bytesMax: Int) {
+        answered = CallMemory(bytesMax: bytesMax)
+        logged = answered
+        // A planted bug, which only the simulator can switch on.
+        if Mutant.callsLostInRestart.isPlanted { return }
+        for call in calls { logged.record(.outcomeUnknown, of: call) }
+    }
 
     mutating func record(_ heartbeat: Heartbeat) {
         guard (heartbeat.term, heartbeat.round) > (heard.term, heard.round) else { return }
         heard = LeadershipStamp(term: heartbeat.term, round: heartbeat.round)
     }
 
-    mutating func forgetOldAnswers(at now: MonotonicTime) {
-        while let oldest = answered.first, oldest.at + Self.lifetime <= now { forgetOldest() }
+    /// Takes the outcome of a command whose entry names its call.
+    mutating func record(_ outcome: Outcome, of call: CallID) {
+        if Mutant.predecessorsCallRepeated.isPlanted { return }
+        if Answer.outcome(outcome).isFinal { logged.record(.outcome(outcome), of: call) }
     }
 
-    fileprivate mutating func forgetOldest() {
-        guard let oldest = answered.popFirst() else { return }
-        states[oldest.call] = nil
-        forgottenRound = oldest.round
+    mutating func pass(_ span: Milliseconds) {
+        answered.pass(span)
+        logged.pass(span)
+    }
+
+    @inline(__always) var hasCallsToLog: Bool { runningToLogCount > 0 }
+
+    /// The calls that an entry names, if these wait for its commands.
+    func callsToLog(for waiters: ArraySlice<Waiter>) -> [CommandBatch.Call] {
+        waiters.enumerated().compactMap { offset, waiter in
+            guard case .client(let request) = waiter, let running = running[request],
+                running.kind == .logged
+            else { return nil }
+            return CommandBatch.Call(offset: offset, id: running.attempt.call.bits)
+        }
+    }
+
+    fileprivate mutating func begin(_ request: RequestID, _ begun: Running) {
+        open[begun.attempt.call] = []
+        running[request] = begun
+        if begun.kind == .logged { runningToLogCount += 1 }
+    }
+
+    fileprivate mutating func end(_ request: RequestID) -> Running? {
+        let ended = running.removeValue(forKey: request)
+        if ended?.kind == .logged { runningToLogCount -= 1 }
+        return ended
     }
 }
 
@@ -116,31 +138,41 @@ extension NodeCore {
             answer(request.id, notLeading, &effects)
             return false
         }
-        var state = calls.states[attempt.call]
-        // A planted bug, which only the simulator can switch on.
-        plant(.answeredCallRepeated) { if case .answered? = state { state = nil } }
-        switch state {
-        case .open(let waiting)? where waiting.count < RecentCalls.waitingMax:
-            calls.states[attempt.call] = .open(waiting: waiting + [request])
-        case .open?:
-            answer(request.id, .unavailable(.overloaded), &effects)
+        if let waiting = calls.open[attempt.call] {
+            if waiting.count < RecentCalls.waitingMax {
+                calls.open[attempt.call] = waiting + [request]
+            } else {
+                answer(request.id, .unavailable(.overloaded), &effects)
+            }
+            return false
+        }
+        let kind = request.operation.callKind
+        var (answered, logged) = (calls.answered[attempt.call], calls.logged[attempt.call])
+        if answered?.isFinal == false, logged != nil { answered = nil }
+        plant(.answeredCallRepeated) { (answered, logged) = (nil, nil) }
+        var mayLackOutcome = kind == .logged && raft.term(at: appliedIndex) != raft.term
+        plant(.callAdmittedEarly) { mayLackOutcome = false }
         // `reads.append` waits until a quorum has confirmed this leadership, and then admits the
         // attempt again. A deposed leader must not answer, because its successor may be carrying
         // out an attempt. A new write skips this, because a quorum confirms its entry or its
         // refusal anyway.
-        case .answered? where !isConfirmed,
-            nil where !isConfirmed && request.operation.isAdministrative:
+        let needsConfirmation = answered != nil || logged != nil || kind == .administrative
+        if mayLackOutcome || needsConfirmation && !isConfirmed {
             reads.append(.attempt(request))
-        case .answered(let first)?:
-            answer(request.id, first.replayed, &effects)
-        // Full disks have left entries uncommitted, and one of them may have an earlier attempt of
-        // this call. Starting another could carry the call out twice.
-        case nil where appliedIndex < calls.unknownThrough:
+        } else if let answered {
+            answer(request.id, answered.replayed, &effects)
+        } else if case .outcome(let outcome)? = logged?.replayed {
+            // The outcome may still have consequences in another shard, which its answer awaits.
+            calls.begin(request.id, RecentCalls.Running(attempt: attempt, kind: kind))
+            deliver(outcome, to: .client(request.id), &effects)
+        } else if logged != nil {
+            answer(request.id, .outcomeUnknown, &effects)
+        } else if appliedIndex < calls.unknownThrough {
+            // Full disks have left entries uncommitted, and one of them may have an earlier attempt
+            // of this call. Starting another could carry the call out twice.
             answer(request.id, .unavailable(.storageFull), &effects)
-        // This is the call's first attempt.
-        case nil:
-            calls.states[attempt.call] = .open(waiting: [])
-            calls.running[request.id] = (attempt, request.operation.isPurchase)
+        } else {
+            calls.begin(request.id, RecentCalls.Running(attempt: attempt, kind: kind))
             return true
         }
         return false
@@ -150,7 +182,7 @@ extension NodeCore {
     private func isCurrent(_ stamp: LeadershipStamp) -> Bool {
         var isOfThisTerm = stamp.term == raft.term
         plant(.oldTermAttemptServed) { isOfThisTerm = true }
-        var isRemembered = calls.forgottenRound.map { stamp.round > $0 } ?? true
+        var isRemembered = calls.answered.forgottenRound.map { stamp.round > $0 } ?? true
         plant(.forgottenAttemptServed) { isRemembered = true }
         return isOfThisTerm && isRemembered
     }
@@ -169,29 +201,26 @@ extension NodeCore {
     /// Ends a running attempt, and remembers its answer for later attempts of the same call.
     private mutating func closeAttempt(_ request: RequestID, with answer: Answer) {
         let isOfEarlierTerm = hasOutlastedLeadership(request)
-        guard let (attempt, isPurchase) = calls.running.removeValue(forKey: request),
-            !isOfEarlierTerm,
-            case .open(let waiting)? = calls.states.removeValue(forKey: attempt.call)
+        guard let ended = calls.end(request), !isOfEarlierTerm,
+            let waiting = calls.open.removeValue(forKey: ended.attempt.call)
         else { return }
         for other in waiting { reads.append(.attempt(other)) }
-        // Remember final answers, except that of a purchase which has created an order. Its
-        // idempotency key already makes any other attempt harmless.
-        guard answer.isFinal, !isPurchase || !answer.isAccepted, let round = raft.readRound
+        // Remember final answers, except that of an accepted write with an idempotency key. The key
+        // already makes any other attempt harmless.
+        guard answer.isFinal, ended.kind != .keyed || !answer.isAccepted,
+            let round = raft.readRound
         else { return }
-        calls.states[attempt.call] = .answered(answer)
-        calls.answered.append((attempt.call, now.monotonic, round))
-        if calls.answered.count > configuration.recentCallsMax { calls.forgetOldest() }
+        calls.answered.record(answer, of: ended.attempt.call, in: round)
     }
 
     /// Called when a leadership ends. Attempts that only waited may go to the next leader.
     mutating func forgetCalls(_ effects: inout Effects) {
-        let open = calls.running.sorted { $0.key.rawValue < $1.key.rawValue }
-            .compactMap { calls.states.removeValue(forKey: $0.value.attempt.call) }
-        (calls.states, calls.answered, calls.forgottenRound) = ([:], Ring(), nil)
+        let waiting = calls.running.sorted { $0.key.rawValue < $1.key.rawValue }
+            .flatMap { calls.open.removeValue(forKey: $0.value.attempt.call) ?? [] }
+        calls.open = [:]
+        calls.answered = CallMemory(bytesMax: configuration.recentCallBytesMax)
         calls.unknownThrough = .zero
-        for case .open(let waiting) in open {
-            for request in waiting { answer(request.id, notLeading, &effects) }
-        }
+        for request in waiting { answer(request.id, notLeading, &effects) }
     }
 }
 
@@ -210,8 +239,10 @@ extension Answer {
         return true
     }
 
-    /// Whether a purchase with this answer has created an order, paid or not.
+    /// Whether a write with this answer has used its idempotency key. An order needn't be paid yet.
     fileprivate var isAccepted: Bool {
+        if case .outcome(.venue) = self { return true }
+        if case .outcome(.event) = self { return true }
         if case .outcome(.order) = self { return true }
         if case .paymentPending = self { return true }
         return if case .paymentAwaits = self { true } else { false }
@@ -229,11 +260,32 @@ extension Answer {
 }
 
 extension Operation {
-    fileprivate var isAdministrative: Bool { if case .administer = self { true } else { false } }
+    /// How a call is kept from taking effect again under the next leader.
+    fileprivate enum CallKind {
+        /// Its entry names it.
+        case logged
+        /// Its idempotency key does that.
+        case keyed
+        /// It isn't. The secret of a new API key is known only to the leader that has made it.
+        case apiKey, administrative
+    }
 
-    fileprivate var isPurchase: Bool {
-        if case .write(.by(_, let write)) = self { return Self.write(write).isPurchase }
-        if case .write(.remembered(_, let write)) = self { return Self.write(write).isPurchase }
-        return if case .write(.purchase) = self { true } else { false }
+    fileprivate var callKind: CallKind {
+        if case .write(let write) = self { write.callKind } else { .administrative }
+    }
+}
+
+extension WriteOperation {
+    fileprivate var callKind: Operation.CallKind {
+        switch self {
+        case .by(_, let write), .remembered(_, let write): write.callKind
+        case .hold, .purchase, .createVenue, .createEvent, .correctOrder: .keyed
+        case .keys: .apiKey
+        // A hold's change may have a key, but a proxy makes up a new one for each attempt.
+        case .amendVenue, .setDrawing, .amendEvent, .setBlocked, .feature, .amendHold, .releaseHold,
+            .cancelOrder, .giveOrder, .erasePersonalData, .settlePayment, .payOutRefund, .webhook,
+            .setShop:
+            .logged
+        }
     }
 }

@@ -262,9 +262,7 @@ extension NodeCore {
             // Only in simulations, `buggify` sometimes sets the limit to 0. A batch always has at
             // least one command, so it then has exactly one.
             let bytesMax = buggify.takes(.batchOfOne) ? 0 : Self.batchBytesMax
-            let batch = CommandBatch(
-                stamp: stamp, level: members.featureLevel,
-                commands: proposals.nextBatch(bytesMax: bytesMax))
+            let batch = nextBatch(at: stamp, bytesMax: bytesMax)
             let count = batch.commands.count
             let data = batch.encoded(commandBytesMax: min(proposals.bytesGathered, bytesMax))
             do {
@@ -279,6 +277,16 @@ extension NodeCore {
                 return
             }
         }
+    }
+
+    private mutating func nextBatch(at stamp: WallTime, bytesMax: Int) -> CommandBatch {
+        var batch = CommandBatch(
+            stamp: stamp, level: members.featureLevel,
+            commands: proposals.nextBatch(bytesMax: bytesMax))
+        if calls.hasCallsToLog, members.featureLevel.hasCallsInEntries {
+            batch.calls = calls.callsToLog(for: proposals.nextWaiters(count: batch.commands.count))
+        }
+        return batch
     }
 
     mutating func expireProposals(_ effects: inout Effects) {

@@ -165,6 +165,9 @@ package struct ProposalQueue: Sendable {
         return Array(commands[..<count])
     }
 
+    /// The waiters for the commands of `nextBatch`.
+    func nextWaiters(count: Int) -> ArraySlice<Waiter> { waiters[..<count] }
+
     /// Called when the oldest `count` commands went into the log as one entry.
     package mutating func proposed(at position: LogPosition, count: Int) {
         proposals.append(
