@@ -123,11 +123,18 @@ let package = Package(
         .executableTarget(
             name: "holdfast-bench-shop", dependencies: ["HoldfastClient"],
             path: "Sources/Verification/holdfast-bench-shop"),
-        // A static standard library makes the simulator a sixth faster.
+        // A static standard library makes the simulator a sixth faster. It has only one thread, so
+        // it also counts references without atomic instructions.
         .executableTarget(
             name: "holdfast-sim", dependencies: ["Simulation", "SystemIO"],
             path: "Sources/Verification/holdfast-sim",
-            linkerSettings: [.unsafeFlags(["-static-stdlib"])]),
+            linkerSettings: [.unsafeFlags(["-static-stdlib"])]
+                + ["retain", "release"].map {
+                    .unsafeFlags([
+                        "-Xlinker", "--wrap=swift_\($0)",
+                        "-Xlinker", "--defsym=__wrap_swift_\($0)=swift_nonatomic_\($0)",
+                    ])
+                }),
 
         // Code that several test targets share.
         .target(
