@@ -17,6 +17,9 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         /// Synced data is there when the disk is read again.
         case durability = "durability"
         case onlyCopyKept = "a node keeps the entries that the cluster has lost"
+        case newestLogWins = "no election passes over a newer log that is heard"
+        case lateNodeRejoins = "a late node rejoins if the cluster has lost only holds"
+        case salesResume = "sales resume once a majority knows that it has every entry"
         case equalDigests = "all nodes have equal digests"
         case stampsRise = "time stamps never go back"
         /// An entry is never applied by older rules than the entries before it.
@@ -89,6 +92,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         /// Judged by a separate checker that knows only the contract.
         case contract = "answers follow the API contract"
         case answerIsFinal = "no attempt changes anything after its call's answer"
+        case callTakesEffectOnce = "a call takes effect once"
         case unavailableDidNothing = "a call that gets a 503 has had no effect"
         case returnIsFinal = "a seller's report always gets the same answer"
         case convergence = "convergence"

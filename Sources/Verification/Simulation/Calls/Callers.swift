@@ -80,7 +80,7 @@ extension NodeCluster {
     mutating func call(_ operation: WriteOperation) -> RequestID {
         lastRequest += 1
         let id = RequestID(lastRequest)
-        history.begins(id, .write(operation), commit: safety.commitIndex, at: time)
+        history.begins(id, .write(operation), hasID: true, commit: safety.commitIndex, at: time)
         callers.open[id] = Callers.Call(
             operation: operation, isByEdge: callers.random.next(below: 2) == 0,
             slot: callers.random.next(in: 0...(machines.count - 1)))

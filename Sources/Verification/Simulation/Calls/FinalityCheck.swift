@@ -1,27 +1,48 @@
 import Inventory
 import NodeCore
 import Primitives
+import Raft
 import SaleChecks
+import Wire
 
-/// Checks that a call changes nothing once its caller has an answer.
+/// Checks that a call takes effect once, and changes nothing once its caller has an answer.
 ///
 /// A call is a shop's request with all its retries. Suppose a call to release a hold begins when
 /// entry 10 is committed, and is answered when entry 14 is. Its command may then change something
-/// only in entries 11 to 14.
+/// only in entries 11 to 14, and only in one of them.
 ///
 /// Two calls may ask for the same command. So a command that changes something is accepted if any
-/// call for it was open when its entry was committed.
+/// call for it was open when its entry was committed, and had not taken effect yet.
 struct FinalityCheck {
-    /// For each command, the entries in which one of its calls may take effect.
-    private var windows: [Command: [Range<LogIndex>]] = [:]
+    /// The entries in which one call may take effect.
+    private struct Window {
+        var entries: Range<LogIndex>
+        /// Whether the call is promised to take effect once.
+        var isSingle: Bool
+        var effect: (index: LogIndex, stamp: WallTime)?
+    }
 
-    init(_ history: NodeHistory, paymentDeadline: Milliseconds) {
+    private var windows: [Command: [Window]] = [:]
+    private let unreadByLeader: [Term: LogIndex]
+
+    /// How far back a node looks for calls in its log when it starts.
+    private static let memory = Milliseconds.seconds(60)
+
+    /// - Parameter unreadByLeader: for each term, the last entry that its leader has never seen
+    ///   since it started, for example because a snapshot replaced it. The leader may repeat calls
+    ///   up to there. Nil if the nodes have too little memory to promise a single effect.
+    init(
+        _ history: NodeHistory, paymentDeadline: Milliseconds, unreadByLeader: [Term: LogIndex]?
+    ) {
+        self.unreadByLeader = unreadByLeader ?? [:]
         for call in history.calls {
             guard case .write(let write) = call.operation,
                 let command = write.command(paymentDeadline: paymentDeadline)
             else { continue }
-            windows[command.atAnyProvider.comparable, default: []]
-                .append(call.from.next..<Self.end(of: call))
+            let window = Window(
+                entries: call.from.next..<Self.end(of: call),
+                isSingle: call.hasID && write.isRememberedByCall && unreadByLeader != nil)
+            windows[command.atAnyProvider.comparable, default: []].append(window)
         }
     }
 
@@ -39,17 +60,55 @@ struct FinalityCheck {
         return through.next
     }
 
-    /// Returns a violation if the command took effect outside all calls that asked for it. Returns
-    /// nil if no caller has ever asked for it.
+    /// Whether it matters if the command changes something at this index.
     /// - Parameter asked: a command in the log, as its caller asked for it.
-    func violation(by asked: Command, at index: LogIndex) -> Violation? {
-        guard let windows = windows[asked.comparable],
-            !windows.contains(where: { $0.contains(index) })
-        else { return nil }
-        let wereAllToldNothingHappened = windows.allSatisfy(\.isEmpty)
-        return Violation(
-            wereAllToldNothingHappened ? .unavailableDidNothing : .answerIsFinal,
-            "entry \(index.rawValue) has \(asked), whose call was over")
+    func judges(_ asked: Command, at index: LogIndex) -> Bool {
+        guard let windows = windows[asked.comparable] else { return false }
+        return !windows.contains { !$0.isSingle && $0.entries.contains(index) }
+    }
+
+    /// Attributes a change to one of the calls that asked for its command.
+    /// - Returns: a violation if no call is left for it.
+    mutating func recordEffect(
+        of asked: Command, in entry: LogPosition, _ batch: CommandBatch
+    ) -> Violation? {
+        let all = windows[asked.comparable] ?? []
+        let open = all.indices.filter { all[$0].entries.contains(entry.index) }
+        guard !open.isEmpty else {
+            let wereAllToldNothingHappened = all.allSatisfy(\.entries.isEmpty)
+            return Violation(
+                wereAllToldNothingHappened ? .unavailableDidNothing : .answerIsFinal,
+                "entry \(entry.index.rawValue) has \(asked), whose call was over")
+        }
+        let unused = open.filter { slot in
+            guard let effect = all[slot].effect else { return true }
+            return effect.index <= unreadByLeader[entry.term] ?? .zero
+                || effect.stamp + Self.memory < batch.stamp
+        }
+        // The call that ends first is of the least use to later effects.
+        guard let slot = unused.min(by: { all[$0].entries.upperBound < all[$1].entries.upperBound })
+        else {
+            return Violation(.callTakesEffectOnce, "entry \(entry.index.rawValue) repeats \(asked)")
+        }
+        if batch.featureLevel >= .v14 {
+            windows[asked.comparable]?[slot].effect = (entry.index, batch.stamp)
+        }
+        return nil
+    }
+}
+
+extension WriteOperation {
+    /// The others have idempotency keys or several steps, or concern API keys.
+    fileprivate var isRememberedByCall: Bool {
+        if case .by(_, let write) = self { return write.isRememberedByCall }
+        return switch self {
+        case .hold, .purchase, .createVenue, .createEvent, .remembered, .erasePersonalData, .keys:
+            false
+        case .amendVenue, .setDrawing, .amendEvent, .setBlocked, .feature, .amendHold, .releaseHold,
+            .cancelOrder, .giveOrder, .correctOrder, .settlePayment, .payOutRefund, .webhook,
+            .setShop, .by:
+            true
+        }
     }
 }
 

@@ -69,7 +69,7 @@ package struct AnswerCheck {
     private var keptNotices: Set<UInt128> = []
     /// The entry that has recorded each payment's won dispute.
     private var wonDisputes: [PaymentID: LogIndex] = [:]
-    private let finality: FinalityCheck
+    private var finality: FinalityCheck
     /// The calls that the current state may explain. `waiting` has those that begin later in the
     /// log.
     private var open: [OpenCall] = []
@@ -82,13 +82,16 @@ package struct AnswerCheck {
     private var amountsPaidOut: [PaymentID: Int64] = [:]
     private var purged: [PaymentID: (payment: PaymentDetails, order: OrderView)] = [:]
 
-    /// - Parameter paymentDeadline: the value in the nodes' configuration.
+    /// - Parameters:
+    ///   - paymentDeadline: the value in the nodes' configuration.
+    ///   - unreadByLeader: see `FinalityCheck`.
     package init(
         _ history: NodeHistory, log: [Entry], shardCount: Int, paymentDeadline: Milliseconds,
-        stalenessMax: Milliseconds = .seconds(5)
+        stalenessMax: Milliseconds = .seconds(5), unreadByLeader: [Term: LogIndex]? = nil
     ) {
         inventory = Inventory(shardCount: shardCount)
-        finality = FinalityCheck(history, paymentDeadline: paymentDeadline)
+        finality = FinalityCheck(
+            history, paymentDeadline: paymentDeadline, unreadByLeader: unreadByLeader)
         var questions: [OpenCall] = []
         for call in history.calls {
             guard let answer = call.answer else { continue }
@@ -282,12 +285,12 @@ package struct AnswerCheck {
             recordPurge(by: command)
             // The command without what the leader has added to the client's request.
             let asked = command.inheriting(nil).asAsked
-            // A write must not take effect after its caller got a final answer. `dryRun` returns
-            // nil if the command would change something.
-            if let late = finality.violation(by: asked, at: entry.index), !mayBeLeaders(logged),
-                inventory.dryRun(logged, at: batch.stamp, by: level) == nil
+            // `dryRun` returns nil if the command would change something.
+            if finality.judges(asked, at: entry.index), !mayBeLeaders(logged),
+                inventory.dryRun(logged, at: batch.stamp, by: level) == nil,
+                let flaw = finality.recordEffect(of: asked, in: entry.position, batch)
             {
-                violations.append(late)
+                violations.append(flaw)
             }
             let outcome = inventory.apply(logged)
             record(command, outcome, entry.index)

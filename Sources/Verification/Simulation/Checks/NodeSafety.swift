@@ -24,15 +24,22 @@ package struct NodeSafety {
     private var lastStamp = WallTime.zero
     private var storedLevel = FeatureLevel.v1
     private var members: ClusterMembership?
-    /// The furthest that each node's wall clock has been ahead of true time. The log's clock never
-    /// goes back, so it may keep a lead that it gained then.
-    private var clockLeads: [NodeID: Milliseconds] = [:]
-    /// The furthest that each wall clock has been behind.
-    private var clockLags: [NodeID: Milliseconds] = [:]
-    /// How far ahead the log's clock is already allowed to be. A lead that an earlier membership
-    /// justified stays valid when the members change.
-    private var clockLeadKept = Milliseconds.zero
+    var clocks = ClockCheck()
+    /// If set, a new leader may lack the entries that were committed after this.
+    var fallback: Commitment?
+    /// The committed entries that a leader has lacked with the permission of `fallback`.
+    private(set) var lostEntries: [Entry] = []
+    /// For each leader's term, the last entry that its log no longer had when its process started.
+    private(set) var unreadByLeader: [Term: LogIndex] = [:]
     private var now: UInt64 = 0
+
+    /// The committed log at one moment, and what follows from it.
+    struct Commitment {
+        fileprivate var entries: [Entry]
+        fileprivate var sale: CommittedSale
+        fileprivate var lastStamp: WallTime
+        fileprivate var storedLevel: FeatureLevel
+    }
 
     private struct VoteKey: Hashable {
         var term: Term
@@ -45,11 +52,6 @@ package struct NodeSafety {
     }
 
     private static let violationsMax = 10
-    /// The allowed difference between agreeing clocks, doubled for drift and delays.
-    private static let clockLeadMax = Milliseconds(1_000)
-    /// How far the log's clock may be behind. A leader whose clock runs slowly falls behind, and
-    /// catches up at only 1%.
-    private static let clockLagMax = Milliseconds(2_500)
 
     init(_ empty: Inventory) { sale = CommittedSale(empty) }
 
@@ -61,14 +63,29 @@ package struct NodeSafety {
     /// The index of the last entry that any node knows to be committed.
     package var commitIndex: LogIndex { LogIndex(UInt64(committed.count)) }
 
+    var commitment: Commitment {
+        Commitment(entries: committed, sale: sale, lastStamp: lastStamp, storedLevel: storedLevel)
+    }
+
+    func leader(of term: Term) -> NodeID? { leaders[term] }
+
+    /// Whether no wall clock has ever been further from the true time than agreeing clocks may be.
+    var hadRightClocks: Bool { clocks.hadRightClocks }
+
+    mutating func forgetWrongClocks() -> Bool {
+        clocks.forgetWrongClocks(lastStamp: lastStamp, at: now)
+    }
+
     // MARK: steps
 
     /// Checks that everything a starting process considers committed really is.
     mutating func started(_ machine: NodeMachine, _ process: NodeProcess, _ log: RestoredLog) {
-        if commitIndex < log.committed {
-            violate(.commitment, "node \(machine.id) starts at \(log.committed)")
+        if !lostEntries.contains(where: { machine.log.durable.holds($0.position) }) {
+            if commitIndex < log.committed {
+                violate(.commitment, "node \(machine.id) starts at \(log.committed)")
+            }
+            checkDigest(machine.id, process.summary.applied, process.digest)
         }
-        checkDigest(machine.id, process.summary.applied, process.digest)
         for entry in log.tail {
             checkLogMatching(
                 entry, machine.id, before: log.terms.term(at: entry.index.previous) ?? .zero)
@@ -89,6 +106,7 @@ package struct NodeSafety {
         }
         if summary.durable != before.durable { checkDurable(machine, process) }
         if summary.role == .leader, before.role != .leader || summary.term != before.term {
+            unreadByLeader[summary.term] = machine.baseAtStart
             checkLeader(id, process)
         }
         if summary.commit > before.commit {
@@ -119,11 +137,28 @@ package struct NodeSafety {
         }
         // By log matching, the last committed entry implies all earlier ones. A node that wins an
         // earlier term late (seed 1226) needn't have what a later leader committed meanwhile.
-        if let last = committed.last, last.term <= term,
+        guard let last = committed.last, last.term <= term,
             process.term(at: last.index) != last.term
-        {
-            violate(
+        else { return }
+        guard let fallback = fallback.take() else {
+            return violate(
                 .leaderCompleteness, "node \(id) leads \(term.rawValue) without \(last.position)")
+        }
+        lostEntries = committed.reversed().prefix { process.term(at: $0.index) != $0.term }
+        let kept = committed.dropLast(lostEntries.count).dropFirst(fallback.entries.count)
+        committed = fallback.entries
+        sale = fallback.sale
+        lastStamp = fallback.lastStamp
+        storedLevel = fallback.storedLevel
+        for entry in kept { recordCommitted(entry) }
+    }
+
+    /// Checks a node that refuses to give up its entries from `first` on.
+    mutating func checkRefusal(from first: LogIndex, _ id: NodeID, _ process: NodeProcess) {
+        // A node can't judge entries that have left its memory.
+        let indexes = first.rawValue...max(first, process.present.last.index).rawValue
+        if indexes.allSatisfy({ process.entry(at: LogIndex($0))?.hasOnlyHolds == true }) {
+            violate(.lateNodeRejoins, "node \(id) halts for the holds from \(first) on")
         }
     }
 
@@ -143,8 +178,19 @@ package struct NodeSafety {
         }
         // The rest applies only if this node is the first to commit further entries.
         guard commitIndex < commit else { return }
-        while commitIndex < commit { recordCommitted(commitIndex.next, machine, process) }
-        checkClock(machine, machines)
+        while commitIndex < commit {
+            let index = commitIndex.next
+            guard let entry = process.entry(at: index) ?? machine.log.durable.entry(at: index)
+            else {
+                invariantFailure("committed entry \(index) is nowhere")
+            }
+            recordCommitted(entry)
+        }
+        if let flaw = clocks.checkLead(
+            of: lastStamp, machine.membership.voterSets, machines, at: now)
+        {
+            violate(.clockOfMajority, flaw)
+        }
         guard let last = committed.last else { return }
         // Figure 8: only an entry of the leader's own term is committed by counting.
         if process.summary.role != .leader || last.term != process.summary.term {
@@ -163,12 +209,7 @@ package struct NodeSafety {
 
     /// Adds a newly committed entry to `committed`, and checks it. The first node to commit an
     /// index defines its entry.
-    private mutating func recordCommitted(
-        _ index: LogIndex, _ machine: NodeMachine, _ process: NodeProcess
-    ) {
-        guard let entry = process.entry(at: index) ?? machine.log.durable.entry(at: index) else {
-            invariantFailure("committed entry \(index) is nowhere")
-        }
+    private mutating func recordCommitted(_ entry: Entry) {
         committed.append(entry)
         checkMembers(entry)
         if entry.kind == .commands {
@@ -209,60 +250,6 @@ package struct NodeSafety {
         }
     }
 
-    /// Records how far each wall clock is off. Call it before clocks are changed or compared.
-    mutating func recordClocks(of machines: [NodeMachine], at time: UInt64) {
-        for machine in machines {
-            let lead = machine.clock.instant(at: time).wall - Self.trueTime(at: time)
-            clockLeads[machine.id] = max(clockLeads[machine.id] ?? lead, lead)
-            let lag = Milliseconds(-lead.rawValue)
-            clockLags[machine.id] = max(clockLags[machine.id] ?? lag, lag)
-        }
-    }
-
-    /// Whether no wall clock has ever been further from the true time than agreeing clocks may be.
-    var hadRightClocks: Bool {
-        (Array(clockLeads.values) + clockLags.values).allSatisfy { $0 <= Milliseconds(500) }
-    }
-
-    private static func trueTime(at time: UInt64) -> WallTime {
-        NodeCluster.epoch + Milliseconds(Int64(time / 1_000_000))
-    }
-
-    /// A single fast clock must not advance the log's clock, or holds would end early.
-    private mutating func checkClock(_ machine: NodeMachine, _ machines: [NodeMachine]) {
-        let lead = lastStamp - Self.trueTime(at: now)
-        guard lead > clockLeadKept + Self.clockLeadMax else { return }
-        recordClocks(of: machines, at: now)
-        let isBackedByMajority = machine.membership.voterSets.hasQuorum { member in
-            clockLeads[member].map { lead <= $0 + Self.clockLeadMax } ?? false
-        }
-        // If most clocks are wrong, any of them may be followed.
-        let followsAnyWrongClock =
-            clockLeads.values.contains { lead <= $0 + Self.clockLeadMax }
-            && machine.membership.voterSets.hasQuorum { member in
-                max(clockLeads[member] ?? .zero, clockLags[member] ?? .zero) > Milliseconds(500)
-            }
-        guard isBackedByMajority || followsAnyWrongClock else {
-            return violate(.clockOfMajority, "the log is \(lead) ahead of the true time")
-        }
-        clockLeadKept = lead
-    }
-
-    /// The log's clock must not lag under a new leader either, or holds would last too long.
-    private mutating func checkLag(of entry: Entry, _ process: NodeProcess) {
-        guard process.isLeading, entry.kind == .commands, entry.term == process.term,
-            let stamp = CommandBatch.head(of: entry.data)?.stamp
-        else { return }
-        let lag = Self.trueTime(at: now) - stamp
-        guard lag > Self.clockLagMax else { return }
-        let isBackedByMajority = process.voterSets.hasQuorum { member in
-            clockLags[member].map { lag <= $0 + Self.clockLagMax } ?? false
-        }
-        if !isBackedByMajority {
-            violate(.clockOfMajority, "the log is \(lag) behind the true time")
-        }
-    }
-
     private mutating func checkDigest(_ id: NodeID, _ applied: LogIndex, _ digest: UInt64) {
         guard applied <= commitIndex else { return }
         if sale.digest(at: applied) != digest {
@@ -276,7 +263,11 @@ package struct NodeSafety {
     // MARK: effects
 
     /// Checks a write before it goes to the log.
-    mutating func checkWrite(_ write: LogWrite, _ id: NodeID, _ process: NodeProcess) {
+    mutating func checkWrite(
+        _ write: LogWrite, _ id: NodeID, _ process: NodeProcess, among machines: [NodeMachine],
+        at time: UInt64
+    ) {
+        now = time
         if let from = write.truncateFrom {
             if process.isLeading {
                 violate(.leaderAppendOnly, "leader \(id) truncates from \(from)")
@@ -289,7 +280,12 @@ package struct NodeSafety {
         var before = process.term(at: first.index.previous) ?? .zero
         for entry in write.entries {
             checkLogMatching(entry, id, before: before)
-            checkLag(of: entry, process)
+            if process.isLeading, entry.kind == .commands, entry.term == process.term,
+                let stamp = CommandBatch.head(of: entry.data)?.stamp,
+                let flaw = clocks.checkLag(of: stamp, by: id, process.voterSets, machines, at: time)
+            {
+                violate(.clockOfMajority, flaw)
+            }
             before = entry.term
         }
     }
@@ -408,5 +404,21 @@ package struct NodeSafety {
             checkMembership(machine, process.core.raft)
         }
         for violation in sale.recount(isOver: isOver) { violate(violation.rule, violation.what) }
+    }
+}
+
+extension Entry {
+    /// Whether losing the entry loses nothing but holds.
+    var hasOnlyHolds: Bool {
+        guard kind == .commands else { return kind == .noop }
+        return ((try? CommandBatch(decoding: data))?.commands ?? []).allSatisfy {
+            switch $0.unattributed {
+            case .shard(_, .hold), .shard(_, .expireDue), .system(.expireDue),
+                .shard(_, .archiveEvent), .shard(_, .purgeEvent),
+                .shard(_, .feature(.waitingRoom(.join))), .shard(_, .feature(.waitingRoom(.admit))):
+                true
+            case .shard, .system, .attributed: false
+            }
+        }
     }
 }

@@ -150,6 +150,7 @@ extension NodeCluster {
         guard let process = machine.process else { return }
         process.handle(input, at: machine.clock.instant(at: time), &effects)
         trace.recordStep(input, effects, machine.id, process, at: time)
+        safety.clocks.record(input, at: machine, time)
         carryOut(machine, process)
         safety.check(machine, process, among: machines, at: time)
         if !effects.replies.isEmpty { recordReplies(of: machine) }
@@ -175,6 +176,9 @@ extension NodeCluster {
     /// Records that a process halted by itself.
     private mutating func end(_ slot: Int, _ reason: HaltReason) {
         machines[slot].halted = reason
+        if case .entriesMissingInCluster(let first) = reason, let process = machines[slot].process {
+            safety.checkRefusal(from: first, machines[slot].id, process)
+        }
         crash(machines[slot].id, .killed, because: "\(reason)")
         notifyDriver(.ended(machines[slot].id))
     }
@@ -183,7 +187,7 @@ extension NodeCluster {
         let slot = slot(machine.id)
         if !effects.writes.isEmpty {
             for write in effects.writes {
-                safety.checkWrite(write, machine.id, process)
+                safety.checkWrite(write, machine.id, process, among: machines, at: time)
                 machine.log.enqueue(write)
             }
             beginSync(slot)

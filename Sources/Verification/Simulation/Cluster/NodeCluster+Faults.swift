@@ -23,6 +23,7 @@ extension NodeCluster {
             machine.configuration.changeProvider(losingProgram: losesPaymentProgram)
         }
         machine.boot += 1
+        machine.halted = nil
         if let snapshot = machine.arrivedSnapshot {
             do { try install(snapshot, machine) } catch { return failStart(machine, error) }
         }
@@ -43,9 +44,13 @@ extension NodeCluster {
         } catch {
             return failStart(machine, error)
         }
+        machine.baseAtStart = log.terms.base.index
+        let calls = CallID.recent(through: committed) {
+            $0 > machine.baseAtStart ? machine.log.durable.entry(at: $0) : nil
+        }
         let process = NodeProcess(
             NodeCore(
-                machine.configuration, inventory: inventory, log: log,
+                machine.configuration, inventory: inventory, log: log, calls: calls,
                 random: PRNG(seed: crashRandom.next()), at: instant(slot)))
         machine.process = process
         machine.logError = nil

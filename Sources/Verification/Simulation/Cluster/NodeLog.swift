@@ -234,6 +234,19 @@ package struct NodeLog {
         isTorn = true
     }
 
+    /// The place where the next write begins. Nil while the process is down.
+    var nextWrite: (path: String, offset: Int)? {
+        log?.segmentBytes.last.map { ("\(Self.directory)/\($0.0.fileName)", $0.1) }
+    }
+
+    /// Leaves the remains of an unfinished write in a closed log, where `nextWrite` was.
+    mutating func tearWrite(at end: (path: String, offset: Int)) {
+        guard let size = disk.medium.disk.contents(of: end.path)?.count, end.offset < size else {
+            return
+        }
+        disk.medium.disk.flip(bit: end.offset * 8, of: end.path)
+    }
+
     private struct FilePosition {
         var path: String
         var offset: Int

@@ -19,6 +19,8 @@ package final class NodeMachine {
     /// Where the log begins after `arrivedSnapshot`. It is recorded before the old log is removed,
     /// so that the next start can finish an interrupted installation.
     var installation: LogBeginning?
+    /// The entry after which its log began when its process started.
+    var baseAtStart = LogIndex.zero
     /// Whether a snapshot is on its way to this node.
     var awaitsSnapshot = false
     /// The state that every step reads. It is private so that the compiler sees every access, and
@@ -56,7 +58,7 @@ package final class NodeMachine {
     package internal(set) var callsInFlight = 0
     /// Everything that the node has reported to its operator, across restarts.
     package internal(set) var events: [NodeEvent] = []
-    /// Why its last process halted.
+    /// Why its last process halted, until it starts again.
     package internal(set) var halted: HaltReason?
     /// Why its log ended its last process, or keeps it from starting.
     package internal(set) var logError: WALError?

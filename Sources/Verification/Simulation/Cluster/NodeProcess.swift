@@ -73,6 +73,8 @@ final class NodeProcess {
 
     var core: NodeCore { state }
     var voterSets: VoterSets { state.raft.voterSets }
+    var hasCommittedInTerm: Bool { state.raft.hasCommittedInTerm }
+    var isInDoubt: Bool { state.raft.isInDoubt }
 
     func term(at index: LogIndex) -> Term? { Self.term(at: index, &state) }
 
@@ -84,7 +86,9 @@ final class NodeProcess {
     func entry(at index: LogIndex) -> Entry? { Self.entry(at: index, &state) }
 
     private static func entry(at index: LogIndex, _ core: inout NodeCore) -> Entry? {
-        guard index >= core.raft.firstCachedIndex else { return nil }
+        guard index >= core.raft.firstCachedIndex, index <= core.raft.lastPosition.index else {
+            return nil
+        }
         return core.raft.entries(from: index, through: index).first
     }
 }

@@ -43,6 +43,7 @@ package struct RaftDisk: Sendable {
 
     /// Drops what a damaged log has lost at its end.
     mutating func forget(beyond restored: RestoredLog) {
+        hardState = restored.hardState
         entries = Array(entries.prefix(Int(restored.last.index.rawValue)))
     }
 

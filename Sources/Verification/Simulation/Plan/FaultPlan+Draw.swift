@@ -209,7 +209,7 @@ private struct FaultDraw {
 
     /// Two sides, and occasionally a node in between that reaches both.
     private mutating func groups() -> [[NodeID]] {
-        var order = shuffled()
+        var order = nodes.shuffled(&random)
         if order.count > 2, random.next(below: 4) == 0 { order.removeLast() }
         guard order.count > 1 else { return [nodes] }
         var sides = [[order[0]], [order[1]]]
@@ -218,19 +218,11 @@ private struct FaultDraw {
     }
 
     private mutating func oneWay() -> Fault {
-        let order = shuffled()
+        let order = nodes.shuffled(&random)
         let count = max(1, random.next(in: 1...max(1, order.count - 1)))
         let (from, to) = (order[..<count].sorted(), order[count...].sorted())
         guard !to.isEmpty else { return .transfer }
         return random.next(below: 2) == 0
             ? .oneWay(from: from, to: to) : .oneWay(from: to, to: from)
-    }
-
-    private mutating func shuffled() -> [NodeID] {
-        var order = nodes
-        for index in order.indices.dropLast() {
-            order.swapAt(index, random.next(in: index...(order.count - 1)))
-        }
-        return order
     }
 }

@@ -24,6 +24,8 @@ package struct Scenario: Sendable {
     var hasWrongClockAtLosses = false
     /// Whether the run ends with damage to the last records of a log.
     var tearsLog = false
+    /// Whether the run ends with machines that boot with wrong clocks.
+    var hasUnevenBoots = false
 
     package init(seed: UInt64) {
         var random = PRNG(seed: seed)
@@ -114,7 +116,9 @@ package struct Scenario: Sendable {
         scenario.timings.checkpointInterval = Milliseconds(500)
         scenario.clientLoad = ClientLoad()
         scenario.plan = FaultPlan()
-        (scenario.losses, scenario.tearsLog) = (0, false)
+        scenario.losses = 0
+        scenario.tearsLog = false
+        scenario.hasUnevenBoots = false
         return scenario
     }
 }
@@ -313,5 +317,14 @@ extension RandomAccessCollection where Index == Int {
     /// A uniformly random element. The collection must not be empty.
     func pick(_ random: inout PRNG) -> Element {
         self[random.next(in: startIndex...(endIndex - 1))]
+    }
+
+    /// The elements in a uniformly random order.
+    func shuffled(_ random: inout PRNG) -> [Element] {
+        var order = Array(self)
+        for index in order.indices.dropLast() {
+            order.swapAt(index, random.next(in: index...(order.count - 1)))
+        }
+        return order
     }
 }

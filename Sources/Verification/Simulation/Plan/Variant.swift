@@ -21,7 +21,7 @@ package enum Variant: String, CaseIterable, Sendable {
     case twoDevices, providerChanges, postponements, tills, variedTills, exchangeChains
     case upgradeFromLevel11, lostPaymentProgram, providerWindow, restoredCluster
     case wishes, wishesWithBoxOffice, wishesWithCrowds, wishesBeyondQuota, ownCheckout
-    case tornLog, monotonicJumps, calls, disconnections, contractOnly
+    case tornLog, monotonicJumps, unevenBoots, calls, disconnections, contractOnly
     case troubledProvider, immediateConfirmation, bank
 
     /// The conditions that a seed must all meet to have this variant.
@@ -50,6 +50,7 @@ package enum Variant: String, CaseIterable, Sendable {
         case .ownCheckout: [Remainders([3, 10], modulo: 32)]
         case .tornLog: [Remainders([1], modulo: 16)]
         case .monotonicJumps: [Remainders([2], modulo: 32)]
+        case .unevenBoots: [Remainders([12], modulo: 16)]
         case .calls: [Remainders(384...511, modulo: 512)]
         case .disconnections: [Remainders([7, 15, 23, 24, 31], modulo: 32)]
         case .contractOnly: [Remainders([0], modulo: 4)]
@@ -131,6 +132,7 @@ extension Scenario {
         case .monotonicJumps:
             hasWrongClockAtLosses = nodes > 1
             plan.addMonotonicJumps(nodes: nodes, within: span, &random)
+        case .unevenBoots: hasUnevenBoots = true
         case .calls: clientLoad.playsCalls = true
         case .disconnections: timings.reportsDisconnections = true
         case .contractOnly: restrictToCheckableRules()

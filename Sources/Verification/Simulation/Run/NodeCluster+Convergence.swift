@@ -10,11 +10,18 @@ extension NodeCluster {
     /// - Parameter isOver: whether all begun work must have ended.
     mutating func sweep(isOver: Bool = false) { safety.sweep(machines, isOver: isOver) }
 
-    mutating func recordClocks() { safety.recordClocks(of: machines, at: time) }
+    mutating func recordClocks() { safety.clocks.record(machines, at: time) }
+
+    /// Starts the nodes that have halted to install a snapshot, for a play without a supervisor.
+    mutating func restartAfterSnapshots() {
+        for machine in machines where !machine.isUp {
+            if case .snapshotArrived? = machine.halted { start(machine.id) }
+        }
+    }
 
     /// Whether there is a leader that can commit.
     var hasWorkingLeader: Bool {
-        leader.flatMap { self[$0].process?.core.raft.hasCommittedInTerm } ?? false
+        leader.flatMap { self[$0].process?.hasCommittedInTerm } ?? false
     }
 
     /// Whether the running nodes can elect a leader. During a membership change, nodes may disagree

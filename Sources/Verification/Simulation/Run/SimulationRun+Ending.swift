@@ -23,7 +23,9 @@ extension SimulationRun {
         if cluster.safety.violations.isEmpty { heal() }
         if cluster.safety.violations.isEmpty { awaitBackgroundWork() }
         if cluster.safety.violations.isEmpty { runFinalChecks() }
-        if cluster.safety.violations.isEmpty, scenario.tearsLog { cluster.tearLog(&random) }
+        guard cluster.safety.violations.isEmpty else { return }
+        if scenario.hasUnevenBoots { cluster.bootWithWrongClocks(&random) }
+        if scenario.tearsLog { Outage.play(&cluster, &random) }
     }
 
     /// Injects one last fault: machines are lost for good, possibly during a membership change or
@@ -73,9 +75,8 @@ extension SimulationRun {
         else { return nil }
         let error = Milliseconds([700, 3_600_000, -700, -3_600_000].pick(&random))
         if random.next(below: 3) == 0 {
-            // Nodes agree on the time from their peers' recent clock readings. Wait until those of
-            // the lost nodes are too old to count.
-            runWithoutClients(for: .seconds(11))
+            // After 11 s, the last clock readings of the lost nodes are too old to count.
+            runWithoutClients(for: .seconds([0, 11].pick(&random)))
             return faults.beginUnplanned(.clockDrift(.leader, ppm: 1_000_000), &cluster)
         }
         let fault = faults.beginUnplanned(.clockJump(.node(left.pick(&random)), error), &cluster)
@@ -161,8 +162,8 @@ extension SimulationRun {
                     || isCancelled && inventory.money(of: sale.event)?.sold ?? 0 > 0
             }
             let work = cluster.safety.sale.unfinished.first
-            // A late payment for a cancelled event is refunded only now.
-            let isRefunding = scenario.clientLoad.hasTills && !inventory.dueRefunds().isEmpty
+            // A cancellation that was scheduled, or a late payment, is refunded only now.
+            let isRefunding = !inventory.dueRefunds().isEmpty
             guard
                 waiting != nil || work != nil || isRefunding
                     || NodeCluster.hasCancellations(inventory)
@@ -255,7 +256,9 @@ extension SimulationRun {
         let answers = AnswerCheck(
             cluster.history, log: cluster.safety.committed, shardCount: cluster.shardCount,
             paymentDeadline: scenario.limits.paymentDeadline,
-            stalenessMax: scenario.limits.stalenessMax)
+            stalenessMax: scenario.limits.stalenessMax,
+            unreadByLeader: scenario.limits.recentCallBytesMax < CallMemory.bytesMaxDefault
+                ? nil : cluster.safety.unreadByLeader)
         let books = cluster.safety.sale.books
         let violations =
             answers.violations + ChargeAudit(cluster.provider, answers).violations

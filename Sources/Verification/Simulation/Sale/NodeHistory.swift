@@ -13,6 +13,8 @@ package struct NodeHistory {
         package let from: LogIndex
         /// Nanoseconds since the beginning.
         package let calledAt: UInt64
+        /// Whether all attempts carry one id, as with `Holdfast-Call`.
+        let hasID: Bool
         package fileprivate(set) var endedAt: UInt64 = 0
         /// The cluster's commit index when the call ended. A correct answer is no more recent.
         package fileprivate(set) var through: LogIndex?
@@ -33,10 +35,13 @@ package struct NodeHistory {
     package init() {}
 
     mutating func begins(
-        _ request: RequestID, _ operation: Operation, commit: LogIndex, at time: UInt64
+        _ request: RequestID, _ operation: Operation, hasID: Bool = false, commit: LogIndex,
+        at time: UInt64
     ) {
         slots[request] = calls.count
-        calls.append(Call(request: request, operation: operation, from: commit, calledAt: time))
+        calls.append(
+            Call(request: request, operation: operation, from: commit, calledAt: time, hasID: hasID)
+        )
     }
 
     mutating func ends(

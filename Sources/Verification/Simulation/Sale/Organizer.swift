@@ -85,3 +85,19 @@ struct Postponer: Participant {
         }
     }
 }
+
+/// A simulated organizer who renames the newest event again and again, without waiting for answers.
+/// A call that took effect twice would bring an earlier name back.
+struct Renamer: Participant {
+    let interval = Milliseconds(150)
+
+    private var count = 0
+
+    mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
+        guard let event = sales.last?.event else { return }
+        count += 1
+        var change = AmendEvent(event: event)
+        change.name = "Show \(count)"
+        _ = cluster.call(.amendEvent(change))
+    }
+}

@@ -82,6 +82,7 @@ extension ClientLoad {
             (hasExchangeChainClient, ExchangeChainClient(PRNG(seed: mix64(seed ^ 0x3A7E)))),
             (hasTwoDeviceClient, TwoDeviceClient(PRNG(seed: mix64(seed ^ 0xC0091E)))),
             (hasOwnCheckout, OwnCheckout(PRNG(seed: mix64(seed ^ 0xC4EC)))),
+            (hasOwnCheckout, Renamer()),
             (hasWishes, WishOrganizer(PRNG(seed: mix64(seed ^ 0xBA1107)))),
             (hasWishes, Wishers(seed: seed)),
         ]

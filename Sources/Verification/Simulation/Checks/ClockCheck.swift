@@ -1,0 +1,133 @@
+import NodeCore
+import Primitives
+import Raft
+
+/// Checks that the log's clock follows a majority of the machines' wall clocks.
+///
+/// If two of three clocks have ever been an hour ahead, the log may be an hour ahead. If only one
+/// has, the log must be within a second of the true time.
+struct ClockCheck {
+    /// The furthest that each node's wall clock has been ahead of true time. The log's clock never
+    /// goes back, so it may keep a lead that it gained then.
+    private var leads: [NodeID: Milliseconds] = [:]
+    /// The furthest that each wall clock has been behind.
+    private var lags: [NodeID: Milliseconds] = [:]
+    /// How far ahead the log's clock is already allowed to be. A lead that an earlier membership
+    /// justified stays valid when the members change.
+    private var leadKept = Milliseconds.zero
+    /// For each node, when it has heard each clock show the right time, its own included.
+    private var hearings: [Hearing: (since: UInt64, until: UInt64)] = [:]
+    private var hasLaggingClock = false
+
+    private struct Hearing: Hashable {
+        var listener: NodeID
+        var speaker: NodeID
+    }
+
+    /// The allowed difference between agreeing clocks.
+    private static let skewMax = Milliseconds(500)
+    /// That difference, doubled for drift and delays.
+    private static let leadMax = Milliseconds(1_000)
+    /// How far the log's clock may be behind.
+    private static let lagMax = Milliseconds(2_500)
+    /// A clock counts as heard once its frames have arrived for this long, with no longer gap.
+    private static let hearingNanoseconds: UInt64 = 200_000_000
+
+    /// Records how far each wall clock is off. Call it before clocks are changed or compared.
+    mutating func record(_ machines: [NodeMachine], at time: UInt64) {
+        for machine in machines {
+            let lead = machine.clock.instant(at: time).wall - Self.trueTime(at: time)
+            leads[machine.id] = max(leads[machine.id] ?? lead, lead)
+            let lag = Milliseconds(-lead.rawValue)
+            lags[machine.id] = max(lags[machine.id] ?? lag, lag)
+            if lag > Self.skewMax { hasLaggingClock = true }
+        }
+    }
+
+    /// Records the clock that a node has learned from an input.
+    @inline(__always) mutating func record(_ input: Input, at machine: NodeMachine, _ time: UInt64)
+    {
+        guard hasLaggingClock else { return }
+        if case .message(_, let peer, let clock) = input {
+            record(clock, Hearing(listener: machine.id, speaker: peer.node), at: time)
+        } else if case .iteration = input {
+            let own = machine.clock.instant(at: time).wall
+            record(own, Hearing(listener: machine.id, speaker: machine.id), at: time)
+        }
+    }
+
+    private mutating func record(_ clock: WallTime, _ hearing: Hearing, at time: UInt64) {
+        guard Self.trueTime(at: time) - clock <= Self.leadMax else {
+            return hearings[hearing] = nil
+        }
+        let before = hearings[hearing].flatMap {
+            time <= $0.until + Self.hearingNanoseconds ? $0 : nil
+        }
+        hearings[hearing] = (before?.since ?? time, time)
+    }
+
+    /// Whether no wall clock has ever been further from the true time than agreeing clocks may be.
+    var hadRightClocks: Bool {
+        (Array(leads.values) + lags.values).allSatisfy { $0 <= Self.skewMax }
+    }
+
+    /// Stops excusing the log by earlier wrong clocks, unless it is still ahead because of them.
+    /// - Returns: whether it has done so.
+    mutating func forgetWrongClocks(lastStamp: WallTime, at time: UInt64) -> Bool {
+        guard lastStamp - Self.trueTime(at: time) <= Self.skewMax, leadKept == .zero else {
+            return false
+        }
+        self = ClockCheck()
+        return true
+    }
+
+    /// A minority of fast clocks must not advance the log's clock, or holds would end early.
+    /// - Returns: the flaw, if there is one.
+    mutating func checkLead(
+        of stamp: WallTime, _ voterSets: VoterSets, _ machines: [NodeMachine], at time: UInt64
+    ) -> String? {
+        let lead = stamp - Self.trueTime(at: time)
+        guard lead > leadKept + Self.leadMax else { return nil }
+        record(machines, at: time)
+        func hasLed(_ member: NodeID) -> Bool {
+            leads[member].map { lead <= $0 + Self.leadMax } ?? false
+        }
+        // If most clocks are wrong, any of them may be followed.
+        let areMostWrong = voterSets.hasQuorum { member in
+            max(leads[member] ?? .zero, lags[member] ?? .zero) > Self.skewMax
+        }
+        guard voterSets.hasQuorum(hasLed) || areMostWrong && leads.keys.contains(where: hasLed)
+        else { return "the log is \(lead) ahead of the true time" }
+        leadKept = lead
+        return nil
+    }
+
+    /// The log's clock must not lag either, or holds would last too long. A leader can't tell a
+    /// slow clock from a right one, though, unless it hears a majority of right ones.
+    /// - Returns: the flaw, if there is one.
+    mutating func checkLag(
+        of stamp: WallTime, by leader: NodeID, _ voterSets: @autoclosure () -> VoterSets,
+        _ machines: [NodeMachine], at time: UInt64
+    ) -> String? {
+        let lag = Self.trueTime(at: time) - stamp
+        guard lag > Self.lagMax else { return nil }
+        record(machines, at: time)
+        func hasLagged(_ member: NodeID) -> Bool {
+            lags[member].map { lag <= $0 + Self.lagMax } ?? false
+        }
+        let hearsRightMajority = voterSets().hasQuorum { member in
+            guard let heard = hearings[Hearing(listener: leader, speaker: member)] else {
+                return false
+            }
+            return heard.since + Self.hearingNanoseconds <= time
+                && time <= heard.until + Self.hearingNanoseconds
+        }
+        if voterSets().hasQuorum(hasLagged) { return nil }
+        if !hearsRightMajority, voterSets().members.contains(where: hasLagged) { return nil }
+        return "the log is \(lag) behind the true time"
+    }
+
+    private static func trueTime(at time: UInt64) -> WallTime {
+        NodeCluster.epoch + Milliseconds(Int64(time / 1_000_000))
+    }
+}
