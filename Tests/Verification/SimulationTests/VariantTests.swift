@@ -17,6 +17,18 @@ import Testing
         #expect(listed == expected)
     }
 
+    @Test func seedsOfContinuousIntegrationCoverEveryVariant() throws {
+        let script = try String(
+            contentsOfFile: "\(repository)/scripts/parts/test-parts", encoding: .utf8)
+        let line = try #require(
+            script.split(separator: "\n").first { $0.hasPrefix("fixed_seeds=") })
+        let seeds = try line.matches(of: /(\d+):(\d+)/).flatMap { range in
+            let first = try #require(UInt64(range.1))
+            return first..<first + (try #require(UInt64(range.2)))
+        }
+        #expect(Variant.allCases.filter { !seeds.contains(where: $0.isChosen) } == [])
+    }
+
     @Test func seedHasTheVariantsWhoseRemaindersItLeaves() {
         func variants(_ seed: UInt64) -> [Variant] {
             Variant.allCases.filter { $0.isChosen(by: seed) }
