@@ -12,8 +12,11 @@ from holdfast import Client
 from ports import free_port
 
 HOLDFAST = PROGRAMS / "holdfast"
-# The feature levels of the last release, and of one whose conversion indexes every row.
+# The feature levels of the last release whose files need a conversion, and of one whose conversion
+# indexes every row.
 LEVELS = {"8ba0282": 12, "15d7e71": 9}
+# The newest format that a field needs. Level 14 has no field of its own.
+FILE_FORMAT = 21
 # With `bind`, a remount changes only this namespace. The folders for temporary files may be
 # separate mounts.
 READ_ONLY = """mount --bind "$0" "$0"
@@ -75,8 +78,7 @@ def serving(config, client, level):
 def test_released_data_is_upgraded_under_a_read_only_root(release, tmp_path):
     if attempt("unshare", "--mount", "true").returncode:
         pytest.skip("a read-only root needs a mount namespace")
-    versions = re.search(r"commands (\d+), files (\d+)", run(HOLDFAST, "version"))
-    level, file_format = map(int, versions.groups())
+    level = int(re.search(r"commands (\d+)", run(HOLDFAST, "version"))[1])
     [archive] = ROOT.glob(f"Tests/**/Releases/{release}.tar.gz")
     run("tar", "-xzf", archive, "-C", tmp_path)
     config, data = tmp_path / "node-1/config.json", tmp_path / "node-1/data"
@@ -89,9 +91,9 @@ def test_released_data_is_upgraded_under_a_read_only_root(release, tmp_path):
     # SQLite keeps small temporary data in memory anyway, so the old files have to grow first.
     with serving(config, client, LEVELS[release]):
         run(*sell, "--count", 10_000)
-    assert max(map(format_of, shards)) < file_format
+    assert max(map(format_of, shards)) < FILE_FORMAT
     with serving(config, client, level):
         run(*sell, "--count", 100, "--named")
         refuse_a_late_payment(client)
-    assert max(map(format_of, shards)) == file_format
+    assert max(map(format_of, shards)) == FILE_FORMAT
     run(HOLDFAST, "verify", data)

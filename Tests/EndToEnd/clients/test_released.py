@@ -25,7 +25,8 @@ def copies(request, release, tmp_path_factory):
     (folder / "package.json").write_text('{"type": "module"}')
     require("node", "nodejs")
     run(require("tsc", "node-typescript"), "--strict", "--skipLibCheck", "--target", "es2022",
-        "--module", "node16", "fake-shop.ts", "holdfast-basket.ts", cwd=folder,
+        "--module", "node16", "fake-shop.ts", "holdfast-basket.ts", "holdfast-till.ts",
+        cwd=folder,
         env=os.environ | {"NODE_PATH": "/usr/share/nodejs"})
     return folder
 
