@@ -4,6 +4,7 @@ import Primitives
 import Raft
 import Simulation
 import Testing
+import Wire
 
 /// Several attempts of one call. Each call hands the same order to another user.
 @Suite struct AttemptTests {
@@ -129,6 +130,21 @@ import Testing
         }
         #expect(memory[calls[0]].summary == "released")
         #expect(memory[calls[1]] == nil && memory[calls[3_999]] != nil)
+    }
+
+    @Test func restartRemembersNoCallOfACrowd() {
+        let sale = NodeSale(shardCount: 2)
+        let wish = MakeWish(
+            event: sale.event, user: "u", pick: SeatPick(quantity: 1), validUntil: nil,
+            randomBits: 1)
+        let commands: [ShardCommand] = [
+            .releaseHold(sale.holdID(1)), .feature(.wishes(.make(wish))),
+        ]
+        var batch = CommandBatch(
+            stamp: .zero, level: .current, commands: commands.map { .shard(sale.event.shard, $0) })
+        batch.calls = [CommandBatch.Call(offset: 0, id: 7), CommandBatch.Call(offset: 1, id: 8)]
+        let entry = Entry(index: LogIndex(1), term: Term(1), kind: .commands, data: batch.encoded())
+        #expect(CallID.recent(through: entry.index) { _ in entry } == [CallID(high: 0, low: 7)])
     }
 
     /// Its successor may be carrying out another attempt of the call.

@@ -32,7 +32,8 @@ package struct CallID: Hashable, Sendable {
         return Int(truncatingIfNeeded: mix64(mix64(high ^ seed) ^ low))
     }
 
-    /// The calls in the last minute of a log that ends at `last`, oldest first.
+    /// The calls in the last minute of a log that ends at `last`, oldest first. A crowd's calls are
+    /// left out, because they would push the others out.
     /// - Parameter entry: returns nil for an entry that the log no longer has.
     package static func recent(through last: LogIndex, entry: (LogIndex) -> Entry?) -> [CallID] {
         var calls: [CallID] = []
@@ -48,7 +49,16 @@ package struct CallID: Hashable, Sendable {
             guard head.level.hasCallsInEntries, end - head.stamp <= CallMemory.lifetime else {
                 break
             }
-            calls += CommandBatch.calls(of: entry.data).reversed().map { CallID($0.id) }
+            guard !CommandBatch.calls(of: entry.data).isEmpty,
+                let batch = try? CommandBatch(decoding: entry.data)
+            else { continue }
+            for call in batch.calls.reversed() {
+                let command = batch.commands[call.offset].unattributed
+                if case .shard(_, .feature(let feature)) = command, feature.traits.user != nil {
+                    continue
+                }
+                calls.append(CallID(call.id))
+            }
         }
         return calls.reversed()
     }
