@@ -180,10 +180,11 @@ import TestSupport
 
         /// These seeds once failed: a leader's feature level fell while its first entry of that
         /// level was under way, and a removed node of an old version stopped. The others found
-        /// wrong clocks, a show that was archived early, a wish beyond its quota, and a final check
-        /// that didn't wait for a refund.
+        /// wrong clocks, a show that was archived early, a wish beyond its quota, and final checks
+        /// that didn't wait for a refund or a call.
         @Test(arguments: [
             "5726", "10707", "10530", "10594", "501018", "501054", "9100279", "20000541",
+            "30001658",
         ])
         func formerFindingsPass(seed: String) throws {
             let result = try SimulationProcess.run(["run", seed])

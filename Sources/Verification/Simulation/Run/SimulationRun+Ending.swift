@@ -194,10 +194,10 @@ extension SimulationRun {
             runWithoutClients(for: Milliseconds(50))
             repeatNotice(at: cluster.leader ?? NodeID(1))
             cluster.closeTills()
-            // Stops repeating the bank's webhooks 5 s before the deadline, so that the nodes can
-            // converge. A won dispute is repeated until the cluster is upgraded, which a dead
-            // member may prevent for ever.
-            if cluster.time + 5_000_000_000 < end { bank?.repeatNotices(&cluster) }
+            // Stops repeating the bank's webhooks 20 s before the deadline, so that all attempts of
+            // their calls can end. A won dispute is repeated until the cluster is upgraded, which a
+            // dead member may prevent for ever.
+            if cluster.time + 20_000_000_000 < end { bank?.repeatNotices(&cluster) }
             if reversals.isEmpty, bank?.areNoticesAcknowledged != false, cluster.hasConverged {
                 break
             }
