@@ -86,6 +86,7 @@ def test_a_low_balance_blocks_refunds_but_uncollected_cash_is_normal(tmp_path):
 
 
 @pytest.mark.parametrize("provider", ["stripe", "razorpay"])
+@pytest.mark.slow_except("stripe")
 def test_the_check_names_a_wrong_key_and_a_silent_provider(tmp_path, provider):
     with open_shop(tmp_path, provider) as shop:
         check = [PROGRAMS / "holdfast-payments", *shop.options[-1].split(), "--check"]

@@ -75,6 +75,7 @@ def serving(config, client, level):
 
 
 @pytest.mark.parametrize("release", LEVELS)
+@pytest.mark.slow_except("15d7e71")
 def test_released_data_is_upgraded_under_a_read_only_root(release, tmp_path):
     if attempt("unshare", "--mount", "true").returncode:
         pytest.skip("a read-only root needs a mount namespace")

@@ -50,6 +50,7 @@ def test_one_nodes_short_history_deletes_nothing_while_it_leads(tmp_path):
 
 
 @pytest.mark.parametrize("pattern", ["wal/*", "wal"])
+@pytest.mark.slow_except("wal/*")
 def test_a_lone_node_names_its_deleted_log_and_loses_nothing(tmp_path, pattern):
     with Cluster(tmp_path / "cluster", 1) as shop:
         orders, data = [sell(shop)], shop.folder / "node-1"

@@ -57,6 +57,7 @@ def spoil(folder: Path, flaw: str) -> None:
         *("cut short", "isn't a certificate", "isn't for"),
     ],
 )
+@pytest.mark.slow_except("isn't the key")
 def test_a_bad_renewal_in_place_leaves_the_working_certificate(tmp_path: Path, flaw: str) -> None:
     working, key = issue(tmp_path), (tmp_path / "key.pem").read_text()
     assert install(tmp_path).returncode == 0

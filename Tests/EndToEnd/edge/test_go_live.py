@@ -197,6 +197,7 @@ SIMULATED = '"simulated", "url": "http://127.0.0.1:1", "webhook_secret_file": "c
     ],
     ids=["simulated", "open sales", "shop sells", "seller buys", "shop key", "origin", "reads"],
 )
+@pytest.mark.slow_except("simulated", "shop sells")
 def test_the_check_finds_a_wrong_setting_on_one_node(site, old, new, fixes):
     config = site.dir / "node-3/holdfast/node.json"
     text = config.read_text()

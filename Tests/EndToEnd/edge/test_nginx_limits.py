@@ -30,6 +30,7 @@ def limits(text):
 
 @pytest.mark.parametrize("length", [47, 253])
 @pytest.mark.parametrize("setting", ["", "server_names_hash_bucket_size 64;"])
+@pytest.mark.slow_except("-253")
 def test_a_long_domain_works_beside_the_owners_sites(tmp_path, length, setting):
     domain = LONGEST_DOMAIN[-length:]
     shop = Shop(tmp_path, "--shop", domain, "--payments", "simulated")

@@ -95,6 +95,9 @@ def test_the_edge_repeats_the_refusal_of_a_stream_for_a_moment(client, nodes):
 @pytest.mark.parametrize("client", ["nginx"], indirect=True)
 @pytest.mark.parametrize("path", ["/events/evt_slow/seatmap", "/events/evt_slow?cached=true"])
 @pytest.mark.parametrize(("stale", "status"), [(600, 200), (0, 504)])
+@pytest.mark.slow_except(
+    "0-504-/events/evt_slow/seatmap-nginx", "600-200-/events/evt_slow/seatmap-nginx"
+)
 def test_polls_get_a_stale_answer_only_as_long_as_it_allows(client, nodes, path, stale, status):
     for node in nodes:
         node.lifetime = f"public, max-age=1, stale-while-revalidate={stale}"
