@@ -163,6 +163,10 @@ extension FeatureLevel {
     var confirmsRenewals: Bool { self >= .v13 }
     /// Whether an event keeps the grace of an `EndedPause` when a second pause ends.
     var keepsGraceOfPauses: Bool { self >= .v14 }
+    /// Whether the refund of a late payment for a cancelled or replaced order names that order.
+    var namesOrderOfLateMoney: Bool { self >= .v14 }
+    /// Whether a chargeback keeps its time in the ledger if its payment succeeds afterwards.
+    var keepsEarlyChargebacks: Bool { self >= .v14 }
 }
 
 // Features that a leader doesn't use until every member supports them.

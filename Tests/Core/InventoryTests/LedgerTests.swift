@@ -127,6 +127,32 @@ func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) thro
     #expect(books.entries.dropFirst().map(\.payment) == payments.reversed().map(\.id))
 }
 
+/// Level 13 moves the chargeback, and its entries must replay in the same way.
+@Test(arguments: [FeatureLevel.v13, .v14])
+func chargebackInTheEntryOfADeclineKeepsItsTimeAfterALateSuccess(level: FeatureLevel) throws {
+    var books = try Books(level: level)
+    let id = try books.world.begun(try books.world.held(books.event, [2]).id, key: "late").id
+    let reports = [ObservePayment.Status.declined, .succeeded].map { status in
+        ShardCommand.observePayment(
+            ObservePayment(
+                payment: id, status: status, amount: 500, currency: books.payment.currency,
+                reference: "pi_2", refund: id.refund))
+    }
+    let dispute = Dispute(reference: "dp", status: .lost, amount: 500)
+    let chargeback = ShardCommand.observeDispute(ObserveDispute(payment: id, dispute: dispute))
+    var ledgers: [[LedgerEntry]] = []
+    for commands in [[reports[0], chargeback], [reports[1]]] {
+        books.world.now = books.world.now + .seconds(1)
+        books.world.index = books.world.index.next
+        books.world.inventory.beginEntry(books.world.index, stamp: books.world.now, level: level)
+        for command in commands { _ = books.world.inventory.apply(.shard(id.shard, command)) }
+        books.world.inventory.endEntry()
+        ledgers.append(books.entries)
+    }
+    #expect(ledgers[0].map(\.amount) == [1_000, -500])
+    #expect(ledgers[1].starts(with: ledgers[0]) == (level == .v14))
+}
+
 @Test func refundThatWasRefusedForADisputeIsLeftToTheProviderOnceTheShopWins() throws {
     var books = try Books()
     books.dispute(.open)

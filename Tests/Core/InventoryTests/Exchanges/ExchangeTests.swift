@@ -70,6 +70,29 @@ import Testing
         #expect(restored.digest == world.inventory.digest)
     }
 
+    /// Level 13 guesses the order, and its entries must replay with the same guess.
+    @Test(arguments: [(FeatureLevel.v14, [500, 0, 0]), (.v13, [0, 500, 0])])
+    mutating func latePaymentForAReplacedOrderIsOwedByThatOrder(
+        level: FeatureLevel, owed: [Int64]
+    ) throws {
+        world = World.withEvent(level: level).0
+        let hold = try world.held(event, [0])
+        let late = try world.begun(hold.id, key: "late")
+        _ = world.observe(late, .declined)
+        var orders = [try paid(hold.id, key: "pay")]
+        for seat: UInt32 in [1, 2] {
+            world.now = world.now + .seconds(1)
+            let former = try #require(orders.last)
+            let exchange = SeatExchange(order: former.id, seats: former.seats)
+            let new = try #require(world.hold(event, seats: [seat], exchange: exchange).hold)
+            orders.append(try #require(world.begin(new.id, key: "to \(seat)").order))
+        }
+        // The money arrives in the same millisecond as the second exchange.
+        _ = world.observe(late, .succeeded)
+        #expect(try orders.map { try order($0).refundOwed } == owed)
+        try world.expectSameAfterRestart()
+    }
+
     @Test mutating func seatCannotBeExchangedTwice() throws {
         let former = try ordered([0])
         let exchange = SeatExchange(order: former.id, seats: [SeatIndex(0)])

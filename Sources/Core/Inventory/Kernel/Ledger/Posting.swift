@@ -61,7 +61,13 @@ extension EventShard {
             if new.at <= clock { new.entry = feed.openEntry?.rawValue ?? 0 }
             all.append(new)
         }
-        if movements(ofPayment: index) != all { updatePayment(index) { $0.storedMovements = all } }
+        // A derived movement may take its time from the payment, and a late success changes that.
+        let payment = payments[index].row
+        let mayShift =
+            level.keepsEarlyChargebacks && payment.status != .succeeded
+            && payment.storedMovements == nil && !all.isEmpty
+        guard mayShift || movements(ofPayment: index) != all else { return }
+        updatePayment(index) { $0.storedMovements = all }
     }
 
     /// Adds the payment's movements to the shard's timeline and to its organization's, or removes

@@ -10,7 +10,7 @@ import Primitives
 /// 40 EUR have come back. A till then pays the buyer in cash, which confirms the refund for good.
 extension EventShard {
     /// Records that a captured amount is due back. An amount of zero makes no refund.
-    /// - Parameter beneficiary: the order whose seats it is for.
+    /// - Parameter beneficiary: the order whose seats it is for. Nil if it has paid for no seats.
     mutating func oweRefund(
         _ id: RefundID, of payment: PaymentIndex, _ amount: Int64, _ reason: RefundReason,
         to beneficiary: OrderIndex? = nil, at now: WallTime
@@ -22,8 +22,14 @@ extension EventShard {
         // An order gets `terms` when its payments begin to hold money for another order, in an
         // exchange. Without terms, they only refund its own seats, so the row needn't name the
         // order.
-        if level.keepsLedger, orders[orderIndex(ofPayment: payment)].row.terms != nil {
+        let payer = orderIndex(ofPayment: payment)
+        if level.keepsLedger, orders[payer].row.terms != nil {
             row.beneficiary = beneficiary?.number
+        }
+        // Late money for a cancelled order has the same `reason` as a cancellation, so it could be
+        // mistaken for a refund of the orders that have replaced its seats.
+        if level.namesOrderOfLateMoney, beneficiary == nil, !row.isSurplus {
+            row.beneficiary = payer.number
         }
         owe(row, at: now)
     }
