@@ -178,13 +178,20 @@ import TestSupport
             #expect(result.output.contains("1 of 1 planted bugs are caught."), "\(result)")
         }
 
-        /// These seeds once failed: a leader's feature level fell while its first entry of that
-        /// level was under way, and a removed node of an old version stopped. The others found
-        /// wrong clocks, a show that was archived early, a wish beyond its quota, and final checks
-        /// that didn't wait for a refund or a call.
+        /// These seeds once failed.
         @Test(arguments: [
-            "5726", "10707", "10530", "10594", "501018", "501054", "9100279", "20000541",
-            "30001658",
+            // A leader's feature level fell while its first entry of that level was under way, and
+            // a removed node of an old version stopped.
+            "5726", "10707", "10530", "10594",
+            // Wrong clocks, a show that was archived early, and a wish beyond its quota.
+            "501018", "501054", "9100279",
+            // Late money was owed by the wrong order, a seller reported a declined card as paid,
+            // and a chargeback moved in the ledger.
+            "30002337", "60004750", "60010196",
+            // The checks didn't allow for a refund, a call, a slow catch-up or a late node's doubt.
+            "20000541", "30001658", "60008363", "60004443", "60007605", "60006993",
+            // They misjudged a late node's rows, a snapshot's term and a slow read.
+            "60000529", "60004487", "60010035",
         ])
         func formerFindingsPass(seed: String) throws {
             let result = try SimulationProcess.run(["run", seed])

@@ -141,9 +141,10 @@ package struct AnswerCheck {
 
     /// A local read may be stale, and reports its age. That age must be within the node's limit.
     private mutating func checkStaleness(of call: NodeHistory.Call, max: Milliseconds) {
-        // A node that finds nothing asks the leader, which takes a moment.
-        let slack = Milliseconds(100)
-        guard call.staleness.map({ $0 > max + slack }) ?? true else { return }
+        // A node that finds nothing asks the leader, and its state ages meanwhile. It measures that
+        // with its own clock, which may run twice as fast as it should.
+        let wait = Milliseconds(Int64(2 * (call.endedAt - call.calledAt) / 1_000_000))
+        guard call.staleness.map({ $0 > max + wait }) ?? true else { return }
         violate("\(call.operation) was answered from a state \(call.staleness as Any) old")
     }
 

@@ -354,11 +354,14 @@ package struct NodeSafety {
     }
 
     /// Checks rows on their way to a shard's file. Their entry must already be in the node's log.
+    /// On a late node, that may be an entry which the cluster has committed and then lost.
     mutating func checkHandOver(_ delta: ShardDelta, _ machine: NodeMachine) {
         let slot = Int(delta.appliedIndex.rawValue) - 1
-        guard slot >= 0, committed.indices.contains(slot),
-            !machine.log.durable.holds(committed[slot].position)
-        else { return }
+        guard committed.indices.contains(slot) else { return }
+        let isInLog = { (entry: Entry) in
+            entry.index == delta.appliedIndex && machine.log.durable.holds(entry.position)
+        }
+        if isInLog(committed[slot]) || lostEntries.contains(where: isInLog) { return }
         violate(
             .rowsBehindLog,
             "rows at \(delta.appliedIndex) leave before node \(machine.id)'s log has them")

@@ -47,8 +47,14 @@ package struct RaftDisk: Sendable {
         entries = Array(entries.prefix(Int(restored.last.index.rawValue)))
     }
 
-    /// Replaces the entries with those that a snapshot covers.
-    mutating func replaceEntries(by history: [Entry]) { entries = history }
+    /// Replaces the entries with those that a snapshot covers. The snapshot may be from a term that
+    /// the node hasn't heard of yet.
+    mutating func replaceEntries(by history: [Entry]) {
+        entries = history
+        if let term = history.last?.term, term > hardState.term {
+            hardState = HardState(term: term, vote: nil)
+        }
+    }
 
     /// The log that a start finds. It includes at most `tailEntriesMax` entries, and the others
     /// must be fetched. Memberships that aren't known to be committed are always included.

@@ -35,6 +35,9 @@ struct Outage {
     private var survivor: NodeID?
     /// For how long a majority has been present without a leader.
     private var waited = Milliseconds.zero
+    /// The value of `waited` when the newest log came back in doubt. No election may pass over that
+    /// log, and its node waits a minute of its own.
+    private var newestCameAt = Milliseconds.zero
     /// For how long that majority could know that it has every entry.
     private var knew = Milliseconds.zero
     private var hasHadLeader = false
@@ -176,7 +179,13 @@ struct Outage {
         absent.removeAll { $0 == id }
         if !hasHadLeader, waited + .seconds(5) < Self.doubtTime { punctual.append(id) }
         connect(&cluster)
-        guard !cluster[id].isUp else { return }
+        if !cluster[id].isUp { boot(id, &cluster) }
+        guard let node = cluster[id].process, node.isInDoubt else { return }
+        let others = present(cluster).filter { $0 != id }.compactMap { cluster[$0].process }
+        if others.allSatisfy({ $0.present.last < node.present.last }) { newestCameAt = waited }
+    }
+
+    private mutating func boot(_ id: NodeID, _ cluster: inout NodeCluster) {
         // A machine's clock may be wrong after a power cut.
         cluster.recordClocks()
         if cluster.safety.hadRightClocks { cluster[id].skew = .seconds([0, 2, -2].pick(&random)) }
@@ -216,6 +225,7 @@ struct Outage {
             run(for: Self.step, &cluster)
             if cluster.hasWorkingLeader {
                 (waited, knew) = (.zero, .zero)
+                newestCameAt = .zero
                 hasHadLeader = true
                 cluster.safety.fallback = nil
                 return true
@@ -226,7 +236,7 @@ struct Outage {
             if canKnow(present, cluster) { knew = knew + Self.step }
             if knew > Self.electionTimeMax {
                 cluster.safety.violate(.salesResume, cluster.disagreement)
-            } else if waited > Self.doubtTime + Self.electionTimeMax {
+            } else if waited > newestCameAt + Self.doubtTime + Self.electionTimeMax {
                 cluster.safety.violate(.service, cluster.disagreement)
             }
             let last = cluster.safety.committed.last?.position ?? .zero

@@ -89,9 +89,10 @@ extension SimulationRun {
     /// Requires a leader for as long as the remaining nodes can elect one. That is tested again and
     /// again, because messages in flight may still change the members.
     private mutating func awaitLeader(without gone: [NodeID]) {
-        let end = convergenceDeadline
+        var deadline = convergenceDeadline
         while cluster.canElect, cluster.safety.violations.isEmpty {
-            guard cluster.time < end else {
+            deadline.followCatchUp(in: cluster)
+            guard cluster.time < deadline.end else {
                 return cluster.safety.violate(
                     .service, "nobody leads without nodes \(gone): \(cluster.disagreement)")
             }
@@ -100,28 +101,28 @@ extension SimulationRun {
         }
     }
 
-    private var convergenceDeadline: UInt64 {
+    private var convergenceDeadline: Deadline {
         let mayWait =
             cluster.machines.contains { !$0.isUp }
             && cluster.machines.contains { $0.core?.raft.isInDoubt == true }
-        let span = Self.convergenceMax + (mayWait ? Self.doubtMax : .zero)
-        return cluster.time + UInt64(span.rawValue) * 1_000_000
+        return Deadline(after: Self.convergenceMax + (mayWait ? Self.doubtMax : .zero), in: cluster)
     }
 
     /// An operator removes the leader, and retries until it is gone. `heal` brings it back.
     private mutating func replaceLeader() {
         guard scenario.losses > 0, scenario.nodes > 2, !scenario.plan.losesDisks else { return }
-        let end = cluster.time + UInt64(Self.convergenceMax.rawValue) * 1_000_000
+        var deadline = Deadline(after: Self.convergenceMax, in: cluster)
         var nodeToRemove: NodeID?
         while cluster.safety.violations.isEmpty {
             runWithoutClients(for: Milliseconds(200))
+            deadline.followCatchUp(in: cluster)
             guard let leader = cluster.leader, let membership = cluster[leader].process?.voterSets
             else { continue }
             if let nodeToRemove, !membership.contains(nodeToRemove) { return }
             // A node may be removed only after all are voters again.
             let areAllVoters = cluster.hasWorkingLeader && membership.voters.count == scenario.nodes
             if areAllVoters { nodeToRemove = nodeToRemove ?? leader }
-            guard cluster.time < end else {
+            guard cluster.time < deadline.end else {
                 return cluster.safety.violate(
                     .service, "\(nodeToRemove as Any) leads and can't be removed: \(membership)")
             }
@@ -183,10 +184,11 @@ extension SimulationRun {
 
     /// Checks that all nodes converge without faults and requests, and then serve a request.
     private mutating func heal() {
-        let end = convergenceDeadline
+        var deadline = convergenceDeadline
         var readmitsAt = cluster.time
         cluster.restartOutdatedNodes()
-        while cluster.time < end, cluster.safety.violations.isEmpty {
+        while cluster.time < deadline.end, cluster.safety.violations.isEmpty {
+            deadline.followCatchUp(in: cluster)
             if cluster.time >= readmitsAt {
                 cluster.readmitAbsent()
                 readmitsAt = cluster.time + 1_000_000_000
@@ -197,7 +199,7 @@ extension SimulationRun {
             // Stops repeating the bank's webhooks 20 s before the deadline, so that all attempts of
             // their calls can end. A won dispute is repeated until the cluster is upgraded, which a
             // dead member may prevent for ever.
-            if cluster.time + 20_000_000_000 < end { bank?.repeatNotices(&cluster) }
+            if cluster.time + 20_000_000_000 < deadline.end { bank?.repeatNotices(&cluster) }
             if reversals.isEmpty, bank?.areNoticesAcknowledged != false, cluster.hasConverged {
                 break
             }
@@ -269,5 +271,29 @@ extension SimulationRun {
             + (scenario.limits.featureLevelAtFirst == .current
                 ? ReportCheck(cluster.history).violations : [])
         for violation in violations { cluster.safety.violate(violation.rule, violation.what) }
+    }
+}
+
+/// The time by which a cluster must have recovered.
+///
+/// An empty node may get only three entries a second, with a slow disk and tiny messages. So the
+/// time begins anew whenever the last node gets more of the entries that were committed at first.
+private struct Deadline {
+    private(set) var end: UInt64
+    private let nanoseconds: UInt64
+    private let backlog: Int
+    private var copied = 0
+
+    init(after span: Milliseconds, in cluster: NodeCluster) {
+        nanoseconds = UInt64(span.rawValue) * 1_000_000
+        end = cluster.time + nanoseconds
+        backlog = cluster.safety.committed.count
+    }
+
+    mutating func followCatchUp(in cluster: NodeCluster) {
+        let lengths = cluster.machines.filter(\.isUp).map(\.log.durable.entries.count)
+        guard let shortest = lengths.min(), copied < shortest, shortest < backlog else { return }
+        copied = shortest
+        end = cluster.time + nanoseconds
     }
 }

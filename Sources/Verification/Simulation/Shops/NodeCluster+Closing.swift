@@ -41,10 +41,14 @@ extension NodeCluster {
             let isUnmatched =
                 inventory.openRefund(refund.id)?.wait == .dispute
                 && inventory.payment(refund.payment).flatMap { inventory.order($0.order) } == nil
-            // After a partial chargeback, `NodeProvider` refuses to refund the rest.
-            let isRefused =
-                provider.hasPartialDisputes
-                && provider.payments[refund.payment]?.chargedBack ?? 0 > 0
+            // After a partial chargeback, `NodeProvider` refuses to refund the rest. A chargeback
+            // also turns out to be partial if an earlier refund bounces.
+            var isRefused = false
+            if let charge = provider.payments[refund.payment], charge.chargedBack > 0 {
+                isRefused =
+                    provider.hasPartialDisputes
+                    || charge.chargedBack + charge.refunded < charge.amount
+            }
             guard refund.isByHand || isUnmatched || isRefused else { continue }
             submit(.payOutRefund(refund.id, reference: "by hand"), to: node)
         }
