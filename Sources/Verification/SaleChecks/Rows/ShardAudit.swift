@@ -194,7 +194,10 @@ package struct ShardAudit {
             }
         }
         let wasOpen = holds[row.number].map { $0.status == .held } ?? true
-        if row.status == .expired, wasOpen, !isPaymentKnown {
+        // One entry may begin a pay-later order, cancel its event, and so end the hold.
+        let isWoundUp =
+            row.orderNumber != nil && events[row.eventNumber]?.terms?.status == .cancelled
+        if row.status == .expired, wasOpen, !isPaymentKnown, !isWoundUp {
             let endedAt = row.endedAt ?? .zero
             expect(
                 endedAt >= row.expiresAt && clock >= row.expiresAt, .expiryNotEarly,

@@ -358,10 +358,9 @@ package struct NodeSafety {
     mutating func checkHandOver(_ delta: ShardDelta, _ machine: NodeMachine) {
         let slot = Int(delta.appliedIndex.rawValue) - 1
         guard committed.indices.contains(slot) else { return }
-        let isInLog = { (entry: Entry) in
-            entry.index == delta.appliedIndex && machine.log.durable.holds(entry.position)
-        }
-        if isInLog(committed[slot]) || lostEntries.contains(where: isInLog) { return }
+        let term = machine.process?.term(at: delta.appliedIndex)
+        let lost = lostEntries.first { $0.index == delta.appliedIndex && $0.term == term }
+        if machine.log.durable.holds((lost ?? committed[slot]).position) { return }
         violate(
             .rowsBehindLog,
             "rows at \(delta.appliedIndex) leave before node \(machine.id)'s log has them")

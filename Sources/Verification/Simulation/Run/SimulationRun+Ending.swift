@@ -276,24 +276,26 @@ extension SimulationRun {
 
 /// The time by which a cluster must have recovered.
 ///
-/// An empty node may get only three entries a second, with a slow disk and tiny messages. So the
-/// time begins anew whenever the last node gets more of the entries that were committed at first.
+/// An empty node may get only three entries a second, with a slow disk and tiny messages. So each
+/// entry that the last node copies adds a second, if it was committed when the wait began.
 private struct Deadline {
     private(set) var end: UInt64
-    private let nanoseconds: UInt64
     private let backlog: Int
-    private var copied = 0
+    private var copied: Int
 
     init(after span: Milliseconds, in cluster: NodeCluster) {
-        nanoseconds = UInt64(span.rawValue) * 1_000_000
-        end = cluster.time + nanoseconds
+        end = cluster.time + UInt64(span.rawValue) * 1_000_000
         backlog = cluster.safety.committed.count
+        copied = Self.shortestLog(in: cluster)
     }
 
     mutating func followCatchUp(in cluster: NodeCluster) {
-        let lengths = cluster.machines.filter(\.isUp).map(\.log.durable.entries.count)
-        guard let shortest = lengths.min(), copied < shortest, shortest < backlog else { return }
-        copied = shortest
-        end = cluster.time + nanoseconds
+        let progress = max(0, min(Self.shortestLog(in: cluster), backlog) - copied)
+        copied += progress
+        end += UInt64(progress) * 1_000_000_000
+    }
+
+    private static func shortestLog(in cluster: NodeCluster) -> Int {
+        cluster.machines.filter(\.isUp).map(\.log.durable.entries.count).min() ?? 0
     }
 }
