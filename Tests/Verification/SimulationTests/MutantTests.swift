@@ -190,9 +190,9 @@ import TestSupport
             "30002337", "60004750", "60010196",
             // The checks didn't allow for a refund, a call, a slow catch-up or a late node's doubt.
             "20000541", "30001658", "60008363", "60004443", "60007605", "60006993",
-            // They misjudged a late node's rows, a snapshot's term, a slow read, and a pay-later
-            // order in the entry of a cancellation.
-            "60000529", "60004487", "60010035", "60012970",
+            // They misjudged a late node's rows, a snapshot's term, a slow read, a pay-later order
+            // in the entry of a cancellation, and two shards' replay windows in one entry.
+            "60000529", "60004487", "60010035", "60012970", "60015977",
         ])
         func formerFindingsPass(seed: String) throws {
             let result = try SimulationProcess.run(["run", seed])

@@ -10,8 +10,8 @@ struct EntryFacts {
     var observed: [ObservePayment] = []
     /// The sellers' reports on payments.
     var settled: [SettlePayment] = []
-    /// How long ended holds are remembered. Nil if the entry forgets none.
-    var window: Milliseconds?
+    /// How long each shard remembers ended holds, if the entry may make it forget some.
+    var windows: [ShardID: Milliseconds] = [:]
     /// Whether the feed reports changes to orders.
     var hasFeed = false
     /// Whether an order must stay for as long as the feed mentions it.
@@ -86,7 +86,8 @@ extension EntryFacts {
             switch logged.unattributed {
             case .shard(_, .observePayment(let report)): observed.append(report)
             case .shard(_, .settlePayment(let report)): settled.append(report)
-            case .shard(_, .expireDue(let step)): window = step.replayWindow
+            case .shard(let shard, .expireDue(let step)):
+                windows[shard] = [windows[shard], step.replayWindow].compactMap(\.self).min()
             case .shard(_, .archiveEvent(let step)):
                 archiveAges[step.event] = .seconds(Int64(step.ageMinSeconds))
             case .shard(_, .feature(.waitingRoom(.set(let change)))) where change.state == .off:

@@ -84,7 +84,7 @@ package struct ShardAudit {
         for change in changes.seats { applySeatChange(change, at: delta.clock, facts) }
         for number in changes.forgottenHolds {
             let row = changes.holds.last { $0.number == number } ?? holds[number]
-            if let row { forget(row, facts.window, at: delta.clock) }
+            if let row { forget(row, facts.windows[shard], at: delta.clock) }
         }
         // Archiving an event may remove a hold that the same entry changed.
         let forgotten = Set(changes.forgottenHolds)
