@@ -145,6 +145,8 @@
     case feeTakesAll = "fee-takes-all"
     /// The ledger shows only the last state of each refund.
     case ledgerRewritten = "ledger-rewritten"
+    /// A chargeback moves in the ledger when its declined payment turns out to have succeeded.
+    case earlyChargebackMoves = "early-chargeback-moves"
     /// The ledger misses a refund that comes back.
     case bounceNotPosted = "bounce-not-posted"
     /// A pay-later order's payment keeps its amount when the seats change.
@@ -169,6 +171,8 @@
     case payoutAmountIgnored = "payout-amount-ignored"
     /// A seller pays out a refund of another seller's card payment.
     case anyRefundPaidOut = "any-refund-paid-out"
+    /// A seller's late report books an exchange between events that a provider has declined.
+    case sellerBooksDeclinedCard = "seller-books-declined-card"
     /// A seller exchanges any order for tickets that only sellers may give.
     case sellersTypeUnguarded = "sellers-type-unguarded"
     /// The shop keeps the money of a cancelled order after it has won the dispute.
@@ -189,6 +193,8 @@
     case reportLacksCorrection = "report-lacks-correction"
     /// After an exchange, the oldest payment is refunded first.
     case refundOrderReversed = "refund-order-reversed"
+    /// The refund of late money for a replaced order doesn't name that order.
+    case lateMoneyUnnamed = "late-money-unnamed"
     /// No order counts a refund once its creditor's event is forgotten.
     case forgottenDebtUncounted = "forgotten-debt-uncounted"
     /// An event owes a refund itself, although a forgotten event is making it.

@@ -63,9 +63,10 @@ extension EventShard {
         }
         // A derived movement may take its time from the payment, and a late success changes that.
         let payment = payments[index].row
-        let mayShift =
+        var mayShift =
             level.keepsEarlyChargebacks && payment.status != .succeeded
             && payment.storedMovements == nil && !all.isEmpty
+        plant(.earlyChargebackMoves) { mayShift = false }
         guard mayShift || movements(ofPayment: index) != all else { return }
         updatePayment(index) { $0.storedMovements = all }
     }

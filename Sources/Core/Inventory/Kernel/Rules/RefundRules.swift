@@ -30,6 +30,7 @@ extension EventShard {
         // mistaken for a refund of the orders that have replaced its seats.
         if level.namesOrderOfLateMoney, beneficiary == nil, !row.isSurplus {
             row.beneficiary = payer.number
+            plant(.lateMoneyUnnamed) { row.beneficiary = nil }
         }
         owe(row, at: now)
     }

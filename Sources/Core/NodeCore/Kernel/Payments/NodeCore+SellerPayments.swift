@@ -33,11 +33,13 @@ extension NodeCore {
         }
         let settlement = report.readable(at: members.featureLevel)
         let plan = proposal(.settlePayment(settlement), of: report.payment, .payment)
+        guard report.isPaid, let payment = inventory.payment(report.payment) else { return plan }
         // A report about a provider's payment must go to the command, which refuses it.
-        guard report.isPaid, let payment = inventory.payment(report.payment),
-            payment.provider == PaymentRow.external,
-            let step = pledge(forLate: report.payment, report.reference)
-        else { return plan }
+        var isSellers = payment.provider == PaymentRow.external
+        plant(.sellerBooksDeclinedCard) { isSellers = true }
+        guard isSellers, let step = pledge(forLate: report.payment, report.reference) else {
+            return plan
+        }
         // The money has arrived after the hold of an exchange between events ended, so `step` first
         // locks (pledges) the old seats again. The commands that then book the payment don't carry
         // the expected amount, so the amount is checked here.
