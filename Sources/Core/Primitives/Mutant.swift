@@ -173,6 +173,34 @@
     case anyRefundPaidOut = "any-refund-paid-out"
     /// A seller's late report books an exchange between events that a provider has declined.
     case sellerBooksDeclinedCard = "seller-books-declined-card"
+    /// A seller's money that buys nothing isn't owed back.
+    case unusedMoneyKept = "unused-money-kept"
+    /// A seller's second charge counts as a repeated report.
+    case secondChargeDropped = "second-charge-dropped"
+    /// A charge that is due back books the seats through another payment.
+    case returnedMoneyBooks = "returned-money-books"
+    /// Money becomes due back, although its seller was told to return it.
+    case refusedMoneyOwed = "refused-money-owed"
+    /// A charge is refunded without a review, although staff may have reported the same money.
+    case reviewSkipped = "review-skipped"
+    /// A late report for an exchange between events loses its method.
+    case lateMethodLost = "late-method-lost"
+    /// A dispute about a second charge is recorded for the first.
+    case wrongChargeDisputed = "wrong-charge-disputed"
+    /// A late report moves a payout back to an earlier status.
+    case payoutMovesBack = "payout-moves-back"
+    /// A refund is paid in another way while its payout is pending.
+    case pendingPayoutIgnored = "pending-payout-ignored"
+    /// A pending payout succeeds with the amount that is owed by then.
+    case pendingAmountChanges = "pending-amount-changes"
+    /// A payout begins while a dispute is open.
+    case disputedPayoutBegun = "disputed-payout-begun"
+    /// A refund stays confirmed after its payout has failed.
+    case failedPayoutCounts = "failed-payout-counts"
+    /// A refund stays confirmed, although the payout of another, which had settled it, has failed.
+    case shortfallForgotten = "shortfall-forgotten"
+    /// A payout in cash counts among those that the provider has seen.
+    case otherMethodCounted = "other-method-counted"
     /// A seller exchanges any order for tickets that only sellers may give.
     case sellersTypeUnguarded = "sellers-type-unguarded"
     /// The shop keeps the money of a cancelled order after it has won the dispute.

@@ -258,6 +258,7 @@ package struct AttentionMetrics: Sendable {
     package let incidents: [Gauge]
     package let refundsDue: Gauge
     package let refundsDueByHand: Gauge
+    package let payoutsOverdue: Gauge
     package let paymentsOverdue: Gauge
 
     init(_ codes: [String], in registry: inout MetricsRegistry) {
@@ -267,6 +268,8 @@ package struct AttentionMetrics: Sendable {
         refundsDue = registry.gauge("refunds_due", "Refunds not confirmed yet.")
         refundsDueByHand = registry.gauge(
             "refunds_due_by_hand", "Due refunds that a person pays out, such as cash.")
+        payoutsOverdue = registry.gauge(
+            "payouts_overdue", "Refunds that a seller has owed for over a day, except in cash.")
         paymentsOverdue = registry.gauge(
             "payments_overdue", "Payments that have been open for too long.")
     }

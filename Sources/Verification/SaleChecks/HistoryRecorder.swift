@@ -118,7 +118,7 @@ package struct HistoryRecorder: Sendable {
             case .payment(let payment, _):
                 History.OrderAnswer(order: payment.order.text, status: .pending)
             case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .refused,
-                .paidOut, .feature:
+                .paidOut, .payout, .feature:
                 nil
             }
         }

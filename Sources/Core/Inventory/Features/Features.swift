@@ -35,6 +35,8 @@ package enum FeatureRefusal: Hashable, Sendable {
     case certificate(CertificateError)
     /// A seller wants to undo a sale that another key has made.
     case soldByAnother
+    /// A payout must not begin, because the bank may still return the money itself.
+    case paymentDisputed
     case tooManyShops
 }
 

@@ -1,16 +1,23 @@
 import Primitives
 
 // A *dispute*, or chargeback, is a buyer's demand that their bank take a payment back. The shop
-// wins or loses it. This file has the provider's report about one, and its rules.
+// wins or loses it. This file has the report about one, and its rules.
 
-/// A provider's report about a dispute over a payment.
+/// A provider's or a seller's report about a dispute over a payment.
 package struct ObserveDispute: Hashable, Sendable {
     package var payment: PaymentID
     package var dispute: Dispute
-    package init(payment: PaymentID, dispute: Dispute) {
+    /// Set only in a seller's report: the reference of one of the order's charges, or else empty.
+    package var charge: String?
+    package init(payment: PaymentID, dispute: Dispute, charge: String? = nil) {
         self.payment = payment
         self.dispute = dispute
+        self.charge = charge
     }
+
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Failure) { try visitor.added(1, "payment_reference", &charge, since: .v14) }
 }
 
 /// Disputes, in which a bank takes money back. A dispute doesn't change the sale: the order keeps
@@ -28,11 +35,26 @@ extension EventShard {
         var disputeIndex: Int
     }
 
+    /// The payment whose money the report is about. Nil if a seller names a charge that the order
+    /// doesn't have. But a dispute may overtake the report of its charge, so a payment that has no
+    /// charge yet accepts any reference that wasn't refused.
+    func disputedPayment(_ command: ObserveDispute) -> PaymentIndex? {
+        guard let index = paymentIndex(command.payment) else { return nil }
+        guard let reference = command.charge else { return index }
+        let row = payments[index].row
+        guard row.provider == PaymentRow.external else { return nil }
+        if Mutant.wrongChargeDisputed.isPlanted { return index }
+        if reference.isEmpty { return index }
+        if let charge = charge(reference, beside: index) { return charge }
+        let hasCharge = row.status == .succeeded && !row.reference.isEmpty
+        return hasCharge || row.refusedReport(repeatedBy: reference) != nil ? nil : index
+    }
+
     /// The provider's messages can arrive twice, late or out of order. So a dispute only moves
     /// forward, from open to lost to won, and any of these may be left out. A decision that can't
     /// be recorded is refused, so that the leader keeps its notice for the operators.
     func decideDispute(_ command: ObserveDispute) -> Decision<DisputePlan> {
-        guard let index = paymentIndex(command.payment),
+        guard let index = disputedPayment(command),
             isKnown(event: orders[orderIndex(ofPayment: index)].row.eventIndex)
         else { return .refuse(.notFound(.payment)) }
         let disputes = payments[index].row.disputes
@@ -51,6 +73,14 @@ extension EventShard {
         if movesForward { return .perform(DisputePlan(payment: index, disputeIndex: disputeIndex)) }
         // A planted bug, which only the simulator can switch on.
         if Mutant.earlyNoticeDropped.isPlanted { return .answer(.done) }
+        // A seller passes on notices of any age, so only another amount is a contradiction.
+        if command.charge != nil {
+            let recorded = disputes[disputeIndex]
+            let isLossRepeated = command.dispute.status == .lost && recorded.status == .lost
+            return isLossRepeated && command.dispute != recorded
+                ? .refuse(.amountChanged(recorded.amount, currency(ofPayment: index)))
+                : .answer(.done)
+        }
         // A late notice of the opening and a repeated decision are harmless. Anything else
         // contradicts the recorded decision.
         let isOldNews = command.dispute.status == .open || command.dispute == disputes[disputeIndex]
@@ -92,6 +122,15 @@ extension EventShard {
         return .done
     }
 
+    /// Owes again what confirmed refunds lack after a payout has ended. For example, a won dispute
+    /// renews a refund whose payout is still pending. The payout succeeds, which confirms the
+    /// renewal. If it then fails, the renewal's money is owed once more.
+    mutating func renewShortfall(ofPayment index: PaymentIndex, at now: WallTime) {
+        if Mutant.shortfallForgotten.isPlanted { return }
+        guard !payments[index].row.disputes.isEmpty else { return }
+        renew(coveredRefunds(ofPayment: index), upTo: .max, ofPayment: index, at: now)
+    }
+
     /// For each of the payment's refunds, oldest first, the part that lost disputes cover. A part
     /// is negative if the buyer has got that refund twice.
     private func coveredRefunds(ofPayment index: PaymentIndex) -> [(RefundIndex, Int64)] {
@@ -101,8 +140,7 @@ extension EventShard {
             if row.status == .due { return (refund, chargedBack(of: refund)) }
             // The part of a confirmed refund that was never paid out. Money that went out is
             // negative, so a refund of 100 with a movement of -70 has 30 covered.
-            let moved = movements.reduce(0) { $0 + ($1.refund == row.number ? $1.amount : 0) }
-            return (refund, row.netAmount + moved)
+            return (refund, row.netAmount + movements.total(of: row))
         }
     }
 

@@ -14,6 +14,7 @@ enum KeyDigest {
         case move = 51
         case offer = 52
         case correction = 53
+        case secondCharge = 54
     }
 
     static func of(_ domain: Domain, _ first: String, _ second: String = "") -> UInt128 {

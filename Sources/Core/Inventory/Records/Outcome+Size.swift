@@ -20,7 +20,7 @@ extension Outcome {
         case .refundsDue(let refunds): 32 * refunds.count
         case .venue, .event, .feature(.allotments), .feature(.drawing), .feature(.shop):
             Self.documentBytes
-        case .done, .blocked, .released, .payment, .paidOut, .feature, .refused: 0
+        case .done, .blocked, .released, .payment, .paidOut, .payout, .feature, .refused: 0
         }
     }
 }

@@ -21,6 +21,8 @@ package indirect enum Outcome: Sendable {
     case order(OrderView, Replay)
     /// The ledger has a payout of this amount for the refund.
     case paidOut(amount: Int64, Replay)
+    /// The answer to a report of a payout's status.
+    case payout(PayoutView, Replay)
     case feature(FeatureOutcome)
     case refused(Refusal)
 }

@@ -11,6 +11,8 @@ package struct HoldView: Sendable {
     private var row: HoldRow
     /// The hold's terms besides its seats.
     @Rare package var terms: HoldTermsView?
+    /// The payment that keeps the seats locked.
+    @Rare package var payment: PaymentID?
     package init(
         _ row: HoldRow, of event: EventView, status: HoldStatus, order: OrderID?,
         terms: HoldTermsView? = nil

@@ -160,6 +160,8 @@ extension Node {
         // dispute that the provider hasn't reported.
         let byHand = core.inventory.refundsByHand
         metrics.attention.refundsDueByHand.set(Int64(byHand.sellersCount + byHand.bounced.count))
+        let overdue = core.inventory.overduePayoutCount(at: SystemClock.wallNow())
+        metrics.attention.payoutsOverdue.set(Int64(overdue))
         return findings(
             about: byHand.bounced,
             "A refund has come back. Pay the buyer another way, and record that in the order."

@@ -90,8 +90,9 @@ package struct SaleAudit {
     }
 
     /// Whether a seller's report may leave the payment open. That is so if the seller expected
-    /// another amount, or took the money of a pay-later order whose event is cancelled. If the same
-    /// entry changes the order's seats, the amount at the time of the report is unknown.
+    /// another amount, reported money that another payment has, or took the money of a pay-later
+    /// order whose event is cancelled. If the same entry changes the order's seats, the amount at
+    /// the time of the report is unknown.
     private func mayStayOpen(
         after report: SettlePayment, _ facts: EntryFacts, _ inventory: Inventory
     ) -> Bool {
@@ -101,6 +102,9 @@ package struct SaleAudit {
         if let expected = report.expectedAmount,
             expected != payment.amount || facts.amendedBySellers.contains(payment.hold)
         {
+            return true
+        }
+        if order.payments.contains(where: { $0.isSurplus && $0.reference == report.reference }) {
             return true
         }
         return order.event.content.status == .cancelled

@@ -42,6 +42,8 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case oneCreditor = "a debt has one creditor and one order"
         case paidOnce = "a debt is paid out once"
         case paidAsRecorded = "a till pays out what the ledger records"
+        case payoutsMoveForward = "a payout's status only moves forward"
+        case chargedOnce = "each reported charge is in the ledger once"
         case correctionsStay = "an exchange keeps a corrected address"
         case refundOrderStays = "an exchange keeps the sequence of refunds"
         case ledgerOnlyGrows = "the ledger's past never changes"

@@ -108,7 +108,7 @@ extension WriteOperation {
             false
         case .amendVenue, .setDrawing, .amendEvent, .setBlocked, .feature, .amendHold, .releaseHold,
             .cancelOrder, .giveOrder, .correctOrder, .settlePayment, .payOutRefund, .webhook,
-            .setShop, .by:
+            .reportPayout, .reportDispute, .setShop, .by:
             true
         }
     }

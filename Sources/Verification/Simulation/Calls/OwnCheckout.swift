@@ -85,7 +85,7 @@ struct ReportCheck {
         let intact = Self.intactPayments(in: history)
         for call in history.calls {
             guard case .write(.by(let key, .settlePayment(let sent))) = call.operation, sent.isPaid,
-                let verdict = Self.verdict(of: call.answer)
+                sent.refundsIfUnused == nil, let verdict = Self.verdict(of: call.answer)
             else { continue }
             let report = Report(
                 payment: sent.payment, reference: sent.reference, method: sent.method,

@@ -59,6 +59,8 @@ extension WriteOperation {
             .shard(
                 refund.shard,
                 .observeRefund(ObserveRefund(payoutOf: refund, reference, expecting: amount)))
+        case .reportPayout(let report): .shard(report.refund.shard, .observeRefund(report))
+        case .reportDispute(let report): .shard(report.payment.shard, .observeDispute(report))
         case .setBlocked(let event, let seats, let target, let allotment):
             .shard(
                 event.shard,
@@ -112,7 +114,7 @@ extension Command {
         case .shard(let shard, .bookPaid(var payment)):
             payment.annotations = nil
             return .shard(shard, .bookPaid(payment))
-        case .shard(let shard, .observeRefund(var report)):
+        case .shard(let shard, .observeRefund(var report)) where report.payoutStatus == nil:
             report.method = nil
             return .shard(shard, .observeRefund(report))
         case .shard(let shard, .amendHold(var change)) where change.addSeats.isEmpty:

@@ -69,6 +69,10 @@ extension Outcome {
             var hash = AnswerKind.paidOut.hash
             hash.combine(UInt64(bitPattern: amount))
             return hash.value
+        case .payout(let payout, _):
+            var hash = AnswerKind.paidOut.hash
+            hash.combine("\(payout)")
+            return hash.value
         case .feature(let outcome): return outcome.fingerprint
         case .refused(let refusal): return refusal.fingerprint
         }

@@ -37,6 +37,7 @@ extension Books {
                 expect(false, .moneyBalances, "no refund makes \(debt)")
             }
             for payment in chain.payments { compare(payment, of: chain, with: listed) }
+            for refund in listed { check(waitOf: refund) }
             for order in orders { compare(order, of: chain, with: listed) }
         }
         return violations
@@ -200,9 +201,10 @@ extension Books {
                 let own = byPayment[refund.payment, default: []].filter {
                     $0.refund == refund.row.id
                 }
-                let isAsReported = own.filter { $0.kind == .payout }.allSatisfy {
-                    $0.names(refund.payout?.till)
-                        && $0.method == refund.payout?.report.method ?? $0.method
+                let isAsReported = own.filter { $0.kind == .payout }.allSatisfy { entry in
+                    let payout = refund.payouts.first { $0.reference == entry.reference }
+                    return entry.names(payout?.till)
+                        && entry.method == payout?.method ?? entry.method
                 }
                 if own.total == -refund.received, isAsReported { continue }
                 flaws.append("\(refund) is booked as \(own)")
@@ -243,7 +245,9 @@ extension Books {
                 case .write(.by(let key, .payOutRefund(let id, let reference, _, _))) = call
                     .operation,
                 case .outcome(.paidOut(let amount, _))? = call.answer,
-                let first = refunds[id]?.payout
+                let payouts = refunds[id]?.payouts,
+                let first = payouts.count == 1
+                    ? payouts[0] : payouts.first(where: { $0.reference == reference })
             else { continue }
             // A repeated payout must be the same one, and be answered with the same amount.
             if first.entry <= call.from, first.differs(from: reference, by: key.owner) {

@@ -66,6 +66,11 @@ struct Books {
         let amount: Int64
         /// The API key that has taken a pay-later order's money.
         let till: String?
+        let method: String
+        /// The API key that has reported a seller's money, if the log names it.
+        let reporter: String?
+        /// For a second charge, whether somebody must look at it before it is refunded.
+        var needsReview: Bool?
     }
 
     struct Refund {
@@ -81,24 +86,12 @@ struct Books {
         /// What the provider has reported.
         var isMade = false
         var hasFailed = false
-        var payout: Payout?
+        var payouts: [Payout] = []
 
-        var received: Int64 { (isMade && !hasFailed ? row.amount : 0) + (payout?.amount ?? 0) }
-    }
-
-    /// A refund that a cashier has paid by hand.
-    struct Payout {
-        let report: ObserveRefund
-        let till: String?
-        let amount: Int64
-        let entry: LogIndex
-
-        /// Whether a further report, by this API key and with this reference, means a second payout
-        /// rather than a repeat of this one. It does if the key differs, or if both reports have a
-        /// reference and these differ.
-        func differs(from reference: String, by key: String) -> Bool {
-            guard let till else { return false }
-            return till != key || Set([reference, report.reference]).subtracting([""]).count > 1
+        var received: Int64 {
+            payouts.reduce(isMade && !hasFailed ? row.amount : 0) {
+                $0 + ($1.status == .succeeded ? $1.amount : 0)
+            }
         }
     }
 
@@ -111,9 +104,9 @@ struct Books {
     /// The chains that the current entry has changed.
     var changed: Set<OrderID> = []
     var violations: [Violation] = []
-    /// Closed disputes by payment and reference. They are kept apart from `payments`, because a
-    /// dispute may be reported before the payment's success.
-    private var disputes: [PaymentID: [String: Dispute]] = [:]
+    /// Disputes by payment and reference. They are kept apart from `payments`, because a dispute
+    /// may be reported before the payment's success.
+    var disputes: [PaymentID: [String: Dispute]] = [:]
     private var ordersByEvent: [EventID: [OrderID]] = [:]
     /// Money that stays in an old order's payments for this hold of another event.
     private var credits: [HoldID: Int64] = [:]
@@ -173,13 +166,16 @@ struct Books {
             settle(new.id, inventory, refunding: amount)
         case (.settlePayment(let report), .order(let order, .first)):
             if report.isPaid { check(report, for: order) }
-            settle(order.id, inventory, till: key)
+            settle(order.id, inventory, till: key, reported: report.payment)
+        case (.bookPaid, .order(let order, .first)): settle(order.id, inventory, till: key)
         case (_, .order(let order, .first)): settle(order.id, inventory)
         case (_, .payment(let payment, .first)): settle(payment.order, inventory)
         case (.moveStep(let step), .done): take(step, inventory)
         case (.expireDue, _): settleCancelledShows(in: shard, inventory)
-        case (.observeRefund(let report), .done), (.observeRefund(let report), .paidOut):
+        case (.observeRefund(let report), .done), (.observeRefund(let report), .paidOut),
+            (.observeRefund(let report), .payout):
             take(report, by: key, owed, in: entry)
+            if case .payout(let answer, _) = outcome { check(answer, to: report) }
         case (.observeDispute(let report), .done): take(report, inventory)
         // These commands must not change any creditor, so all open debts are compared again.
         case (.archiveEvent, _), (.purgeEvent, _), (.erasePersonalData, _):
@@ -243,25 +239,30 @@ struct Books {
 
     private mutating func check(_ report: SettlePayment, for order: OrderView) {
         guard let payment = order.payments.first(where: { $0.id == report.payment }) else { return }
+        let isBooking = order.confirmedAt != nil && accounts[order.id]?.isBooked != true
         expect(
             report.expectedAmount ?? payment.amount == payment.amount, .chargedAsShown,
             "\(order.user) has paid \(report), which is booked as \(payment.amount)")
         expect(
-            !hasTillRules || !payment.isPayLater || order.event.content.status != .cancelled,
+            !hasTillRules || !payment.isPayLater || order.event.content.status != .cancelled
+                || report.refundsIfUnused == true && !isBooking,
             .termsOfSale, "\(order.user) has paid \(report) for a cancelled show")
     }
 
     /// Books the order's new payments, and the change in what its seats are worth.
     /// - Parameters:
     ///   - refund: the amount that a seller has chosen to give back.
+    ///   - reported: the payment that a seller's report names.
     ///   - credit: the amount that stays for seats of another event.
     private mutating func settle(
         _ id: OrderID, _ inventory: Inventory, refunding refund: Int64? = nil, till: String? = nil,
-        keeping credit: Int64 = 0
+        reported: PaymentID? = nil, keeping credit: Int64 = 0
     ) {
         guard let order = inventory.order(id) else { return }
         open(order)
-        let paid = receivePayments(of: order, till: till)
+        // If the reported payment has its money already, new money is a second charge.
+        let first = reported.flatMap { payments[$0] }
+        let paid = receivePayments(of: order, till: till, after: first)
         let isBooking = order.confirmedAt != nil && accounts[id]?.isBooked == false
         // The money that the order no longer needs: new payments plus the fall in its worth. It is
         // negative if an exchange's new seats cost more than was paid for them.
@@ -279,7 +280,7 @@ struct Books {
         }
         // If the exchange's old event was purged meanwhile, there is nothing to settle.
         if isBooking, order.terms?.move != nil { return }
-        let isSurplus = paid > 0 && order.status != .cancelled
+        let isSurplus = paid > 0 && (order.status != .cancelled || first != nil)
         owe(refund ?? unneeded, for: id, isSurplus: isSurplus)
     }
 
@@ -315,14 +316,17 @@ struct Books {
 
     /// Records the order's new successful payments, and returns their sum. A payment by the
     /// provider `moved` is skipped, because it only represents money in another event's order.
-    private mutating func receivePayments(of order: OrderView, till: String?) -> Int64 {
+    private mutating func receivePayments(
+        of order: OrderView, till: String?, after first: Payment?
+    ) -> Int64 {
         let new = order.payments.filter {
             $0.status == .succeeded && payments[$0.id] == nil && $0.provider != PaymentRow.moved
         }
         for payment in new {
             payments[payment.id] = Payment(
                 currency: order.event.currency, amount: payment.amount,
-                till: payment.isPayLater ? till : nil)
+                till: payment.isPayLater ? till : nil, method: payment.method, reporter: till,
+                needsReview: first?.reporter.map { $0 != till && first?.method != "cash" })
             chains[accounts[order.id]?.chain ?? order.id]?.payments.append(payment.id)
         }
         return new.reduce(0) { $0 + $1.amount }
@@ -374,47 +378,6 @@ struct Books {
             chains[chain]?.debts.append(debt)
             touch(step.order)
         case .pledge, .release, .refund: break
-        }
-    }
-
-    /// - Parameter owed: the amount that a till was told to pay out.
-    private mutating func take(
-        _ report: ObserveRefund, by till: String?, _ owed: Int64?, in entry: LogIndex
-    ) {
-        guard var refund = refunds[report.refund] else { return }
-        switch (report.status, refund.payout) {
-        case (.succeeded, _): refund.isMade = true
-        case (.failed, _):
-            expect(!refund.isPassedOn, .paidOnce, "two events owe \(refund.debt)")
-            refund.hasFailed = true
-        case (.paidOut, let first?) where hasTillRules:
-            expect(
-                till.map { first.differs(from: report.reference, by: $0) } != true, .paidOnce,
-                "\(refund.debt.user) has got \(report) after \(first)")
-        case (.paidOut, nil) where refund.received == 0:
-            expect(
-                report.expectedAmount == nil || report.expectedAmount == owed, .paidAsRecorded,
-                "\(refund.debt.user) has got \(report), but was owed \(owed ?? 0)")
-            refund.payout = Payout(
-                report: report, till: till, amount: owed ?? refund.row.amount, entry: entry)
-        case (.paidOut, _), (.delayed, _): break
-        }
-        refunds[report.refund] = refund
-        touch(refund.debt.order)
-    }
-
-    private mutating func take(_ report: ObserveDispute, _ inventory: Inventory) {
-        let (id, dispute) = (report.payment, report.dispute)
-        if let order = inventory.payment(id)?.order { touch(order) }
-        guard dispute.status != .open, disputes[id]?[dispute.reference]?.status != .won else {
-            return
-        }
-        disputes[id, default: [:]][dispute.reference] = dispute
-    }
-
-    func chargedBack(of payment: PaymentID) -> Int64 {
-        disputes[payment, default: [:]].values.reduce(0) {
-            $0 + ($1.status == .lost ? $1.amount : 0)
         }
     }
 }

@@ -21,6 +21,7 @@ package enum Variant: String, CaseIterable, Sendable {
     case twoDevices, providerChanges, postponements, tills, variedTills, exchangeChains
     case upgradeFromLevel11, lostPaymentProgram, providerWindow, restoredCluster
     case wishes, wishesWithBoxOffice, wishesWithCrowds, wishesBeyondQuota, ownCheckout
+    case hostedCheckout
     case tornLog, monotonicJumps, unevenBoots, calls, disconnections, contractOnly
     case troubledProvider, immediateConfirmation, bank
 
@@ -48,6 +49,7 @@ package enum Variant: String, CaseIterable, Sendable {
         case .wishesWithCrowds: [Remainders([82], modulo: 128)]
         case .wishesBeyondQuota: [Remainders([55], modulo: 64)]
         case .ownCheckout: [Remainders([3, 10], modulo: 32)]
+        case .hostedCheckout: [Remainders([66, 106], modulo: 128)]
         case .tornLog: [Remainders([1], modulo: 16)]
         case .monotonicJumps: [Remainders([2], modulo: 32)]
         case .unevenBoots: [Remainders([12], modulo: 16)]
@@ -128,6 +130,9 @@ extension Scenario {
         case .wishesWithBoxOffice: clientLoad.hasBoxOffice = true
         case .wishesWithCrowds: clientLoad.hasCrowds = true
         case .ownCheckout: addOwnCheckout(&random)
+        case .hostedCheckout:
+            if !clientLoad.hasTills { addTills() }
+            clientLoad.hasHostedCheckout = true
         case .tornLog: tearsLog = true
         case .monotonicJumps:
             hasWrongClockAtLosses = nodes > 1

@@ -267,6 +267,7 @@ extension SimulationRun {
             + LedgerAudit(cluster.provider, cluster.history, answers.inventory, books).violations
             + (books?.flaws(in: cluster.history, answers.inventory) ?? [])
             + ShopCheck(cluster.history, answers.inventory).violations
+            + ChargeCheck(cluster.history).violations
             + CheckoutCheck(cluster.history, cluster.provider, answers).violations
             + (scenario.limits.featureLevelAtFirst == .current
                 ? ReportCheck(cluster.history).violations : [])

@@ -83,6 +83,7 @@ extension ClientLoad {
             (hasTwoDeviceClient, TwoDeviceClient(PRNG(seed: mix64(seed ^ 0xC0091E)))),
             (hasOwnCheckout, OwnCheckout(PRNG(seed: mix64(seed ^ 0xC4EC)))),
             (hasOwnCheckout, Renamer()),
+            (hasHostedCheckout, HostedCheckout(PRNG(seed: mix64(seed ^ 0x4057)))),
             (hasWishes, WishOrganizer(PRNG(seed: mix64(seed ^ 0xBA1107)))),
             (hasWishes, Wishers(seed: seed)),
         ]

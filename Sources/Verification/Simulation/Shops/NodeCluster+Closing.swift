@@ -50,6 +50,10 @@ extension NodeCluster {
                     || charge.chargedBack + charge.refunded < charge.amount
             }
             guard refund.isByHand || isUnmatched || isRefused else { continue }
+            if let pending = inventory.openRefund(refund.id)?.payoutReference {
+                submit(.reportPayout(ObserveRefund(refund.id, pending, .succeeded)), to: node)
+                continue
+            }
             submit(.payOutRefund(refund.id, reference: "by hand"), to: node)
         }
         // Reports the sellers' open payments as unpaid, except those that soon expire by

@@ -208,14 +208,17 @@ package struct CallQuotas: Sendable {
 
 extension Endpoint {
     /// Whether the call reports money that a seller has taken or paid out.
-    package var reportsMoney: Bool { self == .settlePayment || self == .payOutRefund }
+    package var reportsMoney: Bool {
+        self == .settlePayment || self == .payOutRefund || self == .reportPayout
+    }
 }
 
 extension Answer {
     /// Whether the leader has answered a report of a payment or payout without changing anything.
     package var isForReportWithoutEffect: Bool {
         switch self {
-        case .outcome(.refused), .outcome(.paidOut(_, .replayed)): true
+        case .outcome(.refused), .outcome(.paidOut(_, .replayed)), .outcome(.payout(_, .replayed)):
+            true
         // A replay has no effect, with one exception. If the order is an exchange from another
         // event (`move`), a late payment is booked by steps that run before the report's own
         // command. That command then finds the payment booked, so even a first report is answered

@@ -52,6 +52,8 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
     case noProvider = "no_provider"
     /// Somebody has already paid the refund out.
     case refundPaid = "refund_paid"
+    /// A payout must not begin while the payment has an open dispute.
+    case paymentDisputed = "payment_disputed"
     /// The changes after the reader's cursor in `GET /changes` were already deleted.
     case changesGone = "changes_gone"
     /// The caller has used up a quota.
@@ -115,6 +117,7 @@ package enum ProblemCode: String, Hashable, Sendable, CaseIterable {
         case .amountMismatch: (.unprocessableContent, "Amount mismatch")
         case .amountChanged: (.conflict, "Amount changed")
         case .refundPaid: (.conflict, "Refund paid")
+        case .paymentDisputed: (.conflict, "Payment disputed")
         case .noProvider: (.unprocessableContent, "No provider")
         case .changesGone: (.gone, "Changes gone")
         case .rateLimited: (.tooManyRequests, "Rate limited")

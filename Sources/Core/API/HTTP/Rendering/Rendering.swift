@@ -79,6 +79,8 @@ struct Rendering {
         case .order(let order, let replay): return self.order(order, replay)
         case .paidOut(let amount, _):
             return incoming.json(.ok, .paidOut, (incoming.parameter, amount))
+        case .payout(let payout, _):
+            return incoming.json(.ok, .payoutState, (incoming.parameter, payout))
         case .refused(let refusal):
             // A read's "not found" may be due to old data, so it gets `Holdfast-Staleness-Ms` like
             // any other read.
@@ -95,6 +97,7 @@ struct Rendering {
         case .transferLeadership: accepted("transferring", at: "/cluster/status")
         case .beginSnapshot: accepted("copying", at: "/metrics")
         case .resendTickets: incoming.json(.accepted, .resending, ())
+        case .reportDispute: incoming.json(.ok, .disputeReceipt, incoming.parameter)
         default: incoming.response(.noContent) { _ in }
         }
     }

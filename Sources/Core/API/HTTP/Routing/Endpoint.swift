@@ -13,7 +13,7 @@ package enum Endpoint: Int, Hashable, Sendable, CaseIterable {
     case listBallotEntries, listBallotResults, readBallotHall, listOpenWishes
     case hold, listUserHolds, readHold, amendHold, releaseHold
     case purchase, readPaymentForm
-    case settlePayment, payOutRefund
+    case settlePayment, payOutRefund, reportPayout, reportDispute
     case webhook
     case readOrder, amendOrder, cancelOrder, listUserOrders, listEventOrders, listEventPayments
     case reissueOrder, refundOrder

@@ -59,6 +59,9 @@ extension BodyWriter {
         always("currency", content?.event.currency, as: .currency)
         always("revision", hold?.event.revision.rawValue)
         when(hold?.status == .booked) { $0.optional("order_id", hold?.order) }
+        when(hold?.status == .paymentPending && isForSeller) {
+            $0.optional("payment_id", hold?.payment)
+        }
         let hasTerms = fares != nil
         when(hasTerms) {
             $0.optional("allotment", hold?.terms?.allotment)

@@ -40,6 +40,8 @@ extension NamedSchema {
             $0.always("provider", refund?.provider)
             $0.nullable("method", refund?.method.nilIfEmpty)
             $0.optional("seller", refund?.seller)
+            $0.optional("payment_reference", refund?.paymentReference.nilIfEmpty)
+            $0.optional("payout_reference", refund?.payoutReference)
             $0.optional("user_id", refund?.creditor?.user)
             $0.optional("holder", refund?.creditor?.holder, .shownHolder)
         }

@@ -116,12 +116,13 @@ extension OrderView {
     /// Whether a reissue or an exchange has moved all seats to another order.
     fileprivate var isReplaced: Bool { successor != nil && status == .cancelled && seats.isEmpty }
 
-    /// The payment that paid for the order, or otherwise the last one.
+    /// The payment that paid for the order, or otherwise the open or the last one.
     fileprivate var decidingPayment: PaymentView? {
         // A surplus payment succeeded but didn't buy the order, for example because the order was
         // already paid. It is refunded.
         let paid = { (payment: PaymentView) in payment.status == .succeeded && !payment.isSurplus }
-        return formerPayments.first(where: paid) ?? payments.first(where: paid) ?? payments.last
+        return formerPayments.first(where: paid) ?? payments.first(where: paid)
+            ?? payments.last { $0.status.isOpen } ?? payments.last
     }
 }
 

@@ -106,13 +106,16 @@ extension Problem {
         "This cluster has no payment provider. The shop has to take the money, and commit with "
             + "paid or paying.")
 
-    static func amountChanged(to amount: Int64, _ currency: String, isPayout: Bool) -> Problem {
+    static func amountChanged(to amount: Int64, _ currency: String, at call: Endpoint?) -> Problem {
         let money = "\(amount) \(currency) (in minor units)"
-        var problem = Problem(
-            .amountChanged,
-            isPayout
-                ? "The buyer is now owed \(money). Nothing was recorded, so pay nothing yet."
-                : "The hold now costs \(money). Nothing was charged.")
+        let detail =
+            switch call {
+            case .payOutRefund, .reportPayout:
+                "The buyer is now owed \(money). Nothing was recorded, so pay nothing yet."
+            case .reportDispute: "This dispute is already recorded as lost, for \(money)."
+            default: "The hold now costs \(money). Nothing was charged."
+            }
+        var problem = Problem(.amountChanged, detail)
         problem.members = [
             JSONValue.Member("amount", .integer(amount)),
             JSONValue.Member("currency", .string(currency)),

@@ -23,6 +23,10 @@ extension RouteGroup {
                     .amountChanged,
                 ]
             ) { request, _ throws(Problem) in
+                guard RefundID(request.incoming.parameter) == nil else {
+                    throw Problem(
+                        .notFound, "This is a refund. Report it to POST /payments/{id}/payout.")
+                }
                 let payment: PaymentID = try request.id(.payment)
                 let outcome = try request.body(PaymentOutcomeBody())
                 var report = SettlePayment(
@@ -30,6 +34,14 @@ extension RouteGroup {
                     method: outcome.method)
                 report.expectedAmount = try request.expectedAmount(
                     outcome.expectedAmount, applies: outcome.isPaid)
+                if outcome.isPaid, outcome.refundsIfUnused == true {
+                    guard !report.reference.isEmpty else {
+                        throw .invalid("reference", "is required with refund_if_unused")
+                    }
+                    report.refundsIfUnused = true
+                    // Older nodes can't take this report, with or without its other fields.
+                    request.incoming.decoding.newField = nil
+                }
                 return .write(.settlePayment(report))
             },
             Route(
@@ -51,8 +63,12 @@ extension RouteGroup {
                         refund, reference: body.reference ?? "", method: body.method,
                         expectedAmount: amount))
             },
+            reportPayout, reportDispute,
         ],
-        documents: [.paymentOutcome, .payout, .paidOut])
+        documents: [
+            .paymentOutcome, .payout, .paidOut, .payoutReport, .payoutState, .disputeReport,
+            .disputeReceipt,
+        ])
 }
 
 /// `POST /payments/{id}`
@@ -60,6 +76,7 @@ private struct PaymentOutcomeBody: RequestBody {
     var isPaid = false
     var reference, method: String?
     var expectedAmount: ExpectedAmount?
+    var refundsIfUnused: Bool?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required(
@@ -69,6 +86,7 @@ private struct PaymentOutcomeBody: RequestBody {
         fields.ignoringIfInvalid {
             $0.nullable("method", &method, .id)
             $0.nullable("expected_amount", &expectedAmount, ExpectedAmountKind())
+            $0.nullable("refund_if_unused", &refundsIfUnused, .flag)
         }
     }
 }
@@ -117,7 +135,7 @@ extension Incoming {
         else { return nil }
         let paid = (order.formerPayments + order.payments).filter {
             $0.status == .succeeded && $0.involvesMoney
-                && (endpoint == .purchase || $0.id == PaymentID(parameter))
+                && (endpoint == .purchase || $0.id == PaymentID(parameter) || $0.reference == sent)
         }
         // Name the payment that paid for the order, rather than a surplus one that was refunded.
         guard let recorded = paid.first(where: { !$0.isSurplus }) ?? paid.first,

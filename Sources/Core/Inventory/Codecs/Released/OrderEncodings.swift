@@ -74,7 +74,11 @@ extension MoveStep: CommandRecord {
         var remote = RemoteID(hold)
         try visitor.field("new_hold_id", &remote)
         hold = remote.id
-        if kind == .pledgeForPayment { try visitor.present("", &latePayment) }
+        if kind == .pledgeForPayment {
+            var late = latePayment ?? .blank
+            try late.visitReleasedFields(&visitor)
+            latePayment = late
+        }
         if kind == .pledgeSeats || kind == .pledgeForPayment {
             var (seats, holder, taker): ([SeatIndex], UInt128, UInt128) = ([], 0, 0)
             if case .pledge(let list, let user, let other) = action {

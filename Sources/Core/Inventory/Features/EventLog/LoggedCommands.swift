@@ -109,7 +109,9 @@ extension EventLogs {
             guard case .pledge(let seats, _, _) = step.action else { return }
             log(.exchangeOffered, of: step.order, seats, at: now, kernel)
         case .observeRefund(let report):
-            guard let refund = kernel.refundIndex(report.refund) else { return }
+            guard report.payoutStatus ?? .succeeded == .succeeded,
+                let refund = kernel.refundIndex(report.refund)
+            else { return }
             let order = kernel.orderIndex(ofPayment: kernel.refunds[refund].row.paymentIndex)
             log(
                 .refundPaidOut, of: kernel.orders[order].row.id, subject: report.refund.text,

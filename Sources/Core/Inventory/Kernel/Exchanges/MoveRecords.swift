@@ -109,6 +109,8 @@ package struct LatePayment: Hashable, Sendable {
     var hold: RemoteID<HoldKind>
     var payment: RemoteID<PaymentKind>
     var reference: String
+    /// How a seller was paid.
+    package var method: String?
     package init(hold: RemoteID<HoldKind>, payment: RemoteID<PaymentKind>, reference: String) {
         self.hold = hold
         self.payment = payment
@@ -120,6 +122,14 @@ extension LatePayment: FieldValue {
     package static var blank: Self { LatePayment(hold: .blank, payment: .blank, reference: "") }
     package mutating func visit<Visitor: FieldVisitor>(
         _: StaticString, _ visitor: inout Visitor
+    ) throws(Visitor.Failure) {
+        try visitReleasedFields(&visitor)
+        try visitor.gained("method", &method)
+    }
+
+    /// A `MoveStep` has only these in the log, and `method` as an added field.
+    mutating func visitReleasedFields<Visitor: FieldVisitor>(
+        _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
         try visitor.field("late_hold_id", &hold)
         try visitor.field("payment_id", &payment)
@@ -192,6 +202,9 @@ package struct MoveStep: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
         try visitor.added(1, "bounced", &hasBounced, since: .v12)
+        var method = latePayment?.method
+        try visitor.added(2, "method", &method, since: .v14)
+        latePayment?.method = method
     }
 }
 

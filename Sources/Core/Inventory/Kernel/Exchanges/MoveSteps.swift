@@ -82,9 +82,9 @@ extension Inventory {
 
     /// The step that pledges the old seats again, so that a late payment can book a hold that has
     /// ended. Nil if the hold isn't a move, or if the payment couldn't have the seats anyway.
-    package mutating func pledge(forLate id: PaymentID, reference: String, by level: FeatureLevel)
-        -> MoveStep?
-    {
+    package mutating func pledge(
+        forLate id: PaymentID, reference: String, method: String? = nil, by level: FeatureLevel
+    ) -> MoveStep? {
         guard level.pledgesForLatePayments, let shardNumber = shardNumber(id.shard) else {
             return nil
         }
@@ -94,8 +94,9 @@ extension Inventory {
                 !shard.holds[slot].row.status.isLive,
                 var step = shard.pledge(for: shard.holds[slot].row)
             else { return nil }
-            let late = LatePayment(
+            var late = LatePayment(
                 hold: RemoteID(step.hold), payment: RemoteID(id), reference: reference)
+            if level.relaysProviders { late.method = method }
             guard let report = shard.report(of: late),
                 case .book? = shard.plan(ofSuccess: report, index, at: shard.clock)
             else { return nil }
@@ -300,17 +301,19 @@ extension EventShard {
     }
 
     /// The report that books the payment, or makes it due back. Nil once either has happened, or
-    /// once the seller was told to return the money.
+    /// once the money is going back in another way.
     fileprivate func report(of late: LatePayment) -> ObservePayment? {
         guard let index = paymentIndex(late.payment.id), payments[index].row.status != .succeeded,
             payments[index].refunds.isEmpty,
-            payments[index].row.refusedReport(repeatedBy: late.reference) == nil
+            !isGoingBack(late.reference, of: index)
         else { return nil }
         var report = ObservePayment(
             payment: late.payment.id, status: .succeeded, amount: payments[index].row.amount,
             currency: currency(ofPayment: index), reference: late.reference,
             refund: freeRefundID(of: late.payment.id.refund))
         report.isPledged = true
+        report.method = late.method
+        plant(.lateMethodLost) { report.method = nil }
         return report
     }
 

@@ -157,16 +157,18 @@ extension EventShard {
             var position = LedgerPosition(at: movement.at)
             (position.entry, position.shard) = (movement.entry, id)
             (position.payment, position.serial) = (row.number, serial)
-            let (isPayout, refundIndex) = (
-                movement.kind == .payout, RefundIndex(number: movement.refund)
-            )
+            let refundIndex = RefundIndex(number: movement.refund)
             let refund = refunds.contains(refundIndex) ? refunds[refundIndex].row : nil
+            let isPayout =
+                movement.kind == .payout
+                || movement.kind == .refundReturned && isOfFailedPayout(movement)
+            let payout = refund?.payouts.first(named: movement.reference)
+            let method = payout == nil ? refund?.payoutMethod : payout?.method
             return LedgerEntry(
                 position: position, kind: movement.kind, amount: movement.amount,
                 currency: currency(ofPayment: index),
                 provider: isPayout ? PaymentRow.external : row.provider,
-                method: (isPayout ? refund?.payoutMethod ?? movement.formerMethod : nil)
-                    ?? row.method,
+                method: (isPayout ? method ?? movement.formerMethod : nil) ?? row.method,
                 reference: movement.kind == .payment ? row.reference : movement.reference,
                 payment: row.id, refund: refund?.id,
                 order: OrderNumber(orders[order].row.id),

@@ -8,7 +8,7 @@ package import Primitives
 package struct Movement: Hashable, Sendable {
     package enum Kind: String, CaseIterable, Sendable, FieldValue {
         case payment, refund
-        /// A refund that the provider had confirmed has come back.
+        /// The money of a refund or a payout has come back.
         case refundReturned = "refund_returned"
         /// A refund that a person has paid.
         case payout
@@ -39,6 +39,13 @@ package struct Movement: Hashable, Sendable {
     var formerMethod: String? {
         reference.hasPrefix(Self.methodPrefix)
             ? String(reference.dropFirst(Self.methodPrefix.count)) : nil
+    }
+}
+
+extension [Movement] {
+    /// The money that has moved for this refund. It is negative if the buyer has got some.
+    func total(of refund: RefundRow) -> Int64 {
+        reduce(0) { $0 + ($1.refund == refund.number ? $1.amount : 0) }
     }
 }
 

@@ -11,7 +11,7 @@ package enum RefundWait: String, CaseIterable, Sendable, FieldValue {
     case provider
     /// The shop has to top up its balance at the provider.
     case balance
-    /// The provider can't make it, and a person has to find out whether the buyer has the money.
+    /// A person has to find out whether the buyer has the money, or is owed it at all.
     case review
     /// A person has to pay it.
     case payout
@@ -31,6 +31,9 @@ package struct OpenRefund: Hashable, Sendable {
     package var provider, method: String
     /// The name of the key that took the payment.
     package var seller: String?
+    /// The reference of the refunded payment, and that of a payout that is pending.
+    package var paymentReference: String
+    package var payoutReference: String?
     package var creditor: Creditor?
     var isSurplus: Bool
 }
@@ -188,14 +191,20 @@ extension EventShard {
         let isWon = payment.disputes.allSatisfy { $0.status == .won }
         var reportedWait = row.wait
         if reportedWait == .dispute { reportedWait = isWon ? nil : .review }
-        let wait: RefundWait =
-            if isDisputed { .dispute } else if isByHand { .payout } else if amount < row.amount {
-                .review
-            } else { reportedWait ?? .provider }
+        // The last payout of a due refund is pending or has failed.
+        let pending = row.payouts.last?.status == .pending ? row.payouts.last : nil
+        let needsReview =
+            !row.payouts.isEmpty || payment.provider == PaymentRow.external && row.wait == .review
+        var wait = amount < row.amount ? .review : reportedWait ?? .provider
+        if isByHand { wait = .payout }
+        if needsReview { wait = .review }
+        if isDisputed { wait = .dispute }
+        if pending != nil { wait = .provider }
         return OpenRefund(
             id: row.id, payment: payment.id, amount: amount, wait: wait,
             provider: payment.provider, method: payment.method,
-            seller: payment.seller.map { Owner($0).name }, isSurplus: row.isSurplus)
+            seller: payment.seller.map { Owner($0).name }, paymentReference: payment.reference,
+            payoutReference: pending?.reference, isSurplus: row.isSurplus)
     }
 
     /// The part of a due refund that the buyer already has through lost disputes. Their money

@@ -30,8 +30,8 @@ package struct OrderHistory: Sendable {
 
     package var removals: [Removal] = []
     package var refunds: [Refund] = []
-    /// The payouts of the order's own payments, whichever order's seats they were for. After a
-    /// restore, a shop needs them to tell which of its payouts the cluster has lost.
+    /// The payouts of the order's own payments, whichever order's seats they were for, unless they
+    /// have failed. After a restore, a shop needs them to tell which ones the cluster has lost.
     package var payouts: [Movement] = []
     /// The API key that has sold all of the order's seats, in the form of `Owner.text`.
     package var seller: String?
@@ -53,7 +53,7 @@ extension Inventory {
                     history(ofRefund: $0, in: shard.id, at: shard.refunds[$0].row.createdAt)
                 },
                 payouts: shard.orders[index].payments.flatMap { shard.movements(ofPayment: $0) }
-                    .filter { $0.kind == .payout },
+                    .filter { $0.kind == .payout && !shard.isOfFailedPayout($0) },
                 seller: shard.onlySeller(ofOrder: index),
                 admitted: shard.usedSeats(ofOrder: index))
         }

@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 
 // Records and looks up an order's seller. A *seller* is an API key that may sell, such as a box
 // office's, and is stored as its `Owner.text`. A payment remembers the seller that began it, and
@@ -73,14 +73,38 @@ extension Inventory {
         let payment = eventShards[shardNumber].refunds[index].row.paymentIndex
         return eventShards[shardNumber].payments[payment].row.mayBePaidBack(by: seller)
     }
+
+    /// Whether this seller may make a report that changes what is owed. Such a report could make
+    /// another seller pay, so it needs the same right as a payout. True if the rules will refuse
+    /// the report anyway.
+    package func mayReport(_ command: ShardCommand, in id: ShardID, by seller: String) -> Bool {
+        read(id) { shard in
+            var index: PaymentIndex?
+            if case .settlePayment(let report) = command, report.refundsIfUnused == true {
+                index = shard.paymentIndex(report.payment)
+                if let index, shard.payments[index].row.reservedUntil != nil { return true }
+            } else if case .observeDispute(let report) = command {
+                index = shard.disputedPayment(report)
+            } else if case .observeRefund(let report) = command, report.payoutStatus == .failed {
+                let payout = shard.refundIndex(report.refund)
+                    .flatMap { shard.payouts(ofRefund: $0).first(named: report.reference) }
+                guard let payout, payout.status != .failed else { return true }
+                return payout.isReported(by: seller)
+            }
+            guard let row = index.map({ shard.payments[$0].row }) else { return true }
+            return row.provider != PaymentRow.external || row.mayBePaidBack(by: seller)
+        } ?? true
+    }
 }
 
 extension PaymentRow {
+    var isCash: Bool { method == "cash" }
+
     /// Whether this seller may pay out a refund of the payment. Any seller may return cash. Other
     /// money is only returned by the seller who took it, because it may already be on its way back
     /// from that seller's own system.
     func mayBePaidBack(by seller: String) -> Bool {
-        var isAllowed = method == "cash" || self.seller?.hasSameUTF8(as: seller) == true
+        var isAllowed = isCash || self.seller?.hasSameUTF8(as: seller) == true
         // A planted bug, which only the simulator can switch on.
         plant(.anyRefundPaidOut) { isAllowed = true }
         return isAllowed
@@ -120,7 +144,7 @@ extension Inventory {
         let outcome = apply(.shard(shard, command))
         // Refusals, repeated requests, and entries that were already applied leave no trace.
         guard eventShards[shardNumber].digest != digestBefore else { return outcome }
-        if eventShards[shardNumber].payments.endIndex > nextPayment, !command.isCorrection {
+        if eventShards[shardNumber].payments.endIndex > nextPayment, !command.keepsSeller {
             eventShards[shardNumber].recordSeller(seller, ofPayment: nextPayment)
         }
         let now = max(eventShards[shardNumber].clock, stamp)
@@ -130,7 +154,11 @@ extension Inventory {
 }
 
 extension ShardCommand {
-    /// Whether this is a reissue of tickets or a goodwill refund. A reissue adds a payment of 0,
-    /// but that keeps the old order's seller (`performReissue`).
-    fileprivate var isCorrection: Bool { if case .correctOrder = self { true } else { false } }
+    /// Whether a payment that this command adds has its seller already. A reissue adds a payment of
+    /// 0, which keeps the old order's seller (`performReissue`). A report may add a second charge.
+    fileprivate var keepsSeller: Bool {
+        if case .correctOrder = self { return true }
+        if case .settlePayment = self { return true }
+        return false
+    }
 }

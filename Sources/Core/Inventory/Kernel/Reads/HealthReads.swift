@@ -1,3 +1,5 @@
+package import Primitives
+
 // What `GET /health` needs to know about the sale: who is selling, and which payments and refunds
 // still wait for the payment provider or for a person.
 extension Inventory {
@@ -56,5 +58,22 @@ extension Inventory {
             }
         }
         return found
+    }
+
+    /// How many refunds have waited for their payout for a day. Cash is left out, because it waits
+    /// for its buyer to come, and so is a refund that waits for a dispute.
+    package func overduePayoutCount(at now: WallTime) -> Int {
+        shards.dropLast().reduce(0) { count, id in
+            let overdue = read(id) { shard in
+                shard.dueRefunds.numbers.count { index in
+                    let refund = shard.refunds[index].row
+                    let payment = shard.payments[refund.paymentIndex].row
+                    return max(now, shard.clock) - refund.createdAt >= .seconds(86_400)
+                        && payment.provider == PaymentRow.external && !payment.isCash
+                        && !payment.isDisputed
+                }
+            }
+            return count + (overdue ?? 0)
+        }
     }
 }

@@ -1,9 +1,9 @@
 import Primitives
 
 /// Finds orders by the text that box office staff type. The text may be a name, an email address, a
-/// phone number, the shop's reference, a seat, a ticket code, an order number, or the beginning of
-/// an order's or a user's id. There is no index, so a search goes through one event's orders, a
-/// page at a time.
+/// phone number, the reference of an order, a payment or a payout, a seat, a ticket code, an order
+/// number, or the beginning of an order's or a user's id. There is no index, so a search goes
+/// through one event's orders, a page at a time.
 package struct OrderSearch: Sendable {
     /// The shortest text that may match the beginning of an id. Ids are random, so a shorter text
     /// would match some by chance.
@@ -13,7 +13,7 @@ package struct OrderSearch: Sendable {
     package static let ordersMax = 4_000
     fileprivate static let effortPerOrder = 10
 
-    private let text: String
+    fileprivate let text: String
     /// Nil unless the text may be an email address.
     private let addressKey: String?
     /// The ways to split and spell the text as words. All words of one of them must be found.
@@ -103,7 +103,7 @@ package struct OrderSearch: Sendable {
 }
 
 extension OrderSearch.Pass {
-    mutating func finds(order index: OrderIndex, in shard: borrowing some KernelView) -> Bool {
+    mutating func finds(order index: OrderIndex, in shard: borrowing EventShard) -> Bool {
         let row = shard.orders[index].row
         effortLeft -= OrderSearch.effortPerOrder
         if index == orderOfCode || search.matchesID(row.holder) || search.matchesID(row.id.text) {
@@ -111,6 +111,7 @@ extension OrderSearch.Pass {
         }
         if search.number == OrderNumber(row.id) { return true }
         if let seat, row.seats.contains(seat) { return true }
+        if shard.hasMoney(search.text, inOrder: index) { return true }
         let annotations = shard.annotations(ofHold: row.holdNumber)
         if search.isPhone(in: annotations.metadata) { return true }
         let texts = [annotations.holder?.name, annotations.holder?.email, annotations.reference]
@@ -140,5 +141,20 @@ extension OrderSearch.Pass {
             effortLeft -= text.utf8.count * (text.utf8.allSatisfy { $0 < 0x80 } ? 2 : 20)
         }
         return !texts.isEmpty && search.isIn(texts)
+    }
+}
+
+extension EventShard {
+    /// Whether one of the order's payments, refunds or payouts has this reference.
+    fileprivate func hasMoney(_ reference: String, inOrder index: OrderIndex) -> Bool {
+        guard !reference.isEmpty else { return false }
+        for payment in orders[index].payments {
+            if payments[payment].row.reference == reference { return true }
+            for refund in payments[payment].refunds {
+                if refunds[refund].row.reference == reference { return true }
+                if payouts(ofRefund: refund).first(named: reference) != nil { return true }
+            }
+        }
+        return false
     }
 }

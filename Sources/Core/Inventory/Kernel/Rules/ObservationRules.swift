@@ -44,7 +44,7 @@ extension EventShard {
     }
 
     /// What to do about a successful payment: book its seats, or give the money back. Nil if the
-    /// success is already known, or if its seller was told to return the money.
+    /// success is already known, or if the money is going back in another way.
     func plan(
         ofSuccess command: ObservePayment, _ index: PaymentIndex, at now: WallTime
     ) -> ObservationPlan? {
@@ -53,7 +53,7 @@ extension EventShard {
         // A planted bug, which only the simulator can switch on.
         plant(.successAppliedTwice) { isNewSuccess = true }
         guard isNewSuccess, payments[index].refunds.isEmpty,
-            payment.refusedReport(repeatedBy: command.reference) == nil
+            !isGoingBack(command.reference, of: index)
         else { return nil }
         var isExpectedMoney =
             command.amount == payment.amount && command.currency == currency(ofPayment: index)
@@ -143,6 +143,15 @@ extension EventShard {
         _ index: PaymentIndex, as status: PaymentStatus, _ command: ObservePayment,
         at now: WallTime
     ) {
+        // This report stands for a seller's, which came late for an exchange between events.
+        if command.isPledged, level.relaysProviders,
+            payments[index].row.provider == PaymentRow.external
+        {
+            updatePayment(index) { row in
+                row.reference = ""
+                row.method = command.method ?? row.method
+            }
+        }
         settle(
             index, as: status, command.reference, at: now, forgetsToken: level.forgetsTokens,
             cause: command.cause)

@@ -47,7 +47,9 @@ extension EventShard {
         appendToFeed(.refundDue, ofOrder: order, subject: index.number, at: now)
         confirmChargedBack(ofPayment: payment, at: now)
         // If a lost dispute has given the buyer a part of the money, the provider would still
-        // refund all of it. So the refund is marked as failed, and a person pays the rest.
+        // refund all of it. So the refund is marked as failed, and a person pays the rest. A seller
+        // only pays the rest anyway.
+        if level.relaysProviders, payments[payment].row.provider == PaymentRow.external { return }
         if level.keepsLedger, let rest = openRefund(index)?.amount, rest < row.amount {
             let report = ObserveRefund(refund: row.id, reference: "", status: .failed)
             _ = performRefundReport(report, index, at: now)
@@ -75,6 +77,7 @@ extension EventShard {
     func decideRefundReport(_ command: ObserveRefund) -> Decision<RefundIndex> {
         guard let index = refundIndex(command.refund) else { return .refuse(.notFound(.refund)) }
         let row = refunds[index].row
+        if isAboutPayouts(command, of: row) { return decidePayout(command, index) }
         if level.refusesSecondPayouts, isSecondPayout(command, of: row) {
             return .refuse(.refundPaid)
         }
@@ -102,6 +105,12 @@ extension EventShard {
         return changesRefund ? .perform(index) : .answer(outcome(of: command, row, .replayed))
     }
 
+    /// Whether `Payouts.swift` has the rules for this report.
+    private func isAboutPayouts(_ report: ObserveRefund, of row: RefundRow) -> Bool {
+        report.payoutStatus != nil
+            || report.status == .paidOut && !row.payouts.isEmpty && !isLost(report.reference, row)
+    }
+
     /// Refuses a payout of another amount than is owed, because a till's list may be out of date.
     /// For example, the list shows 40.00, but a lost dispute has since given the buyer 10.00. The
     /// till is then told that 30.00 is owed.
@@ -125,12 +134,9 @@ extension EventShard {
     /// their references.
     private func isSecondPayout(_ report: ObserveRefund, of row: RefundRow) -> Bool {
         if Mutant.paidOutTwice.isPlanted { return false }
-        guard report.status == .paidOut, let requestingKey, let first = movement(.payout, of: row)
+        guard report.status == .paidOut, let requestingKey, let first = recordedPayout(of: row)
         else { return false }
-        // A movement only names its API key if that isn't the payment's seller.
-        let payer = first.seller ?? payments[row.paymentIndex].row.seller ?? requestingKey
-        let isSameKey = Owner(payer).name.hasSameUTF8(as: Owner(requestingKey).name)
-        if !isSameKey { return true }
+        if !first.isReported(by: requestingKey) { return true }
         return !first.reference.isEmpty && !report.reference.isEmpty
             && !first.reference.hasSameUTF8(as: report.reference)
     }
@@ -139,6 +145,7 @@ extension EventShard {
         _ command: ObserveRefund, _ index: RefundIndex, at now: WallTime
     ) -> Outcome {
         let row = refunds[index].row
+        if isAboutPayouts(command, of: row) { return performPayout(command, index, at: now) }
         let isSettled = isSettledWithoutProvider(row)
         let money = movement(for: command, index, at: now)
         // `post` makes the change, and adds `money` to the ledger.
@@ -165,7 +172,7 @@ extension EventShard {
     /// Confirms the *renewals* of a refund that was paid after all. A renewal is a new refund that
     /// owes the same money again, because a lost dispute had settled the old refund, and was then
     /// won.
-    private mutating func confirmRenewals(of row: RefundRow, upTo paid: Int64, at now: WallTime) {
+    mutating func confirmRenewals(of row: RefundRow, upTo paid: Int64, at now: WallTime) {
         if Mutant.renewalPaidAgain.isPlanted { return }
         guard level.confirmsRenewals, row.renewed > 0 else { return }
         var left = paid
@@ -211,7 +218,7 @@ extension EventShard {
     }
 
     /// What a person was told to pay out, before a dispute settled the refund.
-    private func amountBeforeLastDispute(of row: RefundRow) -> Int64 {
+    func amountBeforeLastDispute(of row: RefundRow) -> Int64 {
         let rest = payments[row.paymentIndex].row.disputes
             .filter { $0.status == .lost && $0.reference != row.reference }
             .reduce(row.amount) { max(0, $0 - max(0, $1.amount)) }
@@ -221,7 +228,7 @@ extension EventShard {
     /// Whether the refund is confirmed, but by a person's payout or a lost dispute, and not by the
     /// provider. The provider may still be working on the refund, and its reports then only concern
     /// the ledger.
-    private func isSettledWithoutProvider(_ row: RefundRow) -> Bool {
+    func isSettledWithoutProvider(_ row: RefundRow) -> Bool {
         level.keepsLedger && row.status == .confirmed && !needsPassingOn(row)
             && (hasMovement(.payout, row) || hasMovement(.refundReturned, row)
                 || !hasMovement(.refund, row))
@@ -231,18 +238,18 @@ extension EventShard {
         movement(kind, of: row) != nil
     }
 
-    private func movement(_ kind: Movement.Kind, of row: RefundRow) -> Movement? {
+    func movement(_ kind: Movement.Kind, of row: RefundRow) -> Movement? {
         movements(ofPayment: row.paymentIndex).first { $0.refund == row.number && $0.kind == kind }
     }
 
-    private mutating func settle(refund index: RefundIndex, _ reference: String, at now: WallTime) {
+    mutating func settle(refund index: RefundIndex, _ reference: String, at now: WallTime) {
         updateRefund(index) { row in
             (row.status, row.settledAt, row.reference, row.wait) = (.confirmed, now, reference, nil)
         }
         appendToFeed(.refundSucceeded, ofRefund: index, at: now)
     }
 
-    private mutating func appendToFeed(
+    mutating func appendToFeed(
         _ kind: FeedKind, ofRefund index: RefundIndex, at now: WallTime
     ) {
         let row = refunds[index].row

@@ -19,8 +19,9 @@ extension EventShard {
 
     /// The order's open payment, if the order is still to be paid later. Otherwise nil.
     func payLaterPayment(ofOrder index: OrderIndex?) -> PaymentIndex? {
+        // A second charge for an earlier payment may come after the open one.
         guard let index, orders[index].row.status == .pending,
-            let last = orders[index].payments.last
+            let last = orders[index].payments.last(where: { payments[$0].row.status != .succeeded })
         else { return nil }
         return payments[last].row.reservedUntil == nil ? nil : last
     }

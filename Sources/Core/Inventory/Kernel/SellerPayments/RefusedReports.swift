@@ -19,6 +19,7 @@ package struct RefusedReport: Hashable, Sendable {
         case seatLimit = "seat_limit"
         case holdCommitted = "hold_committed"
         case holdReleased = "hold_released"
+        case eventArchived = "event_archived"
     }
 
     package var reference: String
@@ -71,6 +72,7 @@ extension EventShard {
         case .seatLimit: refusal = .seatsRefused(isOverLimit: true)
         case .holdCommitted: refusal = .holdCommitted(orders[order].row.id)
         case .holdReleased: refusal = .holdReleased
+        case .eventArchived: refusal = .eventArchived
         case .seatsUnavailable:
             // Names the seats that are taken now. If they are all free again, the refusal names
             // none.
@@ -99,10 +101,26 @@ extension EventShard {
         } else if case .holdReleased = refusal {
             cause = .holdReleased
         } else {
-            // The remaining refusal is that the event is archived. That can't change, so it needn't
-            // be recorded.
-            return .refuse(refusal)
+            // The remaining refusal is that the event is archived. That can't change, so it only
+            // needs a record since the same money can be reported with `refundsIfUnused`.
+            let event = orders[orderIndex(ofPayment: index)].row.eventIndex
+            guard level.relaysProviders, isKnown(event: event) else { return .refuse(refusal) }
+            cause = .eventArchived
         }
         return .perform(.refuse(index, refusal, cause))
+    }
+
+    /// Refuses the money for a pay-later order that another till has collected. Two tills may use
+    /// the same reference, and a record of that one would refuse the first till's retry, too.
+    func decideRefusal(ofSecondTill report: SettlePayment, _ index: PaymentIndex)
+        -> Decision<SettlementPlan>
+    {
+        let (payment, order) = (payments[index].row, orders[orderIndex(ofPayment: index)].row)
+        let refusal = Refusal.holdCommitted(order.id)
+        let needsRecord =
+            level.relaysProviders && isKnown(event: order.eventIndex)
+            && !report.reference.hasSameUTF8(as: payment.reference)
+            && payment.refusedReports.count < RefusedReport.countMax
+        return needsRecord ? decideRefusal(refusal, of: index) : .refuse(refusal)
     }
 }

@@ -53,6 +53,8 @@ package struct SettlePayment: Hashable, Sendable {
     package var method: String?
     /// The money that the seller is taking. If the payment has another amount, nothing is booked.
     package var expectedAmount: Int64?
+    /// True if money that buys nothing becomes due back, instead of being refused. Otherwise nil.
+    package var refundsIfUnused: Bool?
     /// See `Command.inheriting`.
     @Rare package var inherited: Annotations?
     package init(payment: PaymentID, isPaid: Bool, reference: String, method: String? = nil) {
@@ -69,5 +71,6 @@ package struct SettlePayment: Hashable, Sendable {
         try visitor.added(
             2, "expected_amount", &expectedAmount, since: .v12, before: .ignoredWithWarning)
         try visitor.added(3, "inherited", &inherited, since: .v12)
+        try visitor.added(4, "refund_if_unused", &refundsIfUnused, since: .v14)
     }
 }

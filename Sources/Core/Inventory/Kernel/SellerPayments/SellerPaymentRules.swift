@@ -65,6 +65,8 @@ extension EventShard {
         case fail(PaymentIndex)
         /// The seller was paid, but the seats can't be booked, so the money is due back.
         case giveBack(PaymentIndex, RefundReason)
+        /// The payment has its money already, and the seller has charged the buyer again.
+        case secondCharge(PaymentIndex)
         /// The seller has to return the money, and the payment remembers that.
         case refuse(PaymentIndex, Refusal, RefusedReport.Cause)
     }
@@ -72,12 +74,15 @@ extension EventShard {
     /// Before the deadline, the seats are kept for this payment. A success after the deadline only
     /// counts if the seats are still free. Otherwise the seller, who has the money, gets a refusal
     /// that is final (`RefusedReports.swift`). If the seats should have replaced others that are
-    /// now gone, the money is due back, as for a card payment.
+    /// now gone, or with `refundsIfUnused`, the money is due back, as for a card payment.
     func decideSettlement(_ command: SettlePayment, at now: WallTime) -> Decision<SettlementPlan> {
         guard let index = paymentIndex(command.payment),
             payments[index].row.provider == PaymentRow.external
         else { return .refuse(.notFound(.payment)) }
         let order = orderIndex(ofPayment: index)
+        if command.refundsIfUnused == true, !isKnown(event: orders[order].row.eventIndex) {
+            return .refuse(.notFound(.payment))
+        }
         let payment = payments[index].row
         let replay = Decision<SettlementPlan>.answer(.order(view(ofOrder: order), .replayed))
         if !command.isPaid {
@@ -86,12 +91,31 @@ extension EventShard {
             case .declined, .cancelled: return replay
             // The money came, but couldn't book the seats, and is already due back.
             case .succeeded where orders[order].row.status == .failed: return replay
+            case .succeeded where level.relaysProviders && isSurplus(payment: index): return replay
             case .succeeded: return .refuse(.holdCommitted(orders[order].row.id))
             }
         }
-        if let earlier = payment.refusedReport(repeatedBy: command.reference) {
-            return decideRepetition(of: earlier, by: command, index, at: now)
+        var earlier = payment.refusedReport(repeatedBy: command.reference)
+        plant(.refusedMoneyOwed) { if command.refundsIfUnused == true { earlier = nil } }
+        if let earlier { return decideRepetition(of: earlier, by: command, index, at: now) }
+        guard !isRecorded(command, for: index) else { return replay }
+        let decision = decideMoney(command, index, at: now) ?? replay
+        var isAsExpected = (command.expectedAmount ?? payment.amount) == payment.amount
+        plant(.reportedAmountIgnored) { isAsExpected = true }
+        switch decision {
+        case .answer, .perform(.refuse), .perform(.fail): return decision
+        case .perform(.book), .perform(.giveBack), .perform(.secondCharge):
+            return isAsExpected
+                ? decision : .refuse(.amountChanged(payment.amount, currency(ofPayment: index)))
         }
+    }
+
+    /// What becomes of the money that a seller reports. Nil if the report is a repetition.
+    private func decideMoney(
+        _ command: SettlePayment, _ index: PaymentIndex, at now: WallTime
+    ) -> Decision<SettlementPlan>? {
+        let (payment, order) = (payments[index].row, orderIndex(ofPayment: index))
+        let refundsIfUnused = command.refundsIfUnused == true && payment.amount > 0
         // Asks what a provider's report of a success would do. The refund id isn't used.
         let success = ObservePayment(
             payment: payment.id, status: .succeeded, amount: payment.amount,
@@ -100,21 +124,22 @@ extension EventShard {
         guard let plan = plan(ofSuccess: success, index, at: now) else {
             // The payment is already paid, so this is normally a repeated report. But any till may
             // collect a pay-later order. If another one was faster, this one must return the money.
-            return payment.reservedUntil != nil && !isRepeated(command, of: payment)
-                ? .refuse(.holdCommitted(orders[order].row.id)) : replay
+            if refundsIfUnused { return decideSecondCharge(of: index) }
+            guard payment.reservedUntil != nil, !isRepeated(command, of: payment) else {
+                return nil
+            }
+            return decideRefusal(ofSecondTill: command, index)
         }
-        if let refusal = refusal(toCollect: index) { return decideRefusal(refusal, of: index) }
-        let settlement: SettlementPlan
+        let cancellation = refusal(toCollect: index)
+        if let cancellation, !refundsIfUnused { return decideRefusal(cancellation, of: index) }
         switch plan {
-        case .book: settlement = .book(index)
-        case .giveBack(_, let reason) where payment.status.isOpen && level.owesSellersMoney:
-            settlement = .giveBack(index, reason)
+        case .book:
+            return .perform(cancellation == nil ? .book(index) : .giveBack(index, .seatsTaken))
+        case .giveBack(_, let reason)
+        where refundsIfUnused || payment.status.isOpen && level.owesSellersMoney:
+            return .perform(.giveBack(index, reason))
         case .close, .giveBack: return decideRefusal(refusal(toBook: order, at: now), of: index)
         }
-        var isAsExpected = (command.expectedAmount ?? payment.amount) == payment.amount
-        plant(.reportedAmountIgnored) { isAsExpected = true }
-        return isAsExpected
-            ? .perform(settlement) : .refuse(.amountChanged(payment.amount, success.currency))
     }
 
     /// Why a late payment can't have its seats.
@@ -156,11 +181,15 @@ extension EventShard {
             failOrder(ofPayment: index, at: now)
         case .giveBack(let payment, let reason):
             index = payment
+            let wasOpen = payments[index].row.status.isOpen
             capture(index, as: command, at: now)
-            failOrder(ofPayment: index, at: now)
-            let refund = freeRefundID(of: payments[index].row.id.refund)
-            oweRefund(refund, of: index, payments[index].row.amount, reason, at: now)
-            derivedRefunds.append(refund)
+            // If this payment had ended, the order may be waiting for another one.
+            if wasOpen { failOrder(ofPayment: index, at: now) }
+            if Mutant.unusedMoneyKept.isPlanted { break }
+            oweAll(ofPayment: index, reason, at: now)
+        case .secondCharge(let payment):
+            index = payment
+            addSecondCharge(command, to: index, at: now)
         case .refuse(let payment, let refusal, let cause):
             let report = RefusedReport(reference: command.reference, cause: cause)
             updatePayment(payment) { $0.refusedReports.append(report) }
@@ -170,11 +199,20 @@ extension EventShard {
         return .order(view(ofOrder: orderIndex(ofPayment: index)), .first)
     }
 
+    mutating func oweAll(ofPayment index: PaymentIndex, _ reason: RefundReason, at now: WallTime) {
+        let refund = freeRefundID(of: payments[index].row.id.refund)
+        oweRefund(refund, of: index, payments[index].row.amount, reason, at: now)
+        derivedRefunds.append(refund)
+    }
+
     /// Records that the seller has the money.
     private mutating func capture(
         _ index: PaymentIndex, as report: SettlePayment, at now: WallTime
     ) {
         recordTill(of: index, method: report.method)
+        if level.relaysProviders, let key = requestingKey, key != payments[index].row.seller {
+            updatePayment(index) { $0.reporter = key }
+        }
         // An earlier report of a failure may have left its reference, which `settle` keeps if this
         // report has none. `isRepeated` compares references, so it would then take a retry of this
         // report for another seller's.

@@ -124,11 +124,16 @@ extension EventShard {
         }
         // A goodwill refund (a rebate) lowers the stored amount, but clients see the full price.
         if row.orderNumber != nil { row.amount += rebate(on: row.seats, ofHold: row.number) }
-        return HoldView(
+        var view = HoldView(
             row, of: view(ofKnownEvent: row.eventIndex), status: status, order: order,
             terms: terms(
                 ofHold: row.number, of: row.orderIndex.map { orders[$0].row.holder } ?? row.user,
                 event: row.eventIndex))
+        if status == .paymentPending, let index = row.orderIndex {
+            let open = orders[index].payments.last { payments[$0].row.status.isOpen }
+            view.payment = open.map { payments[$0].row.id }
+        }
+        return view
     }
 
     func view(ofOrder index: OrderIndex) -> OrderView {
@@ -249,7 +254,8 @@ extension EventShard {
             // A person must pay it if a seller took the money, if the provider has failed, or if a
             // dispute has changed how much is owed.
             isByHand: payment.provider == PaymentRow.external || row.failedAt != nil
-                || row.renewed > 0 || row.status == .due && chargedBack(of: index) > 0,
+                || row.renewed > 0 || !row.payouts.isEmpty
+                || row.status == .due && chargedBack(of: index) > 0,
             reason: row.reason, reference: row.reference, createdAt: row.createdAt,
             settledAt: row.settledAt, failedAt: row.failedAt)
         (view.netAmount, view.payoutMethod) = (row.netAmount, row.payoutMethod)

@@ -60,7 +60,9 @@ extension ShardCommand {
         case .settlePayment(let payment):
             payment.isPaid ? "payment_succeeded" : "payment_declined"
         case .cancelOrder, .cancelSeats: "cancel"
-        case .observeRefund(let refund): refund.status == .failed ? "refund_failed" : "refunded"
+        case .observeRefund(let refund):
+            refund.payoutStatus.map { "payout_\($0)" }
+                ?? (refund.status == .failed ? "refund_failed" : "refunded")
         case .expireDue: "expire"
         case .archiveEvent: "archive"
         case .purgeEvent: "purge"

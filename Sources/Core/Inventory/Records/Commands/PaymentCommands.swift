@@ -94,6 +94,8 @@ package struct ObservePayment: Hashable, Sendable {
     /// Set if the hold exchanges seats of another event, and those seats are locked (*pledged*) for
     /// this payment.
     package var isPledged = false
+    /// How a seller was paid, if this report stands for theirs (`LatePayment`).
+    @Rare package var method: String?
     /// If the hold exchanges seats of another event, the old order's annotations. No rule can see
     /// that order, so the leader adds them (`Command.inheriting`).
     @Rare package var inherited: Annotations?
@@ -114,6 +116,7 @@ package struct ObservePayment: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
         try visitor.added(1, "inherited", &inherited, since: .v12)
+        try visitor.added(2, "method", &method, since: .v14)
     }
 }
 
@@ -172,6 +175,8 @@ package struct ObserveRefund: Hashable, Sendable {
     package var method: String?
     /// The money that a person is about to pay out. If another amount is owed, nothing is recorded.
     package var expectedAmount: Int64?
+    /// How far a payout has come. If it is nil, `paidOut` means that the payout is made next.
+    package var payoutStatus: Payout.Status?
     package init(
         refund: RefundID, reference: String, status: Status = .succeeded, wait: RefundWait? = nil
     ) {
@@ -188,5 +193,6 @@ package struct ObserveRefund: Hashable, Sendable {
         try visitor.added(2, "method", &method, since: .v12, before: .ignoredWithWarning)
         try visitor.added(
             3, "expected_amount", &expectedAmount, since: .v13, before: .ignoredWithWarning)
+        try visitor.added(4, "payout_status", &payoutStatus, since: .v14)
     }
 }

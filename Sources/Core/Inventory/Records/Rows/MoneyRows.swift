@@ -65,6 +65,8 @@ package struct Dispute: Hashable, Sendable {
 
     /// The limit for one payment. Banks open one dispute, and rarely a second.
     package static let countMax = 16
+    /// The limit for a seller's report, in minor units. It keeps sums from overflowing.
+    package static let amountMax: Int64 = 1 << 53
 }
 
 /// Whether a refund has reached the buyer. Raw values are those in the database column.
@@ -211,6 +213,8 @@ package struct PaymentRow: Hashable, Sendable {
     /// A seller's reports that they have the money, which were refused, so that they must return
     /// it. They are kept so that a repeated report gets the same answer. Oldest first.
     package var refusedReports: [RefusedReport] = []
+    /// The API key that has reported the money, if that isn't `seller`.
+    @Rare package var reporter: String?
     package init(
         number: UInt64, id: PaymentID, orderNumber: UInt64, key: String, token: String,
         provider: String, status: PaymentStatus, amount: Int64, createdAt: WallTime,
@@ -261,6 +265,7 @@ extension PaymentRow {
         try visitor.added("paid_index", nonzero: &paidEntry, since: .v11)
         try visitor.added("reserved_until", &reservedUntil, since: .v11)
         try visitor.added("refused_reports", &refusedReports, since: .v13)
+        try visitor.added("reporter", &reporter, since: .v14)
     }
 }
 
@@ -291,6 +296,8 @@ package struct RefundRow: Hashable, Sendable {
     package var renewed: Int64 = 0
     /// Set in such a later refund: the number of the refund that it renews.
     package var original: UInt64?
+    /// Empty until a payout is reported with a status. `payouts(ofRefund:)` has all of them.
+    package var payouts: [Payout] = []
     package init(
         number: UInt64, id: RefundID, paymentNumber: UInt64, amount: Int64, status: RefundStatus,
         reason: String, createdAt: WallTime, settledAt: WallTime?, reference: String,
@@ -318,6 +325,7 @@ extension RefundRow {
         try visitor.added("payout_method", &payoutMethod, since: .v12)
         try visitor.added("renewed", nonzero: &renewed, since: .v12)
         try visitor.added("renews_refund_no", &original, since: .v12)
+        try visitor.added("payouts", &payouts, since: .v14)
     }
 
     /// The amount that counts in sums. It leaves out the renewed part, which would count twice.

@@ -87,12 +87,14 @@ extension NodeCore {
         {
             return .refuse(refusal)
         }
+        if !requester.mayOrganize, let (shard, report) = operation.sellersReport,
+            !inventory.mayReport(report, in: shard, by: requester.owner)
+        {
+            return .refuse(.feature(.soldByAnother))
+        }
         // The rules for a payout check who reports it, so its plan needs the key's owner.
-        if case .payOutRefund(let id, let reference, let method, let amount) = operation {
-            return attributed(
-                planPayout(
-                    of: id, reference, method: method, expecting: amount, by: requester.owner),
-                by: requester)
+        if case .refund = traits.subject {
+            return attributed(planPayout(operation, by: requester.owner), by: requester)
         }
         return attributed(plan(operation), by: requester)
     }

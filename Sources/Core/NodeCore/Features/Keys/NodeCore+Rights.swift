@@ -47,6 +47,8 @@ extension NodeCore {
         case .payment:
             // Any seller may report that they have received the money.
             if case .settlePayment(let report) = operation, report.isPaid { return false }
+            // `Inventory.mayReport` checks this, because it may be about another charge.
+            if case .reportDispute = operation { return false }
             return requester.issuedKey != nil
         // An exchange refunds the difference in price. So a seller who prices the new seats at 0,
         // or picks a free ticket type, could refund another seller's order in full.

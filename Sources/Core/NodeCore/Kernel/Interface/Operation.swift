@@ -71,6 +71,9 @@ package indirect enum WriteOperation: Sendable {
     case settlePayment(SettlePayment)
     case payOutRefund(
         RefundID, reference: String, method: String? = nil, expectedAmount: Int64? = nil)
+    /// A seller passes on what their own provider says about a refund, or about a dispute.
+    case reportPayout(ObserveRefund)
+    case reportDispute(ObserveDispute)
     case webhook(ProviderNotice)
     /// One request with two spellings of its idempotency key. Version 0.1 stored the key `"abc"`
     /// with its quotes, and later versions store `abc`. The first operation has the old spelling,

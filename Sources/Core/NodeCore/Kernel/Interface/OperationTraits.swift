@@ -66,6 +66,8 @@ extension WriteOperation {
         case .erasePersonalData(let erasure): .init(.personalData(erasure), .backOffice)
         case .settlePayment(let report): .init(.payment(report.payment), .payment)
         case .payOutRefund(let refund, _, _, _): .init(.refund(refund), .payment)
+        case .reportPayout(let report): .init(.refund(report.refund), .payment)
+        case .reportDispute(let report): .init(.payment(report.payment), .payment)
         case .webhook(let notice): .init(.notice(notice.subject), .payment)
         case .keys(.issue(let key)): .init(.key(.issue(key)), .backOffice)
         // A stolen API key may be the cause of the overload, so revoking it has the highest

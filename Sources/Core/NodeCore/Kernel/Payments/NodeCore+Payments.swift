@@ -55,9 +55,10 @@ extension NodeCore {
         case .shard(let shard, .cancelSeats(let cancellation)):
             if case .order(_, .first) = outcome { handleDueRefund(cancellation.refund, &effects) }
             handleUnnamedRefunds(of: shard, &effects)
-        case .shard(_, .observeRefund(let report)):
+        case .shard(let shard, .observeRefund(let report)):
             if case .refused(.amountChanged) = outcome { break }
             follow(report, &effects)
+            handleUnnamedRefunds(of: shard, &effects)
         case .shard(let shard, .expireDue):
             expiry.didApplyStep(shard)
             // This command also cancels the orders of a cancelled event, which can make thousands
@@ -88,7 +89,9 @@ extension NodeCore {
 
     /// Handles an applied report about a refund: ends its calls, and tells the operator.
     private mutating func follow(_ report: ObserveRefund, _ effects: inout Effects) {
-        guard report.status != .delayed else { return }
+        guard report.status != .delayed, report.payoutStatus ?? .succeeded == .succeeded else {
+            return
+        }
         // After an exchange between events (a move), the money is still in a payment of the old
         // event. The refund is then passed on to that payment. This report only copies the result
         // back, so it is a step of the move, and answers no call to the provider.

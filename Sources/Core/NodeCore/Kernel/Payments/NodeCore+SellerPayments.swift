@@ -26,6 +26,9 @@ extension NodeCore {
 
     /// Plans a seller's report that they have collected a payment, or have failed to.
     mutating func plan(_ report: SettlePayment) -> Plan {
+        guard report.refundsIfUnused == nil || members.featureLevel.relaysProviders else {
+            return .answer(.unavailable(.membersAreOlder))
+        }
         // A member's version can't read one of the report's fields. After this answer, the API
         // repeats the request without that field, and warns the client.
         if members.featureLevel.ignoresField(of: .settlePayment(report)) {
@@ -37,9 +40,9 @@ extension NodeCore {
         // A report about a provider's payment must go to the command, which refuses it.
         var isSellers = payment.provider == PaymentRow.external
         plant(.sellerBooksDeclinedCard) { isSellers = true }
-        guard isSellers, let step = pledge(forLate: report.payment, report.reference) else {
-            return plan
-        }
+        guard isSellers,
+            let step = pledge(forLate: report.payment, report.reference, method: report.method)
+        else { return plan }
         // The money has arrived after the hold of an exchange between events ended, so `step` first
         // locks (pledges) the old seats again. The commands that then book the payment don't carry
         // the expected amount, so the amount is checked here.
@@ -51,15 +54,17 @@ extension NodeCore {
         return step
     }
 
-    /// Plans the report that a person has paid out a refund. That is only allowed if no provider
+    /// Plans a person's report about the payout of a refund. That is only allowed if no provider
     /// can return the money. The same report may arrive twice.
     /// - Parameter owner: the name and organization of the API key that reports it.
-    mutating func planPayout(
-        of id: RefundID, _ reference: String, method: String?, expecting amount: Int64?,
-        by owner: String? = nil
-    ) -> Plan {
-        var payout = ObserveRefund(refund: id, reference: reference, status: .paidOut)
-        (payout.method, payout.expectedAmount) = (method, amount)
+    mutating func planPayout(_ operation: WriteOperation, by owner: String? = nil) -> Plan {
+        guard case (_, .observeRefund(let payout))? = operation.sellersReport else {
+            return .refuse(.notFound(.refund))
+        }
+        let (id, reference) = (payout.refund, payout.reference)
+        guard payout.payoutStatus == nil || members.featureLevel.relaysProviders else {
+            return .answer(.unavailable(.membersAreOlder))
+        }
         if members.featureLevel.ignoresField(of: .observeRefund(payout)) {
             return .answer(.unavailable(.membersAreOlder))
         }
@@ -78,11 +83,34 @@ extension NodeCore {
             return .refuse(refusal)
         }
         let isRepeatedReport = refund.status == .confirmed && refund.reference == reference
-        // A person may pay if no provider can, or if the provider refused the last call for it.
-        guard refund.isByHand || payments.isRefused(id) || isRepeatedReport else {
+        // A person may pay if no provider can, or if the provider refused the last call for it. The
+        // leader goes on asking such a provider, so that payout must not stay pending.
+        let isRefused = payments.isRefused(id) && payout.payoutStatus != .pending
+        guard refund.isByHand || isRefused || isRepeatedReport else {
             return .refuse(.notFound(.refund))
         }
         return proposal(report, of: id, .refund)
+    }
+}
+
+extension WriteOperation {
+    /// The command for a seller's report about money, and its shard. Nil for all other writes.
+    var sellersReport: (ShardID, ShardCommand)? {
+        if case .settlePayment(let report) = self {
+            return (report.payment.shard, .settlePayment(report))
+        }
+        if case .reportDispute(let report) = self {
+            return (report.payment.shard, .observeDispute(report))
+        }
+        if case .reportPayout(let report) = self {
+            return (report.refund.shard, .observeRefund(report))
+        }
+        guard case .payOutRefund(let id, let reference, let method, let amount) = self else {
+            return nil
+        }
+        var payout = ObserveRefund(refund: id, reference: reference, status: .paidOut)
+        (payout.method, payout.expectedAmount) = (method, amount)
+        return (id.shard, .observeRefund(payout))
     }
 }
 

@@ -284,7 +284,7 @@ extension WriteOperation {
         // A hold's change may have a key, but a proxy makes up a new one for each attempt.
         case .amendVenue, .setDrawing, .amendEvent, .setBlocked, .feature, .amendHold, .releaseHold,
             .cancelOrder, .giveOrder, .erasePersonalData, .settlePayment, .payOutRefund, .webhook,
-            .setShop:
+            .reportPayout, .reportDispute, .setShop:
             .logged
         }
     }

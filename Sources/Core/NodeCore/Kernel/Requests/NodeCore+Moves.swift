@@ -49,14 +49,16 @@ extension NodeCore {
     /// ended. The old seats were unlocked when the hold ended, so they are pledged again, this time
     /// to the payment. Settling that pledge then books the payment. Nil if the report can be
     /// proposed as it is.
-    mutating func pledge(forLate payment: PaymentID, _ reference: String) -> Plan? {
+    mutating func pledge(
+        forLate payment: PaymentID, _ reference: String, method: String? = nil
+    ) -> Plan? {
         guard isOurs(payment), let order = inventory.payment(payment)?.order,
             let source = inventory.order(order)?.terms?.move?.order
         else { return nil }
         if let step = settlement(of: source) { return step }
         guard
             let pledge = inventory.pledge(
-                forLate: payment, reference: reference, by: members.featureLevel),
+                forLate: payment, reference: reference, method: method, by: members.featureLevel),
             dryRun(pledge.command) == nil
         else { return nil }
         return .step(pledge.command)

@@ -75,8 +75,9 @@ extension NodeCore {
         case .erasePersonalData(let erasure):
             inventory.nextStep(of: erasure).map { .step($0) } ?? .answer(.outcome(.done))
         case .settlePayment(let settlement): plan(settlement)
-        case .payOutRefund(let refund, let reference, let method, let amount):
-            planPayout(of: refund, reference, method: method, expecting: amount)
+        case .payOutRefund, .reportPayout: planPayout(operation)
+        case .reportDispute(let report):
+            proposal(.observeDispute(report), of: report.payment, .payment)
         // If an exchange that has ended still locks the order's seats, `settlement` returns a step
         // that unlocks them first. The same goes for `giveOrder` and `correctOrder` above.
         case .cancelOrder(let order, let seats?, let amount, _):
@@ -207,7 +208,7 @@ extension NodeCore {
             // repeat the request without that field, and the client would get the wrong reason.
             case .refused(.eventInvalid(.cancellationInThePast)): return .answer(.outcome(outcome))
             case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .payment, .order,
-                .paidOut, .feature, .refused:
+                .paidOut, .payout, .feature, .refused:
                 break
             }
         }
@@ -448,7 +449,7 @@ extension Outcome {
             .payment(_, .replayed), .refused(.paymentDeclined), .refused(.idempotencyKeyReused):
             true
         case .done, .refundsDue, .venue, .event, .blocked, .hold, .released, .payment, .order,
-            .paidOut, .feature, .refused:
+            .paidOut, .payout, .feature, .refused:
             false
         }
     }

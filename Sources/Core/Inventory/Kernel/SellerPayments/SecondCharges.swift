@@ -1,0 +1,78 @@
+import Primitives
+
+/// Tells a seller's charges apart by their references, so that each is in the ledger once.
+///
+/// For example, a buyer pays in two tabs, and the shop reports `ch_1` and `ch_2` for one payment,
+/// with `refundsIfUnused`. `ch_1` books the seats. `ch_2` becomes a new payment of the order, whose
+/// refund is due at once. Any further report of either charge changes nothing.
+extension EventShard {
+    /// The limit for an order's payments that have bought nothing.
+    private static let surplusPaymentsMax = 16
+
+    /// The seller's payment that has the money with this reference, among those of the same order.
+    func charge(_ reference: String, beside index: PaymentIndex) -> PaymentIndex? {
+        guard !reference.isEmpty else { return nil }
+        return orders[orderIndex(ofPayment: index)].payments.first {
+            payments[$0].row.status == .succeeded
+                && payments[$0].row.provider == PaymentRow.external
+                && payments[$0].row.reference.hasSameUTF8(as: reference)
+        }
+    }
+
+    /// Whether the ledger has the report's money, under any of the order's payments. Without
+    /// `refundsIfUnused`, references needn't be unique, so only money that is due back counts.
+    func isRecorded(_ report: SettlePayment, for index: PaymentIndex) -> Bool {
+        guard level.relaysProviders, let charge = charge(report.reference, beside: index) else {
+            return false
+        }
+        // A planted bug, which only the simulator can switch on.
+        if Mutant.returnedMoneyBooks.isPlanted, charge != index { return false }
+        return report.refundsIfUnused == true || isSurplus(payment: charge)
+    }
+
+    /// Whether a seller's money with this reference is due back, or the seller was told to return
+    /// it. Such money must never book seats.
+    func isGoingBack(_ reference: String, of index: PaymentIndex) -> Bool {
+        guard payments[index].row.provider == PaymentRow.external else { return false }
+        if Mutant.refusedMoneyOwed.isPlanted { return false }
+        let report = SettlePayment(
+            payment: payments[index].row.id, isPaid: true, reference: reference)
+        return payments[index].row.refusedReport(repeatedBy: reference) != nil
+            || isRecorded(report, for: index)
+    }
+
+    /// Decides about a new reference for a payment that has its money. Nil if the payment has no
+    /// reference, because staff may have reported the same money without one.
+    func decideSecondCharge(of index: PaymentIndex) -> Decision<SettlementPlan>? {
+        if Mutant.secondChargeDropped.isPlanted { return nil }
+        guard !payments[index].row.reference.isEmpty else { return nil }
+        let order = orders[orderIndex(ofPayment: index)]
+        return order.payments.count(where: isSurplus(payment:)) < Self.surplusPaymentsMax
+            ? .perform(.secondCharge(index)) : .refuse(.holdCommitted(order.row.id))
+    }
+
+    mutating func addSecondCharge(
+        _ report: SettlePayment, to index: PaymentIndex, at now: WallTime
+    ) {
+        let (first, order) = (payments[index].row, orders[orderIndex(ofPayment: index)].row)
+        // If a restore loses this report, its repetition gives the payment and its refund the same
+        // ids, so the provider doesn't refund twice.
+        let id = PaymentID(
+            beside: first.id, bits: KeyDigest.of(.secondCharge, order.id.text, report.reference))
+        // The key begins with a tab, so no client's idempotency key can be the same.
+        var row = PaymentRow(
+            number: payments.endIndex.number, id: id, orderNumber: order.number,
+            key: "\t\(id.text)", token: "", provider: PaymentRow.external, status: .succeeded,
+            amount: first.amount, createdAt: now, deadline: now, settledAt: now,
+            reference: report.reference, method: report.method ?? "")
+        // A pay-later order belongs to the till that was paid, which doesn't have this money.
+        row.seller = first.reservedUntil == nil ? first.seller : requestingKey
+        let second = addPayment(row, keyHash: purchaseKey(order, row))
+        postCapture(of: row.amount, to: second, at: now)
+        oweAll(ofPayment: second, .secondPayment, at: now)
+        // Another key may have reported the same money under a reference of its own.
+        var mayBeSameMoney = first.reporter ?? first.seller != requestingKey && !first.isCash
+        plant(.reviewSkipped) { mayBeSameMoney = false }
+        if mayBeSameMoney { updateRefund(payments[second].refunds[0]) { $0.wait = .review } }
+    }
+}
