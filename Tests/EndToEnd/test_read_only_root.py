@@ -15,7 +15,7 @@ HOLDFAST = PROGRAMS / "holdfast"
 # The feature levels of the last release whose files need a conversion, and of one whose conversion
 # indexes every row.
 LEVELS = {"8ba0282": 12, "15d7e71": 9}
-# The newest format that a field needs. Level 14 has no field of its own.
+# The format that a refused report needs.
 FILE_FORMAT = 21
 # With `bind`, a remount changes only this namespace. The folders for temporary files may be
 # separate mounts.

@@ -54,6 +54,20 @@ extension WorstCalls {
                     "/payments/\(PaymentID(beside: plain, bits: 1).text)",
                     Self.unknownFields(behind: #""status":"failed""#))
             ]
+        case .reportPayout:
+            [
+                Call(
+                    endpoint, "unknown fields",
+                    "/payments/\(RefundID(beside: plain, bits: 1).text)/payout",
+                    Self.unknownFields(behind: #""status":"pending","reference":"r""#))
+            ]
+        case .reportDispute:
+            [
+                Call(
+                    endpoint, "unknown fields",
+                    "/payments/\(PaymentID(beside: plain, bits: 1).text)/disputes",
+                    Self.unknownFields(behind: #""status":"open","reference":"r","amount":1"#))
+            ]
         case .payOutRefund:
             [
                 Call(

@@ -46,7 +46,7 @@ struct WorstCalls {
         case .setAllotment:
             [Call(endpoint, "one", path(.great, "/allotments/a1"), #"{"code":"c@"}"#)]
         case .readHold, .releaseHold, .readOrder, .cancelOrder, .amendOrder, .reissueOrder,
-            .refundOrder, .listUserOrders,
+            .refundOrder, .listUserOrders, .reportPayout, .reportDispute,
             .listUserHolds, .listEventOrders, .listEventPayments, .settlePayment, .payOutRefund,
             .listChanges, .webhook, .erasePersonalData, .listVenues, .amendVenue:
             orders(endpoint)

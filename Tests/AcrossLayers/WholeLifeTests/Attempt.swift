@@ -58,14 +58,14 @@ extension CommandName {
         case .trackPayment: Attempt.tracks
         case .observePayment: Attempt.observations
         case .observeDispute: Attempt.disputes
-        case .settlePayment: Attempt.settlements
+        case .settlePayment: Attempt.settlements + Attempt.unusedMoney
         case .cancelOrder: Attempt.cancellations + Attempt.cancellationsWithFees
         case .cancelSeats: Attempt.partialCancellations
         case .correctOrder: Attempt.corrections
         case .giveOrder: Attempt.gifts + Attempt.annotations
         case .moveStep: Attempt.moves
         case .erasePersonalData: Attempt.erasures
-        case .observeRefund: Attempt.refunds
+        case .observeRefund: Attempt.refunds + Attempt.payouts
         case .expireDue: Attempt.expiries
         case .archiveEvent: Attempt.retirements { .archiveEvent($0) }
         case .purgeEvent: Attempt.retirements { .purgeEvent($0) }

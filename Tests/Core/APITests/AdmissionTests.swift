@@ -32,7 +32,8 @@ private let rights: [(endpoints: [Endpoint], statuses: [Int])] = [
     (
         [
             .settlePayment, .listChanges, .cancelOrder, .listEventOrders, .payOutRefund,
-            .amendOrder, .reissueOrder, .refundOrder, .listOpenRefunds,
+            .amendOrder, .reissueOrder, .refundOrder, .listOpenRefunds, .reportPayout,
+            .reportDispute,
         ],
         [401, 403, 200, 200, 403, 403, 200]
     ),

@@ -93,6 +93,8 @@ func everyBodyThatFitsItsSchemaIsAccepted(_ endpoint: Endpoint, _ edge: Describe
             // Safe to skip: only a door key may have an event, which no schema can say.
             continue
         }
+        // Safe to skip: only a failed payout may have an empty reference.
+        if endpoint == .reportPayout, body["reference"]?.text == "" { continue }
         let refusal = try refusal(body, endpoint, bodies)
         #expect(refusal == nil, "\(body): \(refusal?.body ?? "")")
     }

@@ -36,8 +36,8 @@ func sampleTarget(of endpoint: Endpoint) -> String {
         case .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,
             .listBallotResults, .readBallotHall, .listOpenWishes:
             Sample.eventText
-        case .settlePayment: Sample.paymentText
-        case .payOutRefund: Sample.refundText
+        case .settlePayment, .reportDispute: Sample.paymentText
+        case .payOutRefund, .reportPayout: Sample.refundText
         case .readLayout: Sample.layoutHashText
         case .readHold, .amendHold, .releaseHold, .purchase: Sample.holdText
         case .readOrder, .cancelOrder, .amendOrder, .reissueOrder, .refundOrder: Sample.orderText
@@ -158,6 +158,14 @@ private let writes: [(Endpoint, Answer)] = [
     (.purchase, .outcome(.refused(.amountChanged(-500, "EUR")))),
     (.settlePayment, .outcome(.order(Sample.orderView(), .first))),
     (.payOutRefund, .outcome(.paidOut(amount: 500, .first))),
+    (
+        .reportPayout,
+        .outcome(
+            .payout(
+                PayoutView(status: .pending, amount: 5, currency: "EUR", otherPayouts: 0), .first))
+    ),
+    (.reportPayout, .outcome(.refused(.feature(.paymentDisputed)))),
+    (.reportDispute, .outcome(.done)),
     (.revokeKey, .outcome(.done)),
     (.cancelOrder, .outcome(.order(Sample.orderView(.cancelled), .first))),
     (.webhook, .outcome(.payment(Sample.paymentDetails(.succeeded), .first))),

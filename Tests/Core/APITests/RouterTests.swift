@@ -40,6 +40,7 @@ func everyEndpointIsFoundByItsMethodAndPath(_ endpoint: Endpoint) {
     ("/events/e/wishes", "PUT, GET, HEAD, POST"), ("/events/e/wishes/w", "GET, HEAD, DELETE"),
     ("/events/e/orders", "GET, HEAD"), ("/events/e/payments", "GET, HEAD"),
     ("/payments/p", "POST"), ("/payments/r/refunded", "POST"), ("/changes", "GET, HEAD"),
+    ("/payments/r/payout", "POST"), ("/payments/p/disputes", "POST"),
     ("/payments/webhooks/p", "POST"), ("/healthz", "GET, HEAD"), ("/readyz", "GET, HEAD"),
     ("/leaderz", "GET, HEAD"), ("/metrics", "GET, HEAD"), ("/cluster/status", "GET, HEAD"),
     ("/cluster/members", "POST"), ("/cluster/members/4", "DELETE"),

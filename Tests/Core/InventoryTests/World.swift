@@ -329,7 +329,7 @@ extension Outcome {
     /// The case's name, for comparing.
     var tag: String {
         switch self {
-        case .done, .paidOut: "done"
+        case .done, .paidOut, .payout: "done"
         case .refundsDue(let refunds): "\(refunds.count) refunds due"
         case .venue(_, let replay): replay == .first ? "venue" : "venue again"
         case .event(_, let replay): replay == .first ? "event" : "event again"
@@ -350,10 +350,12 @@ extension Outcome {
     var isEffect: Bool {
         switch self {
         case .done, .refundsDue, .blocked, .released, .venue(_, .first), .event(_, .first),
-            .hold(_, .first), .payment(_, .first), .order(_, .first), .paidOut(_, .first):
+            .hold(_, .first), .payment(_, .first), .order(_, .first), .paidOut(_, .first),
+            .payout(_, .first):
             true
         case .venue(_, .replayed), .event(_, .replayed), .hold(_, .replayed),
-            .payment(_, .replayed), .order(_, .replayed), .paidOut(_, .replayed), .refused:
+            .payment(_, .replayed), .order(_, .replayed), .paidOut(_, .replayed),
+            .payout(_, .replayed), .refused:
             false
         case .feature(let outcome): !outcome.tag.hasSuffix(" again")
         }
@@ -426,7 +428,8 @@ extension FeatureRefusal {
         case .waitingRoom(let refusal): refusal.tag
         case .draw(let error): "draw \(error)"
         case .wishes(let refusal): "wishes \(refusal)"
-        case .keys, .drawing, .certificate, .soldByAnother, .tooManyShops: "\(self)"
+        case .keys, .drawing, .certificate, .soldByAnother, .tooManyShops, .paymentDisputed:
+            "\(self)"
         }
     }
 }

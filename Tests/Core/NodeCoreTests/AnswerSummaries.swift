@@ -55,7 +55,7 @@ extension Answer {
 extension Outcome {
     var summary: String {
         switch self {
-        case .done, .paidOut: "done"
+        case .done, .paidOut, .payout: "done"
         case .refundsDue(let refunds): "\(refunds.count) refunds due"
         case .venue: "venue"
         case .event: "event"
@@ -133,7 +133,8 @@ extension FeatureRefusal {
         case .waitingRoom(let refusal): refusal.summary
         case .draw(let fault): "draw \(fault)"
         case .wishes(let refusal): "wishes \(refusal)"
-        case .keys, .drawing, .certificate, .soldByAnother, .tooManyShops: "\(self)"
+        case .keys, .drawing, .certificate, .soldByAnother, .tooManyShops, .paymentDisputed:
+            "\(self)"
         }
     }
 }

@@ -13,6 +13,31 @@ extension CommandSamples {
         payment: id(5), status: .succeeded, amount: 6, currency: "EUR", reference: "r",
         refund: id(7))
 
+    static let sellersReports = [
+        CommandForms("unreleased", "pledgeForPayment", late, { .moveStep($0) })
+            .only(["method": { $0.latePayment?.method = "card" }]),
+        CommandForms("unreleased", "observePayment", report, { .observePayment($0) })
+            .only(["method": { $0.method = "card" }]),
+        CommandForms(
+            "unreleased", "settlePayment",
+            SettlePayment(payment: id(5), isPaid: true, reference: "r"), { .settlePayment($0) }
+        ).only(["refund if unused": { $0.refundsIfUnused = true }]),
+        CommandForms(
+            "unreleased", "settleRefund",
+            ObserveRefund(refund: id(2), reference: "r", status: .paidOut), { .observeRefund($0) }
+        ).only([
+            "pending": { $0.payoutStatus = .pending },
+            "succeeded": { $0.payoutStatus = .succeeded },
+            "failed": { $0.payoutStatus = .failed },
+        ]),
+        CommandForms(
+            "unreleased", "observeDispute",
+            ObserveDispute(
+                payment: id(5), dispute: Dispute(reference: "d", status: .open, amount: 6)),
+            { .observeDispute($0) }
+        ).only(["of a charge": { $0.charge = "r" }]),
+    ].flatMap(\.self)
+
     static let corrections = [
         CommandForms(
             "6a18edf", "correctOrder", OrderCorrection(order: id(1), key: "k", .refund(500)),

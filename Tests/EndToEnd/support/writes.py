@@ -312,6 +312,23 @@ def report_a_payout(stage: Stage) -> Story:
     return Story(report, stage.watch(order, "refund_owed"))
 
 
+@story("POST /payments/{id}/payout")
+def begin_a_payout(stage: Stage) -> Story:
+    order, _ = stage.order()
+    refund = stage.do("POST", f"{order}/cancel", {})["open_refunds"][0]["refund_id"]
+    report = Call("POST", f"/payments/{refund}/payout", {"status": "pending", "reference": "P-1"})
+    return Story(report, stage.watch(order, "open_refunds"))
+
+
+@story("POST /payments/{id}/disputes")
+def report_a_chargeback(stage: Stage) -> Story:
+    order, _ = stage.order()
+    payment = stage.do("GET", order)["payments"][0]["payment_id"]
+    dispute = {"status": "lost", "reference": "D-1", "amount": 100}
+    report = Call("POST", f"/payments/{payment}/disputes", dispute)
+    return Story(report, stage.watch(order, "payments"))
+
+
 # Orders
 
 

@@ -178,6 +178,7 @@ import Testing
                 "holdfast_oversell_total", "holdfast_payment_attempts_total",
                 "holdfast_payment_calls_total",
                 "holdfast_payment_mismatches_total", "holdfast_payments_overdue",
+                "holdfast_payouts_overdue",
                 "holdfast_peer_connections_lost_total", "holdfast_peer_connections_refused_total",
                 "holdfast_peer_dials_failed_total", "holdfast_peer_frames_dropped_total",
                 "holdfast_peer_frames_malformed_total", "holdfast_peer_frames_received_total",

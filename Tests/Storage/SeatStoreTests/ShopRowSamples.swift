@@ -32,10 +32,31 @@ extension RowSample {
                 "9308924 payment", \.payments, payment(1, order: 1),
                 [
                     "with refused reports": { row in
-                        row.refusedReports = RefusedReport.Cause.allCases.map {
+                        row.refusedReports = RefusedReport.Cause.allCases.prefix(4).map {
                             RefusedReport(reference: "r", cause: $0)
                         }
                     }
                 ])
+    }()
+
+    static let sellersReports: [RowSample] = {
+        let refused = RefusedReport(reference: "r", cause: .eventArchived)
+        let payouts = Payout.Status.allCases.map { status in
+            var payout = Payout.blank
+            payout.reference = "r"
+            payout.status = status
+            payout.amount = 5
+            payout.method = status == .succeeded ? "cash" : nil
+            return payout
+        }
+        return others(
+            "unreleased payment", \.payments, payment(1, order: 1),
+            [
+                "with a reporter": { $0.reporter = "till" },
+                "refused when archived": { $0.refusedReports = [refused] },
+            ])
+            + others(
+                "unreleased refund", \.refunds, refund(1, payment: 1),
+                ["with payouts": { $0.payouts = payouts }])
     }()
 }

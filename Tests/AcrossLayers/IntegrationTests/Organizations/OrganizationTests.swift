@@ -76,6 +76,16 @@ private struct Belongings {
             ("releaseHold", .delete(hold)),
             ("settlePayment", .post("/payments/\(payment)", #"{"status":"succeeded"}"#)),
             ("payOutRefund", .post("/payments/\(refund)/refunded", "{}")),
+            (
+                "reportPayout",
+                .post("/payments/\(refund)/payout", #"{"status":"failed","reference":""}"#)
+            ),
+            (
+                "reportDispute",
+                .post(
+                    "/payments/\(payment)/disputes",
+                    #"{"status":"won","reference":"d","amount":1}"#)
+            ),
             ("readOrder", .get("/orders/\(order)")),
             ("amendOrder", Call(.patch, "/orders/\(order)", #"{"user_id":"v"}"#)),
             (

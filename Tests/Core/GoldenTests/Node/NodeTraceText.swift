@@ -107,7 +107,7 @@ extension Answer {
 extension Outcome {
     fileprivate var traceText: (what: String, rest: String) {
         switch self {
-        case .done, .paidOut: ("done", "")
+        case .done, .paidOut, .payout: ("done", "")
         case .refundsDue(let refunds): ("refunds due", "\(refunds.count)")
         case .venue: ("venue", "")
         case .event: ("event", "")

@@ -17,6 +17,9 @@ extension SampleSale {
         #"purchase $hold {"paid":\#(cash(9_000)),"idempotency_key":"k~"}"#,
         #"settlePayment $invoice {"status":"succeeded","reference":"R"}"#,
         #"payOutRefund $refund {"reference":"R"}"#,
+        #"settlePayment $invoice {"status":"succeeded","reference":"~","refund_if_unused":true}"#,
+        #"reportPayout $refund {"status":"failed","reference":"R"}"#,
+        #"reportDispute $invoice {"status":"lost","reference":"D","amount":100}"#,
         "admitGuests $event "
             + #"{"admissions":[{"code":"$code","admitted_at":"2026-11-22T10:00:00Z"}]}"#,
         #"amendOrder $order {"user_id":"bob"}"#,

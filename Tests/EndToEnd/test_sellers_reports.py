@@ -1,0 +1,204 @@
+"""A seller passes on what their own provider says, to the nodes that `new-cluster` sets up."""
+
+import uuid
+
+import pytest
+from calls import read, refused, rows
+from cluster import wait_until
+from holdfast import Client, Unavailable
+from new_cluster import NewCluster
+from test_own_checkout import commit, hold
+
+
+@pytest.fixture(scope="module")
+def own(tmp_path_factory):
+    with NewCluster(tmp_path_factory.mktemp("own"), "--payments", "own") as cluster:
+        cluster.start()
+        yield cluster
+
+
+class Sale:
+    """A checkout of 10.00 that has begun."""
+
+    def __init__(self, cluster, held=None):
+        self.cluster, self.seller = cluster, cluster.client("seller")
+        self.held = held or hold(cluster, cluster.make_event(), 1)
+        begun = commit(cluster, "seller", self.held, paying={})[1]
+        self.event, self.payment = self.held["event_id"], begun["payment_id"]
+        self.order = f"/orders/{begun['order_id']}"
+
+    def report(self, path, by=None, **body):
+        return (by or self.seller).call("POST", f"/payments/{path}", body).json
+
+    def charge(self, reference, **fields):
+        fields = {"refund_if_unused": True, "method": "card"} | fields
+        return self.report(self.payment, status="succeeded", reference=reference, **fields)
+
+    def dispute(self, status, amount=1000, **fields):
+        self.report(f"{self.payment}/disputes", reference="dp", status=status, amount=amount,
+                    **fields)
+
+    def payout(self, refund, status, reference="re_1", **fields):
+        return self.report(f"{refund}/payout", status=status, reference=reference, **fields)
+
+    def abandon(self):
+        self.report(self.payment, status="failed")
+        self.seller.call("DELETE", f"/reservations/{self.held['hold_id']}")
+        hold(self.cluster, self.event, 1)
+
+    def refund(self, amount=1000):
+        self.charge("pi_1")
+        order = self.seller.call("POST", f"{self.order}/refunds", {"amount": amount},
+                                 key=uuid.uuid4().hex).json
+        return order["open_refunds"][-1]["refund_id"]
+
+    def listed(self, path, *fields):
+        return [tuple(map(row.get, fields)) for row in rows(self.cluster.client("admin"), path)
+                if row["event_id"] == self.event]
+
+    def owed(self, field="amount"):
+        return self.listed("/ledger/owed", "waits_for", field)
+
+    def ledger(self):
+        return self.listed("/ledger", "type", "amount")
+
+
+def test_a_refund_that_comes_back_is_owed_again_and_can_be_paid_by_transfer(own):
+    sale = Sale(own)
+    refund = sale.refund()
+    cursor = read(sale.seller, "/changes?after=latest")["next"]
+    assert sale.payout(refund, "pending") == {
+        "refund_id": refund, "amount": 1000, "currency": "EUR", "status": "pending",
+        "other_payouts": 0}
+    assert sale.owed("payout_reference") == [("provider", "re_1")]
+    with refused("refund_paid"):
+        sale.report(f"{refund}/refunded", reference="by hand")
+    sale.payout(refund, "succeeded")
+    assert sale.owed() == []
+    sale.payout(refund, "failed")
+
+    own.client("admin").call("POST", "/cluster/flush")
+    own.start()
+    assert sale.owed() == [("review", 1000)]
+    with refused("refund_paid"):
+        sale.report(f"{refund}/refunded", reference="re_1")
+    sale.report(f"{refund}/refunded", reference="by hand", method="transfer")
+    assert sale.payout(refund, "succeeded")["status"] == "failed"
+    assert sale.listed("/ledger", "type", "amount", "method") == [
+        ("payment", 1000, "card"), ("payout", -1000, "card"), ("refund_returned", 1000, "card"),
+        ("payout", -1000, "transfer")]
+    payouts = read(sale.seller, f"{sale.order}?expand=history")["payouts"]
+    assert [payout["reference"] for payout in payouts] == ["by hand"]
+    changes = read(sale.seller, f"/changes?after={cursor}")["data"]
+    assert [change["type"] for change in changes] == [
+        "refund.succeeded", "refund.failed", "refund.succeeded"]
+
+
+def test_other_payouts_count_only_what_the_provider_has_seen(own):
+    sale = Sale(own)
+    sale.payout(sale.refund(1), "pending")
+    sale.payout(sale.refund(2), "succeeded")
+    sale.payout(sale.refund(4), "succeeded", method="cash")
+    sale.payout(sale.refund(8), "failed")
+    assert sale.payout(sale.refund(16), "pending")["other_payouts"] == 3
+
+
+def test_a_lost_chargeback_is_not_refunded_again(own):
+    sale = Sale(own)
+    refund = sale.refund()
+    sale.dispute("open")
+    with refused("payment_disputed"):
+        sale.payout(refund, "pending")
+    for status in ("lost", "open", "lost"):
+        sale.dispute(status)
+    assert (sale.owed(), sale.ledger()) == ([], [("payment", 1000), ("dispute_lost", -1000)])
+    sale.dispute("won")
+    assert sale.owed() == [("payout", 1000)]
+
+
+def test_money_for_a_taken_seat_is_owed_unless_it_was_refused_before(own):
+    sale = Sale(own)
+    sale.abandon()
+    for flag in (False, True):
+        with refused("seats_unavailable"):
+            sale.charge("pi_1", refund_if_unused=flag)
+    assert [sale.charge("pi_2")["status"] for _ in range(2)] == ["failed"] * 2
+    assert sale.owed("payment_reference") == [("payout", "pi_2")]
+    assert sale.ledger() == [("payment", 1000)]
+
+
+def test_a_second_charge_is_owed_once_and_has_its_own_chargeback(own):
+    sale = Sale(own)
+    for reference in ("pi_1", "pi_2", "pi_2", "pi_1"):
+        assert sale.charge(reference)["status"] == "confirmed"
+    assert sale.owed("payment_reference") == [("payout", "pi_2")]
+    sale.dispute("lost", 300, payment_reference="pi_2")
+    assert sale.owed() == [("payout", 700)]
+
+
+@pytest.mark.parametrize(("reference", "method", "owed"), [
+    ("", "card", []), ("R-1", "card", [("review", 1000)]), ("R-1", "cash", [("payout", 1000)])])
+def test_money_that_staff_may_have_reported_is_not_refunded_unseen(own, reference, method, owed):
+    sale = Sale(own)
+    sale.charge(reference, by=own.client("admin"), method=method, refund_if_unused=False)
+    sale.charge("pi_1")
+    assert sale.owed() == owed
+
+
+def test_only_an_organizer_reports_about_another_sellers_money(own):
+    sale, admin = Sale(own), own.client("admin")
+    key = admin.call("POST", "/keys", {"name": "other", "role": "seller"}).json["key"]
+    other, refund = Client(own.nodes, key), sale.refund()
+    sale.payout(refund, "pending")
+    for report in (lambda: sale.charge("pi_2", by=other), lambda: sale.dispute("lost", by=other),
+                   lambda: sale.payout(refund, "failed", by=other)):
+        with refused("forbidden"):
+            report()
+    assert sale.payout(refund, "failed", by=admin)["status"] == "failed"
+
+
+def test_a_hold_names_its_open_payment_and_a_reference_finds_its_order(own):
+    sale = Sale(own)
+    path = f"/reservations/{sale.held['hold_id']}"
+    assert read(sale.seller, path)["payment_id"] == sale.payment
+    assert "payment_id" not in read(own.client("shop"), path)
+    refund = sale.refund()
+    sale.payout(refund, "pending")
+    assert [len(read(sale.seller, f"/events/{sale.event}/orders?q={reference}")["data"])
+            for reference in ("pi_1", "re_1", "pi_2")] == [1, 1, 0]
+    status, problem, _ = own.post("seller", f"/payments/{refund}", {"status": "succeeded"})
+    assert status == 404 and "/payout" in problem["detail"]
+
+
+def test_a_late_payment_for_an_exchange_between_shows_keeps_its_method(own):
+    old = Sale(own)
+    order = old.charge("pi_1", refund_if_unused=False)
+    exchange = {"order_id": order["order_id"], "seat_ids": ["S-A-1"]}
+    held = old.seller.hold(own.make_event(prices={"*": 3000}), key="move", seat_ids=["S-A-1"],
+                           user_id=order["user_id"], exchange=exchange)
+    late = old.seller.buy(held["hold_id"], key="late", paying={"seconds": 1})["payment_id"]
+    wait_until(lambda: old.seller.read_hold(held["hold_id"])["status"] == "expired", "pay_by")
+    old.report(late, status="succeeded", reference="R-2", method="transfer")
+    ledger = rows(own.client("admin"), "/ledger")
+    assert [row["method"] for row in ledger if row["payment_id"] == late] == ["transfer"]
+
+
+@pytest.mark.slow
+def test_the_reports_get_503_and_do_nothing_until_the_upgrade_is_complete(tmp_path):
+    with NewCluster(tmp_path, "--payments", "own") as cluster:
+        cluster.start({'"data_dir"': '"feature_level_max": 13, "data_dir"'})
+        sale, hasty = Sale(cluster), Client(cluster.nodes, cluster.key_of("seller"), timeout=3)
+        order = sale.charge("pi_1", refund_if_unused=False)
+        refund = sale.seller.cancel(order["order_id"])["open_refunds"][0]["refund_id"]
+        sale.report(f"{refund}/refunded", reference="re_1")
+        reports = (lambda by: sale.charge("pi_2", by=by),
+                   lambda by: sale.payout(refund, "failed", by=by),
+                   lambda by: sale.dispute("lost", 100, by=by))
+        for report in reports:
+            with pytest.raises(Unavailable):
+                report(hasty)
+        assert sale.ledger() == [("payment", 1000), ("payout", -1000)]
+        cluster.start({'"feature_level_max": 13, ': ""})
+        for report in reports:
+            report(sale.seller)
+        assert sale.owed() == [("review", 900), ("payout", 1000)]
