@@ -5,8 +5,9 @@ import uuid
 import pytest
 from calls import read, refused, rows
 from cluster import wait_until
+from commands import run
 from holdfast import Client, Unavailable
-from new_cluster import NewCluster
+from new_cluster import HOLDFAST, NewCluster
 from test_own_checkout import commit, hold
 
 
@@ -94,6 +95,32 @@ def test_a_refund_that_comes_back_is_owed_again_and_can_be_paid_by_transfer(own)
         "refund.succeeded", "refund.failed", "refund.succeeded"]
 
 
+def test_the_files_stay_sound_when_a_failed_payout_is_tried_again(tmp_path):
+    with NewCluster(tmp_path, "--payments", "own") as cluster:
+        cluster.start()
+        sale = Sale(cluster)
+        refund = sale.refund()
+        for status, shown in (("failed", "failed"), ("pending", "due")):
+            sale.payout(refund, status, reference=status)
+            assert rows(cluster.client("admin"), f"/events/{sale.event}/payments")[-1][
+                "status"] == shown
+            cluster.client("admin", cluster.nodes[0]).call("POST", "/cluster/flush")
+        cluster.processes.close()
+        run(HOLDFAST, "verify", next(cluster.folder.glob("node-1/**/identity")).parent)
+
+
+def test_a_chargeback_covers_other_refunds_before_a_pending_payout(own):
+    sale = Sale(own)
+    refund = sale.refund(300)
+    sale.payout(refund, "pending")
+    sale.dispute("lost", 700)
+    sale.refund(700)
+    assert sale.owed() == [("provider", 300)]
+    sale.dispute("won", 700)
+    assert sale.owed() == [("provider", 300), ("payout", 700)]
+    assert sale.payout(refund, "succeeded")["amount"] == 300
+
+
 def test_other_payouts_count_only_what_the_provider_has_seen(own):
     sale = Sale(own)
     sale.payout(sale.refund(1), "pending")
@@ -145,6 +172,15 @@ def test_money_that_staff_may_have_reported_is_not_refunded_unseen(own, referenc
     assert sale.owed() == owed
 
 
+def test_a_late_charge_waits_for_review_if_staff_have_booked_the_hold_by_card(own):
+    sale = Sale(own)
+    sale.report(sale.payment, status="failed")
+    paid = {"method": "card", "reference": "R-1", "amount": 1000, "currency": "EUR"}
+    commit(own, "admin", sale.held, idempotency_key="desk", paid=paid)
+    sale.charge("pi_1")
+    assert sale.owed() == [("review", 1000)]
+
+
 def test_only_an_organizer_reports_about_another_sellers_money(own):
     sale, admin = Sale(own), own.client("admin")
     key = admin.call("POST", "/keys", {"name": "other", "role": "seller"}).json["key"]
@@ -178,9 +214,11 @@ def test_a_late_payment_for_an_exchange_between_shows_keeps_its_method(own):
                            user_id=order["user_id"], exchange=exchange)
     late = old.seller.buy(held["hold_id"], key="late", paying={"seconds": 1})["payment_id"]
     wait_until(lambda: old.seller.read_hold(held["hold_id"])["status"] == "expired", "pay_by")
-    old.report(late, status="succeeded", reference="R-2", method="transfer")
+    old.report(late, own.client("admin"), status="succeeded", reference="R-2", method="transfer")
     ledger = rows(own.client("admin"), "/ledger")
     assert [row["method"] for row in ledger if row["payment_id"] == late] == ["transfer"]
+    order = old.report(late, status="succeeded", reference="pi_2", refund_if_unused=True)
+    assert [refund["waits_for"] for refund in order["open_refunds"]] == ["review"]
 
 
 @pytest.mark.slow

@@ -191,8 +191,8 @@
     case payoutMovesBack = "payout-moves-back"
     /// A refund is paid in another way while its payout is pending.
     case pendingPayoutIgnored = "pending-payout-ignored"
-    /// A pending payout succeeds with the amount that is owed by then.
-    case pendingAmountChanges = "pending-amount-changes"
+    /// A lost dispute covers a refund whose payout is pending.
+    case pendingPayoutCovered = "pending-payout-covered"
     /// A payout begins while a dispute is open.
     case disputedPayoutBegun = "disputed-payout-begun"
     /// A refund stays confirmed after its payout has failed.

@@ -104,6 +104,20 @@ import TestSupport
             Regression(mutant: .payoutAmountIgnored, seed: 378),
             Regression(mutant: .anyRefundPaidOut, seed: 34),
             Regression(mutant: .sellerBooksDeclinedCard, seed: 60_004_750),
+            Regression(mutant: .unusedMoneyKept, seed: 66, span: 5_000),
+            Regression(mutant: .secondChargeDropped, seed: 66, span: 5_000),
+            Regression(mutant: .returnedMoneyBooks, seed: 66, span: 5_000),
+            Regression(mutant: .refusedMoneyOwed, seed: 1002, span: 5_000),
+            Regression(mutant: .reviewSkipped, seed: 66, span: 5_000),
+            Regression(mutant: .lateMethodLost, seed: 322, span: 5_000),
+            Regression(mutant: .wrongChargeDisputed, seed: 66, span: 5_000),
+            Regression(mutant: .payoutMovesBack, seed: 66, span: 5_000),
+            Regression(mutant: .pendingPayoutIgnored, seed: 66, span: 5_000),
+            Regression(mutant: .pendingPayoutCovered, seed: 66, span: 5_000),
+            Regression(mutant: .disputedPayoutBegun, seed: 962, span: 5_000),
+            Regression(mutant: .failedPayoutCounts, seed: 66, span: 5_000),
+            Regression(mutant: .shortfallForgotten, seed: 962, span: 5_000),
+            Regression(mutant: .otherMethodCounted, seed: 66, span: 5_000),
             Regression(mutant: .sellersTypeUnguarded, seed: 58),
             Regression(mutant: .wonDisputeKept, seed: 34),
             Regression(mutant: .renewalPaidAgain, seed: 13553),
@@ -179,6 +193,12 @@ import TestSupport
             let result = try SimulationProcess.run(arguments)
             #expect(result.exitCode == 0, "\(result)")
             #expect(result.output.contains("1 of 1 planted bugs are caught."), "\(result)")
+        }
+
+        /// None of CI's seeds with real files has a hosted checkout.
+        @Test func sellersReportsSurviveInRealFiles() throws {
+            let result = try SimulationProcess.run(["run", "66", "--files", "--span", "5000"])
+            #expect(result.exitCode == 0, "\(result)")
         }
 
         /// These seeds once failed.

@@ -123,8 +123,8 @@ extension EventShard {
     }
 
     /// Owes again what confirmed refunds lack after a payout has ended. For example, a won dispute
-    /// renews a refund whose payout is still pending. The payout succeeds, which confirms the
-    /// renewal. If it then fails, the renewal's money is owed once more.
+    /// renews a refund. A late report says that the old refund was paid out, which confirms the
+    /// renewal. If that payout then fails, the renewal's money is owed once more.
     mutating func renewShortfall(ofPayment index: PaymentIndex, at now: WallTime) {
         if Mutant.shortfallForgotten.isPlanted { return }
         guard !payments[index].row.disputes.isEmpty else { return }
@@ -140,7 +140,7 @@ extension EventShard {
             if row.status == .due { return (refund, chargedBack(of: refund)) }
             // The part of a confirmed refund that was never paid out. Money that went out is
             // negative, so a refund of 100 with a movement of -70 has 30 covered.
-            return (refund, row.netAmount + movements.total(of: row))
+            return (refund, row.netAmount + movements.total(of: row) - row.amountOnItsWay)
         }
     }
 

@@ -263,6 +263,7 @@ package struct RefundView: Hashable, Sendable {
     package var createdAt: WallTime
     package var settledAt: WallTime?
     package var failedAt: WallTime?
+    package var hasPendingPayout = false
     /// The amount without the part that later refunds owe instead. See `RefundRow.renewed`.
     package var netAmount: Int64
     package var payoutMethod: String?

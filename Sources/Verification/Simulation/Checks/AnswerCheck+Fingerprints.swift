@@ -71,7 +71,9 @@ extension Outcome {
             return hash.value
         case .payout(let payout, _):
             var hash = AnswerKind.paidOut.hash
-            hash.combine("\(payout)")
+            hash.combine(payout.status.rawValue + payout.currency)
+            hash.combine(UInt64(bitPattern: payout.amount))
+            hash.combine(UInt64(bitPattern: payout.otherPayouts))
             return hash.value
         case .feature(let outcome): return outcome.fingerprint
         case .refused(let refusal): return refusal.fingerprint

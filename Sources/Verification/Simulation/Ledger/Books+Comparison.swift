@@ -94,7 +94,8 @@ extension Books {
 
     /// Checks the amount that is listed as owed for a payment. That is what became due, less what a
     /// provider, a cashier or a bank has given back. For example, if 45 EUR became due and a
-    /// chargeback took 15 EUR, the list must show 30 EUR.
+    /// chargeback took 15 EUR, the list must show 30 EUR. A pending payout counts as given back,
+    /// and is listed with its own amount.
     ///
     /// If one debt was paid twice, the nodes may or may not deduct the excess from the other debts.
     private mutating func compare(_ id: PaymentID, of chain: Chain, with listed: [OpenRefund]) {
@@ -103,13 +104,21 @@ extension Books {
         // negative remainder means that a debt was paid twice.
         let remainders = own.filter { $0.original == $0.row.id }.map { first in
             own.filter { $0.original == first.original }.reduce(first.row.amount) {
-                $0 - $1.received
+                $0 - $1.received - ($1.pending?.amount ?? 0)
             }
         }
         let lost = chargedBack(of: id)
         let least = max(0, remainders.reduce(0, +) - lost)
         let most = max(0, remainders.filter { $0 > 0 }.reduce(0, +) - lost)
-        let owed = listed.filter { refunds[$0.id]?.payment == id }.reduce(0) { $0 + $1.amount }
+        var owed: Int64 = 0
+        for refund in own {
+            let amount = listed.first { $0.id == refund.row.id }?.amount
+            guard let pending = refund.pending else {
+                owed += amount ?? 0
+                continue
+            }
+            expect(amount == pending.amount, .debtsListed, "\(pending) is listed as \(amount ?? 0)")
+        }
         expect(
             least...most ~= owed, .debtsListed,
             "\(id.text) owes \(owed), not \(least), after a chargeback of \(lost): \(own)")

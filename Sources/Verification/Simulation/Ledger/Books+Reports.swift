@@ -99,7 +99,7 @@ extension Books {
     /// Checks what a listed refund waits for, if a payout or a second charge decides that.
     mutating func check(waitOf listed: OpenRefund) {
         guard let refund = refunds[listed.id] else { return }
-        let pending = refund.payouts.first { $0.status == .pending }
+        let pending = refund.pending
         let isFirst = refund.original == listed.id
         let needsReview =
             refund.payouts.isEmpty ? (isFirst ? payments[refund.payment]?.needsReview : nil) : true

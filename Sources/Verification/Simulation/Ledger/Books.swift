@@ -88,6 +88,8 @@ struct Books {
         var hasFailed = false
         var payouts: [Payout] = []
 
+        var pending: Payout? { payouts.first { $0.status == .pending } }
+
         var received: Int64 {
             payouts.reduce(isMade && !hasFailed ? row.amount : 0) {
                 $0 + ($1.status == .succeeded ? $1.amount : 0)
@@ -166,7 +168,8 @@ struct Books {
             settle(new.id, inventory, refunding: amount)
         case (.settlePayment(let report), .order(let order, .first)):
             if report.isPaid { check(report, for: order) }
-            settle(order.id, inventory, till: key, reported: report.payment)
+            let reported = report.refundsIfUnused == true ? report.payment : nil
+            settle(order.id, inventory, till: key, reported: reported)
         case (.bookPaid, .order(let order, .first)): settle(order.id, inventory, till: key)
         case (_, .order(let order, .first)): settle(order.id, inventory)
         case (_, .payment(let payment, .first)): settle(payment.order, inventory)
@@ -252,7 +255,7 @@ struct Books {
     /// Books the order's new payments, and the change in what its seats are worth.
     /// - Parameters:
     ///   - refund: the amount that a seller has chosen to give back.
-    ///   - reported: the payment that a seller's report names.
+    ///   - reported: the payment that a seller's report with `refundsIfUnused` names.
     ///   - credit: the amount that stays for seats of another event.
     private mutating func settle(
         _ id: OrderID, _ inventory: Inventory, refunding refund: Int64? = nil, till: String? = nil,
@@ -260,8 +263,11 @@ struct Books {
     ) {
         guard let order = inventory.order(id) else { return }
         open(order)
-        // If the reported payment has its money already, new money is a second charge.
-        let first = reported.flatMap { payments[$0] }
+        // If the reported payment or the order has its money already, this is a second charge.
+        let booking = order.payments.first {
+            order.status == .confirmed && $0.status == .succeeded && !$0.isSurplus
+        }
+        let first = reported.flatMap { payments[$0] ?? payments[booking?.id ?? $0] }
         let paid = receivePayments(of: order, till: till, after: first)
         let isBooking = order.confirmedAt != nil && accounts[id]?.isBooked == false
         // The money that the order no longer needs: new payments plus the fall in its worth. It is

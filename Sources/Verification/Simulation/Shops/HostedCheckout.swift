@@ -20,8 +20,11 @@ struct HostedCheckout: Participant {
     private var random: PRNG
     private var inbox = Inbox()
     /// The latest payments and refunds, whatever has become of them.
-    private var payments: [(payment: PaymentView, order: OrderID)] = []
+    private var payments: [PaymentView] = []
     private var refunds: [OpenRefund] = []
+    /// Payments of which the provider says nothing before a step, by which their holds have ended.
+    private var silent: [(payment: PaymentView, untilStep: Int)] = []
+    private var known: Set<PaymentID> = []
     private var step = 0
 
     init(_ random: PRNG) { self.random = random }
@@ -30,6 +33,7 @@ struct HostedCheckout: Participant {
         inbox.collect(from: cluster)
         for order in inbox.orders { remember(order) }
         step += 1
+        if silent.first?.untilStep ?? .max <= step { payments.append(silent.removeFirst().payment) }
         let key = random.next(below: 6) == 0 ? Self.office : Self.shop
         let operation: WriteOperation? =
             switch random.next(below: 10) {
@@ -44,10 +48,13 @@ struct HostedCheckout: Participant {
 
     private mutating func remember(_ order: OrderView) {
         for payment in order.payments
-        where payment.provider == PaymentRow.external && !payment.isSurplus
-            && !payments.contains(where: { $0.payment.id == payment.id })
-        {
-            payments.append((payment, order.id))
+        where payment.provider == PaymentRow.external && !payment.isSurplus {
+            guard known.insert(payment.id).inserted else { continue }
+            if random.next(below: 2) == 0 {
+                payments.append(payment)
+            } else {
+                silent.append((payment, step + 150))
+            }
         }
         refunds += order.openRefunds.filter { refund in
             refund.provider == PaymentRow.external && !refunds.contains { $0.id == refund.id }
@@ -60,7 +67,7 @@ struct HostedCheckout: Participant {
         let first = random.next(in: 0...(NodeSale.seatCount - 2))
         var hold = NewHold(
             event: sale.event, user: "h", key: "h\(step)",
-            seats: [first, first + 1].map(NodeSale.seat), ttlSeconds: [1, 3].pick(&random),
+            seats: [first, first + 1].map(NodeSale.seat), ttlSeconds: [1, 1, 3].pick(&random),
             holdBits: bits)
         hold.isBySeller = true
         switch (random.next(below: 10), inbox.holds.last, sold) {
@@ -83,11 +90,11 @@ struct HostedCheckout: Participant {
     }
 
     private mutating func reportOfCharge() -> WriteOperation? {
-        guard let payment = recent(payments)?.payment else { return nil }
+        guard let payment = recent(payments) else { return nil }
         var report = SettlePayment(
             payment: payment.id, isPaid: random.next(below: 3) > 0,
             reference: Self.charges.pick(&random), method: Self.method)
-        if report.isPaid, random.next(below: 6) > 0 { report.refundsIfUnused = true }
+        if report.isPaid, random.next(below: 4) > 0 { report.refundsIfUnused = true }
         return .settlePayment(report)
     }
 
@@ -95,7 +102,7 @@ struct HostedCheckout: Participant {
     private mutating func reportOfDispute() -> WriteOperation? {
         let refund = recent(refunds)
         // The amount of a pay-later order may still change.
-        let all = payments.map(\.payment).filter { !$0.isPayLater }
+        let all = payments.filter { !$0.isPayLater }
         guard let payment = all.last(where: { $0.id == refund?.payment }) ?? recent(all) else {
             return nil
         }

@@ -55,7 +55,7 @@ extension RefundView {
     var apiStatus: String {
         switch status {
         case .confirmed: "succeeded"
-        case .due: failedAt == nil ? "due" : "failed"
+        case .due: failedAt == nil || hasPendingPayout ? "due" : "failed"
         }
     }
 }

@@ -153,7 +153,14 @@ extension EventShard {
 
     func entries(ofPayment index: PaymentIndex) -> [LedgerEntry] {
         let (row, order) = (payments[index].row, orderIndex(ofPayment: index))
-        return zip(movements(ofPayment: index), (1 as UInt32)...).map { movement, serial in
+        let movements = movements(ofPayment: index)
+        let capture = movements.firstIndex { $0.kind == .payment } ?? movements.count
+        return zip(movements, (1 as UInt32)...).map { movement, serial in
+            // A seller's chargeback may overtake the report of its charge. That report sets the
+            // method, and a pay-later order's seller, but earlier rows must not change.
+            let isEarly = serial <= capture && row.provider == PaymentRow.external
+            let seller = isEarly && row.reservedUntil != nil ? nil : row.seller
+            let paidBy = isEarly ? "" : row.method
             var position = LedgerPosition(at: movement.at)
             (position.entry, position.shard) = (movement.entry, id)
             (position.payment, position.serial) = (row.number, serial)
@@ -168,12 +175,12 @@ extension EventShard {
                 position: position, kind: movement.kind, amount: movement.amount,
                 currency: currency(ofPayment: index),
                 provider: isPayout ? PaymentRow.external : row.provider,
-                method: (isPayout ? method ?? movement.formerMethod : nil) ?? row.method,
+                method: (isPayout ? method ?? movement.formerMethod : nil) ?? paidBy,
                 reference: movement.kind == .payment ? row.reference : movement.reference,
                 payment: row.id, refund: refund?.id,
                 order: OrderNumber(orders[order].row.id),
                 event: events[orders[order].row.eventIndex].row.content.event,
-                seller: (movement.seller ?? row.seller).map { Owner($0).name })
+                seller: (movement.seller ?? seller).map { Owner($0).name })
         }
     }
 }

@@ -192,7 +192,7 @@ extension EventShard {
         var reportedWait = row.wait
         if reportedWait == .dispute { reportedWait = isWon ? nil : .review }
         // The last payout of a due refund is pending or has failed.
-        let pending = row.payouts.last?.status == .pending ? row.payouts.last : nil
+        let pending = row.pendingPayout
         let needsReview =
             !row.payouts.isEmpty || payment.provider == PaymentRow.external && row.wait == .review
         var wait = amount < row.amount ? .review : reportedWait ?? .provider
@@ -212,22 +212,27 @@ extension EventShard {
     /// 50 EUR, and refunds of 30 and 40 EUR are due, it covers 30 EUR of the first and 20 of the
     /// second.
     func chargedBack(of index: RefundIndex) -> Int64 {
-        let paymentIndex = refunds[index].row.paymentIndex
-        let payment = payments[paymentIndex]
+        let row = refunds[index].row
+        if row.amountOnItsWay > 0 { return row.netAmount - row.amountOnItsWay }
+        let payment = payments[row.paymentIndex]
         // Starts with the money of the lost disputes, and subtracts what other refunds have used of
-        // it. Older and confirmed refunds use their amounts, less what was really paid for them.
+        // it. Older, confirmed and pending refunds use their amounts, less what is paid for them.
         // Money that went out is negative in a movement, so the second loop adds it back.
         var left = payment.row.lostAmount
         // A refund with an `original` owes that refund's money again after a won dispute. It must
         // be checked even without a lost dispute, because the original may have been paid after
         // all.
-        guard left > 0 || refunds[index].row.original != nil else { return 0 }
-        for other in payment.refunds where other < index || refunds[other].row.status != .due {
-            left -= refunds[other].row.netAmount
+        guard left > 0 || row.original != nil else { return 0 }
+        for other in payment.refunds {
+            let refund = refunds[other].row
+            guard other < index || refund.status != .due || refund.amountOnItsWay > 0 else {
+                continue
+            }
+            left -= refund.netAmount - refund.amountOnItsWay
         }
-        for movement in movements(ofPayment: paymentIndex) where movement.refund > 0 {
+        for movement in movements(ofPayment: row.paymentIndex) where movement.refund > 0 {
             left -= movement.amount
         }
-        return max(0, min(left, refunds[index].row.netAmount))
+        return max(0, min(left, row.netAmount))
     }
 }

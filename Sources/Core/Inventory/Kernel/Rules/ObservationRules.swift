@@ -150,6 +150,7 @@ extension EventShard {
             updatePayment(index) { row in
                 row.reference = ""
                 row.method = command.method ?? row.method
+                row.reporter = ""
             }
         }
         settle(

@@ -64,6 +64,7 @@ extension EventShard {
                 ?? (level.reversesDisputes ? disputes.last : nil)
         else { return }
         for index in payments[payment].refunds where refunds[index].row.status == .due {
+            if refunds[index].row.amountOnItsWay > 0 { continue }
             // `openRefund` is nil if nothing is left to pay. Disputes cover the oldest refunds
             // first, so the loop ends at the first refund that isn't fully covered.
             guard openRefund(index) == nil else { return }
@@ -180,7 +181,7 @@ extension EventShard {
             let renewal = refunds[index].row
             // All renewals of a refund name the first one as their `original`.
             guard renewal.original == row.original ?? row.number, renewal.status == .due,
-                renewal.netAmount <= left
+                renewal.netAmount <= left, renewal.amountOnItsWay == 0
             else { continue }
             left -= renewal.netAmount
             post(nil, to: row.paymentIndex) { $0.settle(refund: index, row.reference, at: now) }

@@ -67,6 +67,18 @@ extension [Payout] {
     }
 }
 
+extension RefundRow {
+    var pendingPayout: Payout? { payouts.last?.status == .pending ? payouts.last : nil }
+
+    /// The money of a pending payout, or 0. It may arrive at any time, so a dispute must neither
+    /// cover it nor make it due again.
+    var amountOnItsWay: Int64 {
+        // A planted bug, which only the simulator can switch on.
+        if Mutant.pendingPayoutCovered.isPlanted { return 0 }
+        return pendingPayout?.amount ?? 0
+    }
+}
+
 /// A payout as its reporter sees it.
 package struct PayoutView: Hashable, Sendable {
     package var status: Payout.Status
@@ -109,6 +121,11 @@ extension EventShard {
     }
 
     func decidePayout(_ report: ObserveRefund, _ index: RefundIndex) -> Decision<RefundIndex> {
+        // No list shows a forgotten event's debts, unless they are for another event's order.
+        let row = refunds[index].row
+        let event = orders[orderIndex(ofPayment: row.paymentIndex)].row.eventIndex
+        guard isKnown(event: event) || row.status == .due || originalRequest(behind: index) != nil
+        else { return .refuse(.notFound(.refund)) }
         let all = payouts(ofRefund: index)
         guard let slot = all.index(for: report) else {
             return refusal(ofNewPayout: report, after: all, index).map(Decision.refuse)
@@ -122,12 +139,10 @@ extension EventShard {
             return .refuse(.refundPaid)
         }
         var isNews = status > known.status
-        // A planted bug, which only the simulator can switch on.
         plant(.payoutMovesBack) { isNews = status != known.status }
         guard isNews else { return .answer(outcome(of: report, known, index, .replayed)) }
         if status == .succeeded, report.expectedAmount ?? known.amount != known.amount {
-            let currency = currency(ofPayment: refunds[index].row.paymentIndex)
-            return .refuse(.amountChanged(known.amount, currency))
+            return .refuse(.amountChanged(known.amount, currency(ofPayment: row.paymentIndex)))
         }
         return .perform(index)
     }
@@ -165,7 +180,6 @@ extension EventShard {
             all.append(Payout(reference: report.reference, amount: owed, key: requestingKey))
         }
         let wasPaid = all[slot].status == .succeeded
-        if Mutant.pendingAmountChanges.isPlanted, !wasPaid { all[slot].amount = owed }
         all[slot].status = report.payoutStatus ?? .succeeded
         // The ledger shows the method, and its past never changes.
         if !wasPaid { all[slot].method = report.method ?? all[slot].method }
@@ -178,7 +192,7 @@ extension EventShard {
         if payout.status == .succeeded, row.status == .confirmed {
             confirmRenewals(of: row, upTo: payout.amount, at: now)
         }
-        if money != nil { renewShortfall(ofPayment: row.paymentIndex, at: now) }
+        if payout.status != .pending { renewShortfall(ofPayment: row.paymentIndex, at: now) }
         confirmChargedBack(ofPayment: row.paymentIndex, at: now)
         return outcome(of: report, payout, index, .first)
     }
@@ -189,10 +203,7 @@ extension EventShard {
     ) {
         let row = refunds[index].row
         switch payout.status {
-        case .pending:
-            // In a provider's refund, `failedAt` keeps the leader from asking the provider again.
-            guard payments[row.paymentIndex].row.provider == PaymentRow.external else { return }
-            updateRefund(index) { $0.failedAt = nil }
+        case .pending: break
         case .succeeded:
             if row.status == .due { settle(refund: index, payout.reference, at: now) }
             updateRefund(index) { $0.payoutMethod = payout.method }

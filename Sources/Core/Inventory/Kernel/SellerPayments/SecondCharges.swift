@@ -70,9 +70,18 @@ extension EventShard {
         let second = addPayment(row, keyHash: purchaseKey(order, row))
         postCapture(of: row.amount, to: second, at: now)
         oweAll(ofPayment: second, .secondPayment, at: now)
-        // Another key may have reported the same money under a reference of its own.
-        var mayBeSameMoney = first.reporter ?? first.seller != requestingKey && !first.isCash
-        plant(.reviewSkipped) { mayBeSameMoney = false }
-        if mayBeSameMoney { updateRefund(payments[second].refunds[0]) { $0.wait = .review } }
+        askForReview(of: second, ifSameMoneyAs: index)
+    }
+
+    /// Holds back the refund of a second charge if another key may have reported the same money,
+    /// under a reference of its own.
+    mutating func askForReview(of second: PaymentIndex, ifSameMoneyAs index: PaymentIndex) {
+        if Mutant.reviewSkipped.isPlanted { return }
+        let first = payments[index].row
+        guard first.provider == PaymentRow.external, !first.isCash,
+            first.reporter ?? first.seller != requestingKey,
+            let refund = payments[second].refunds.first, refunds[refund].row.status == .due
+        else { return }
+        updateRefund(refund) { $0.wait = .review }
     }
 }

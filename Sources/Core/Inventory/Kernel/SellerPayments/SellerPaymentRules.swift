@@ -187,6 +187,12 @@ extension EventShard {
             if wasOpen { failOrder(ofPayment: index, at: now) }
             if Mutant.unusedMoneyKept.isPlanted { break }
             oweAll(ofPayment: index, reason, at: now)
+            let paid = orders[orderIndex(ofPayment: index)].payments.first {
+                payments[$0].row.status == .succeeded && !isSurplus(payment: $0)
+            }
+            if command.refundsIfUnused == true, reason == .secondPayment, let paid {
+                askForReview(of: index, ifSameMoneyAs: paid)
+            }
         case .secondCharge(let payment):
             index = payment
             addSecondCharge(command, to: index, at: now)

@@ -259,6 +259,7 @@ extension EventShard {
             reason: row.reason, reference: row.reference, createdAt: row.createdAt,
             settledAt: row.settledAt, failedAt: row.failedAt)
         (view.netAmount, view.payoutMethod) = (row.netAmount, row.payoutMethod)
+        view.hasPendingPayout = row.pendingPayout != nil
         return view
     }
 

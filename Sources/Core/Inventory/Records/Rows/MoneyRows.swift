@@ -213,7 +213,7 @@ package struct PaymentRow: Hashable, Sendable {
     /// A seller's reports that they have the money, which were refused, so that they must return
     /// it. They are kept so that a repeated report gets the same answer. Oldest first.
     package var refusedReports: [RefusedReport] = []
-    /// The API key that has reported the money, if that isn't `seller`.
+    /// The API key that has reported the money, if that isn't `seller`. Empty if it is unknown.
     @Rare package var reporter: String?
     package init(
         number: UInt64, id: PaymentID, orderNumber: UInt64, key: String, token: String,
