@@ -29,11 +29,16 @@ package enum OrderCommand {
                     "holdfast order list evt_… --excel --status confirmed > door.csv"
                 ], action: list),
             .client(
-                "show", "show an order with its payments", parameters: [.orderID],
-                examples: ["holdfast order show ord_…", "holdfast order show 46DS-9KQ2"]
+                "show", "show an order with its payments, and the refunds that are owed",
+                parameters: [
+                    .positional(
+                        "ID", "the order's id, number or reference, or a charge's or payout's id")
+                ],
+                examples: ["holdfast order show 46DS-9KQ2", "holdfast order show pi_3Nq8…"]
             ) { arguments in
                 let client = try OrganizerClient(arguments)
-                printOrder(try client.read(client.pathOfOrder(arguments.positionals[0])), arguments)
+                let order = try client.pathOfOrder(arguments.positionals[0], orOfMoney: true)
+                client.printOrder(try client.read(order), arguments)
             },
             .client(
                 "cancel", "release the order's seats and refund them",
@@ -57,7 +62,7 @@ package enum OrderCommand {
                 let body = jsonBody { $0.field("user_id", arguments.positionals[1]) }
                 let client = try OrganizerClient(arguments)
                 let order = try client.pathOfOrder(arguments.positionals[0])
-                printOrder(try client.sendWrite(.patch, order, body), arguments)
+                client.printOrder(try client.sendWrite(.patch, order, body), arguments)
             },
             .client(
                 "reissue", "replace the order with one that has a new link and new ticket codes",
@@ -71,7 +76,7 @@ package enum OrderCommand {
                 }
                 let client = try OrganizerClient(arguments)
                 let order = try client.pathOfOrder(arguments.positionals[0])
-                printOrder(try client.create(order + "/reissue", body, key: nil), arguments)
+                client.printOrder(try client.create(order + "/reissue", body, key: nil), arguments)
             },
             .client(
                 "refund", "give money back, such as 5.00, without cancelling a seat",
@@ -109,7 +114,7 @@ package enum OrderCommand {
                 order.money(order.refunded), order.seats.joined(separator: " "),
             ]
         }
-        let head = ["ORDER", "STATUS", "USER", "AMOUNT", "REFUNDED", "SEATS"]
+        let head = ["ORDER", "STATUS", "USER", "AMOUNT", "REFUNDS", "SEATS"]
         writeToStandardOutput(textTable(head, sparse: rows))
     }
 
@@ -149,17 +154,17 @@ package enum OrderCommand {
         let currency = found.currency
         let refund = try refundText.map { try currency.minorUnits(of: $0) }
         if needsConfirmation {
-            let amount = currency.text(refund ?? found.amount)
+            let amount = found.money(refund ?? found.refundable)
+            let less = found.hasLostDispute ? ", less what their bank has taken back" : ""
             try confirm(
-                "Cancel the order of \(found.user ?? "") and refund \(amount) "
-                    + "\(currency.code)?", arguments)
+                "Cancel the order of \(found.user ?? "") and refund \(amount)\(less)?", arguments)
         }
         let body = jsonBody { object in
             if let refund { object.field("refund", refund) }
             guard !seats.isEmpty else { return }
             object.array("seat_ids") { array in for seat in seats { array.element(seat) } }
         }
-        printOrder(try client.sendWrite(.post, order + "/cancel", body), arguments)
+        client.printOrder(try client.sendWrite(.post, order + "/cancel", body), arguments)
     }
 
     private static func refund(_ arguments: ParsedArguments) throws {
@@ -168,29 +173,8 @@ package enum OrderCommand {
         let currency = (try client.read(order).document ?? .null).currency
         let amount = try currency.minorUnits(of: arguments.positionals[1])
         let body = jsonBody { $0.field("amount", amount) }
-        printOrder(
+        client.printOrder(
             try client.create(order + "/refunds", body, key: arguments.value("--key")), arguments)
-    }
-
-    /// Shows an order as it is now.
-    static func printOrder(_ answer: ClusterClient.Answer, _ arguments: ParsedArguments) {
-        guard arguments.form == .text, let order = answer.document.map(OrderOverview.init) else {
-            return writeToStandardOutput(json: answer.bytes)
-        }
-        var lines: [(String, String?)] = [
-            ("order", order.id), ("event", order.event), ("user", order.user),
-            ("status", order.status), ("seats", order.seats.joined(separator: " ")),
-            ("amount", order.money(order.amount)), ("refunded", order.money(order.refunded)),
-            ("confirmed", order.confirmedAt?.description), ("number", order.number),
-        ]
-        if let reference = order.reference { lines.append(("reference", reference)) }
-        let holder = [order.holder.name, order.holder.email].compactMap(\.self)
-        if !holder.isEmpty { lines.append(("holder", holder.joined(separator: "  "))) }
-        for payment in order.payments {
-            let cells = [payment.id, payment.provider, payment.status, order.money(payment.amount)]
-            lines.append(("payment", cells.map { $0 ?? "" }.joined(separator: "  ")))
-        }
-        writeToStandardOutput(factList(lines.map { ($0, $1 ?? "-") }))
     }
 }
 

@@ -10,7 +10,7 @@ import SystemIO
 /// commands as advice.
 enum OrderRepairs {
     static let secretFile = Parameter.option(
-        "--secret-file FILE", "the nodes' `webhook_secret_file`, for disputes")
+        "--secret-file FILE", "the nodes' `webhook_secret_file`, for their provider's disputes")
 
     static var verbs: [Subcommand] {
         [
@@ -31,15 +31,15 @@ enum OrderRepairs {
                 [], example: "holdfast order release ord_…"
             ) { order, client, _ in try release(order, client) },
             verb(
-                "dispute", "record a dispute, as the provider would",
+                "dispute", "record a dispute. For a seller's payment, it needs no secret",
                 [
                     .positional("PAYMENT"),
                     .positional("DISPUTE"),
                     .positional("STATUS", "the dispute's status").choices(["open", "lost", "won"]),
                     .positional("AMOUNT"),
-                    secretFile.required,
+                    secretFile,
                 ],
-                example: "holdfast order dispute ord_… pay_… dp_1 lost 45.00 --secret-file secret",
+                example: "holdfast order dispute ord_… pay_… dp_1 lost 45.00",
                 reportDispute),
         ]
     }
@@ -54,7 +54,7 @@ enum OrderRepairs {
             let client = try OrganizerClient(arguments)
             let order = try client.pathOfOrder(arguments.positionals[0])
             try act(try OrderState(client.read(order).document ?? .null), client, arguments)
-            OrderCommand.printOrder(try client.read(order), arguments)
+            client.printOrder(try client.read(order), arguments)
         }
     }
 
@@ -102,18 +102,30 @@ enum OrderRepairs {
         try report(
             Dispute(id: positionals[2], status: status, amount: amount), of: positionals[1],
             of: order,
-            secretFile: try arguments.required("--secret-file"), client)
+            secretFile: arguments.value("--secret-file"), client)
     }
 
-    /// Sends the nodes a payment webhook about a dispute. Nodes accept disputes only from a payment
-    /// program, so the webhook is signed with that program's secret.
+    /// Reports a dispute. Unless a seller took the payment, the nodes accept that only from their
+    /// payment program, so the report is a webhook that is signed with that program's secret.
     static func report(
-        _ known: Dispute, of payment: String, of order: OrderState, secretFile: String,
+        _ known: Dispute, of payment: String, of order: OrderState, secretFile: String?,
         _ client: OrganizerClient
     ) throws {
         guard let paid = order.payments.first(where: { $0.id == payment }),
             let status = ProviderDispute.Status(rawValue: known.status.rawValue)
         else { throw CommandError("\(order.id) has no payment \(payment)") }
+        if paid.isExternal {
+            let body = jsonBody { object in
+                object.field("reference", known.id)
+                object.field("status", known.status.rawValue)
+                object.field("amount", known.amount)
+            }
+            _ = try client.sendWrite(.post, path("/payments", payment, "/disputes"), body)
+            return
+        }
+        guard let secretFile else {
+            throw CommandError.misused("a payment through \(paid.provider) needs --secret-file")
+        }
         let dispute = ProviderDispute(
             reference: known.id, payment: payment, paymentReference: paid.reference ?? "",
             status: status, amount: known.amount, currency: order.currency.code)

@@ -187,7 +187,8 @@ extension OrganizerClient {
     ///
     /// The API finds a number only within an event, and two orders may have the same one. So every
     /// event is searched.
-    func pathOfOrder(_ typed: String) throws(CommandError) -> String {
+    /// - Parameter orOfMoney: whether the reference of a payment or a payout will do otherwise.
+    func pathOfOrder(_ typed: String, orOfMoney: Bool = false) throws(CommandError) -> String {
         if typed.lowercased().hasPrefix("ord_") { return path("/orders", typed) }
         var query = [("limit", "200"), ("listed", "any")]
         do throws(CommandError) {
@@ -198,22 +199,23 @@ extension OrganizerClient {
         }
         let events = try listInAllGroups("/events", query)
         let number = OrderNumber(typed: typed)?.text
-        var found: [OrderOverview] = []
+        var matches: [OrderOverview] = []
         for event in events.compactMap({ EventOverview($0).id }) {
-            let matches = try list(path("/events", event, "/orders"), [("q", typed)])
-            found += matches.map(OrderOverview.init).filter {
-                $0.reference == typed || number != nil && $0.number == number
-            }
+            matches += try list(path("/events", event, "/orders"), [("q", typed)])
+                .map(OrderOverview.init)
         }
+        var found = matches.filter { $0.reference == typed || number != nil && $0.number == number }
+        if found.isEmpty, orOfMoney { found = matches.filter { $0.wasFound(byMoney: typed) } }
         // Prefer orders that weren't exchanged, because an order's replacement has its reference
         // too.
         let current = found.filter { !$0.wasExchanged }
         if !current.isEmpty { found = current }
         if found.count == 1 { return path("/orders", found[0].id ?? "") }
-        guard !found.isEmpty else { throw CommandError("no order has the number \(typed)") }
+        let wanted = "the number or reference \(typed)"
+        guard !found.isEmpty else { throw CommandError("no order has \(wanted)") }
         let rows = found.map { [$0.id, $0.event, $0.status, $0.user] }
         writeToStandardError(textTable(["ORDER", "EVENT", "STATUS", "USER"], sparse: rows))
-        throw CommandError("\(found.count) orders have the number \(typed); name one by its id")
+        throw CommandError("\(found.count) orders have \(wanted); name one by its id")
     }
 }
 

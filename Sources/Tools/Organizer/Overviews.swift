@@ -77,33 +77,81 @@ struct EventOverview {
 /// because they are only printed.
 struct OrderOverview {
     struct Payment {
-        let id, provider, status: String?
+        let id, provider, status, reference: String?
         let amount: Int64
+        let disputes: [Dispute]
+    }
+
+    struct OpenRefund {
+        let id: String
+        let amount: Int64
+        let wait: RefundWait?
+        let isExternal: Bool
+        let paymentReference, pendingPayout: String?
     }
 
     let id, event, user, status, number, reference: String?
     let seats: [String]
-    let amount, refunded: Int64
+    /// `refunded` includes the money that is still `owed`.
+    let amount, refunded, owed: Int64
+    /// The money that a cancellation would give back.
+    let refundable: Int64
+    let openRefunds: [OpenRefund]
+    /// The order that this one has reissued, and the last one that has taken its seats.
+    let formerIssue, movedTo: String?
+    private let phone: String?
     let currency: Currency
     let confirmedAt: RecordedTime?
     let holder: Holder
     let payments: [Payment]
-    let wasExchanged: Bool
+    let wasExchanged, hasLostDispute: Bool
 
     init(_ document: JSONValue?) {
         let order = document ?? .null
         (id, event) = (order["order_id"]?.text, order["event_id"]?.text)
         (user, status) = (order["user_id"]?.text, order["status"]?.text)
         (number, reference) = (order["number"]?.text, order["reference"]?.text)
-        (amount, refunded) = (order["amount"]?.integer ?? 0, order["refunded"]?.integer ?? 0)
+        (amount, refunded) = (order.money("amount") ?? 0, order.money("refunded") ?? 0)
+        owed = order.money("refund_owed") ?? 0
+        let paid = order.orderStatus == .confirmed ? amount : 0
+        refundable = order.list("seats").reduce(paid) { max(0, $0 - ($1.money("refunded") ?? 0)) }
+        openRefunds = order.list("open_refunds").map {
+            OpenRefund(
+                id: $0["refund_id"]?.text ?? "", amount: $0.money("amount") ?? 0,
+                wait: $0.decode("waits_for"), isExternal: $0.isExternal,
+                paymentReference: $0["payment_reference"]?.text,
+                pendingPayout: $0["payout_reference"]?.text)
+        }
+        formerIssue = order["exchange"].flatMap {
+            $0["reissued"] == nil ? nil : $0["order_id"]?.text
+        }
+        movedTo = order["moved_to"]?.text
+        phone = order["metadata"]?["phone"]?.text
         (seats, currency, holder) = (order.seatIDs, order.currency, Holder(order))
         confirmedAt = order["confirmed_at"]?.text.map(RecordedTime.init)
         payments = order.list("payments").map {
             Payment(
                 id: $0["payment_id"]?.text, provider: $0["provider"]?.text,
-                status: $0["status"]?.text, amount: $0["amount"]?.integer ?? 0)
+                status: $0["status"]?.text, reference: $0["reference"]?.text,
+                amount: $0["amount"]?.integer ?? 0,
+                disputes: $0.list("disputes").compactMap(Dispute.init))
         }
         wasExchanged = order.wasExchanged
+        hasLostDispute = order["dispute_lost"] != nil
+    }
+
+    /// Whether a search has found this order because a payment or a payout has the text as its
+    /// reference. No document lists all failed payouts, so this rules out the other reasons. For
+    /// example, "100" also finds the order whose own reference is "1001".
+    func wasFound(byMoney text: String) -> Bool {
+        if payments.contains(where: { $0.reference == text }) { return true }
+        func plain(_ text: String) -> String {
+            text.lowercased().filter { $0.isLetter || $0.isNumber }
+        }
+        let wanted = plain(text)
+        let details = [reference, holder.name, holder.email, phone].compactMap(\.self)
+        return !wanted.isEmpty && user != text && !seats.map(plain).contains(wanted)
+            && !details.contains { plain($0).contains(wanted) }
     }
 
     func money(_ amount: Int64) -> String { "\(currency.text(amount)) \(currency.code)" }
