@@ -244,8 +244,8 @@ def test_an_early_restore_lists_the_money_and_clears_a_cancellation(shop, tmp_pa
     assert "cancel_at is cleared" in restore(shop, tmp_path / "file", "--open")[1].stdout
     output = restore_cluster(shop, folder, "--until", moment, "--open")
     assert re.search(rf"paid 10.00 EUR .*{lost}", output)
-    assert re.search(rf"refunded 8.00 EUR .*{kept}", output)
-    assert "in all, 10.00 EUR paid and 8.00 EUR refunded" in output
+    assert re.search(rf"refund of 8.00 EUR .*{kept}", output)
+    assert "in all, 10.00 EUR paid and 8.00 EUR in refunds" in output
     event = shop.ask("GET", f"/events/{shop.event}")
     assert (event["status"], event.get("cancel_at")) == ("paused", None)
     assert shop.ask("GET", f"/orders/{kept}")["status"] == "confirmed"

@@ -47,8 +47,8 @@ struct LeftOutMoney {
                     $0.paid += $1
                 }
             }
-            // List every new refund as paid out, even if the log shows it only as due, because it
-            // may have reached the provider.
+            // List every new refund, even if the log shows it only as due, because it may have
+            // reached the provider.
             for row in changes.refunds where row.createdAt >= since {
                 refunds[shard, default: []].insert(row.number)
                 // A refund may be settled by a chargeback. If the shop then wins that dispute, the
@@ -57,7 +57,7 @@ struct LeftOutMoney {
                 guard let payment = inventory.refund(row.id)?.payment,
                     refunds[shard]?.contains(row.original ?? 0) != true
                 else { continue }
-                record("refunded", row.amount, row.id.text, of: payment, in: entry, inventory) {
+                record("refund of", row.amount, row.id.text, of: payment, in: entry, inventory) {
                     $0.refunded += $1
                 }
             }
@@ -105,7 +105,7 @@ struct LeftOutMoney {
         let lines = totals.sorted { $0.key < $1.key }.map { code, total in
             let currency = Currency(code)
             return "in all, \(currency.text(total.paid)) \(code) paid and "
-                + "\(currency.text(total.refunded)) \(code) refunded"
+                + "\(currency.text(total.refunded)) \(code) in refunds"
         }
         return unsettled.values.sorted() + lines
     }
