@@ -145,6 +145,70 @@ struct LetterTests {
         #expect(try KnownStartsFile(folder.file("starts"), at: now).starts == starts)
     }
 
+    // MARK: a seller's reports
+
+    private func beginCheckout() throws -> String {
+        let hold = try theatre.hold(2, at: hamlet, person("Ann")).string("hold_id")
+        return try theatre.ask("POST /reservations/\(hold)/commit", #""paying":{}"#)
+            .string("order_id")
+    }
+
+    private func report(charge: String, of order: String) throws {
+        let payment = try #require(theatre.order(order).list("payments").first)
+        try theatre.ask(
+            "POST /payments/\(payment.string("payment_id"))",
+            #""status":"succeeded","reference":"\#(charge)","refund_if_unused":true"#)
+    }
+
+    @Test(arguments: ["cancellation", "second charge", "late charge"])
+    func lettersFollowASellersPayouts(cause: String) throws {
+        let order = try beginCheckout()
+        if cause == "late charge" {
+            try theatre.report("failed", of: order)
+            try theatre.ask("DELETE /reservations/\(theatre.order(order).string("hold_id"))")
+            try theatre.ask(
+                "POST /events/\(hamlet)/blocks", #""seat_ids":["S-A-1"],"blocked":true"#)
+        } else {
+            try report(charge: "ch_1", of: order)
+            try only("Your tickets: Hamlet")
+        }
+        if cause == "cancellation" {
+            try theatre.ask("POST /orders/\(order)/cancel")
+            try only("Your order is cancelled: Hamlet", "We owe you €80")
+        } else {
+            try report(charge: "ch_2", of: order)
+            try only("Your refund: Hamlet", "didn’t buy any tickets", "arranging a refund of €80")
+        }
+        let refund = try #require(theatre.order(order).list("open_refunds").first)
+        let (failed, paid) = (
+            "€80 to the card or account that paid has failed", "has been refunded"
+        )
+        for (reference, status, passage) in [
+            ("a", "pending", nil), ("a", "failed", failed), ("a", "succeeded", nil),
+            ("b", "succeeded", paid), ("b", "failed", failed), ("c", "pending", nil),
+            ("c", "succeeded", paid),
+        ] {
+            try theatre.ask(
+                "POST /payments/\(refund.string("refund_id"))/payout",
+                #""status":"\#(status)","reference":"\#(reference)""#)
+            if let passage { try only("Your refund: Hamlet", passage) }
+            #expect(try theatre.mail().isEmpty)
+        }
+    }
+
+    @Test func aLateLetterDoesNotCallAPayoutThatCameBackRefunded() throws {
+        let order = try beginCheckout()
+        try report(charge: "ch_1", of: order)
+        let cancelled = try theatre.ask("POST /orders/\(order)/cancel")
+        let refund = try #require(cancelled.list("open_refunds").first).string("refund_id")
+        for status in ["succeeded", "failed"] {
+            try theatre.ask(
+                "POST /payments/\(refund)/payout", #""status":"\#(status)","reference":"a""#)
+        }
+        let letter = try only("Your order is cancelled: Hamlet", "has failed")
+        #expect(!letter.text.contains("refunded"))
+    }
+
     // MARK: money
 
     @Test(arguments: ["refund", "no refund", "exchange"])

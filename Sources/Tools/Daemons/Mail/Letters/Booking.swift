@@ -82,6 +82,8 @@ struct Refund {
     let wentToCard: Bool
     /// What the refund is waiting for. Nil if nothing is owed.
     let wait: RefundWait?
+    /// Whether it waits for a review because a payout has failed.
+    var hasFailedPayout: Bool
     /// Whether the payment that owes it went through the payment provider, or was made in cash.
     let isByProvider, isCash: Bool
     /// Whether another event's payment has the money, after an exchange, and that event is yet to
@@ -108,6 +110,10 @@ struct Refund {
         let wait = open.map { $0.decode("waits_for", as: RefundWait.self) ?? .review }
         self.wait = wait
         isByProvider = provider != PaymentRow.external && provider != PaymentRow.moved
+        // A seller's refund needs a review for only one other reason: a second payment may be the
+        // first one, which another seller has reported again.
+        let mayBeRepetition = reason == .secondPayment && movements.isEmpty
+        hasFailedPayout = wait == .review && provider == PaymentRow.external && !mayBeRepetition
         isCash = open?["method"]?.text?.lowercased() == "cash"
         isBeingPassedOn = provider == PaymentRow.moved && wait == .provider
         wasPrompt =
@@ -116,7 +122,7 @@ struct Refund {
     }
 
     /// Whether a person has paid it out, or has to.
-    var isByHand: Bool { wait == .payout || returned > 0 && !wentToCard }
+    var isByHand: Bool { wait == .payout || hasFailedPayout || returned > 0 && !wentToCard }
     /// Whether the refund returns money that bought no seats, such as a second payment.
     var isSurplus: Bool { reason != .orderCancelled && reason != .goodwill }
 }

@@ -106,10 +106,13 @@ extension Refund {
     fileprivate var sentenceIfOwed: KeyPath<Wording.Money, Wording.Sentence> {
         switch wait {
         case .provider: \.inProgress
+        case .review where hasFailedPayout: isCash ? \.collect : \.failed
         case .balance, .review, nil: \.delayed
         case .dispute: \.disputed
         // If staff must pay out a refund that was meant for a card, the provider has failed.
         case .payout where isByProvider: \.failed
+        // A shop that reports unused money returns it without being asked.
+        case .payout where isSurplus && !isCash: \.inProgress
         case .payout: isCash ? \.collect : \.owed
         }
     }

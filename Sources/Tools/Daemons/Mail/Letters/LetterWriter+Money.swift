@@ -15,7 +15,11 @@ extension LetterWriter {
 
     func refund(_ subject: Booking) throws(TooEarly) -> Letter? {
         let order = facts.order(withRefundsOf: job, likely: subject)
-        let refunds = order.refunds.filter(job.concerns)
+        var refunds = order.refunds.filter(job.concerns)
+        // An order doesn't always show that a payout has failed, but the job does.
+        if job.kind == .settlement, !job.isAboutArrival, refunds.first?.wait == .review {
+            refunds[0].hasFailedPayout = true
+        }
         let payee = refunds.first.map { facts.payee(of: $0, in: order) } ?? facts.holder(of: order)
         guard var letter = Letter(\.refund, to: payee.holder, about: order.show) else { return nil }
         if job.kind == .debt,
@@ -110,7 +114,7 @@ extension LetterWriter {
     private func statement(about refund: Refund) -> SentMailCache.Statement {
         SentMailCache.Statement(
             topic: job.kind == .payer ? "payer of \(refund.id)" : refund.id,
-            state: "\(refund.returned) \(refund.wait?.rawValue ?? "")")
+            state: "\(refund.returned) \(refund.wait?.rawValue ?? "") \(refund.hasFailedPayout)")
     }
 
     /// Whether the letter about the refund's cause reaches its payee.
