@@ -485,6 +485,17 @@ tests:
             max_over_time(ALERTS{alertname="HoldfastPaymentsOverdue", alertstate="firing"}[1d]))
         eval_time: 3m
         exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
+  - name: HoldfastPayoutsOverdue
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_payouts_overdue{job="holdfast-ill"}', values: 0 1x3}
+      - {series: 'holdfast_payouts_overdue{job="holdfast-well"}', values: 0x3}
+    promql_expr_test:
+      - expr: |
+          count by (job) (
+            max_over_time(ALERTS{alertname="HoldfastPayoutsOverdue", alertstate="firing"}[1d]))
+        eval_time: 3m
+        exp_samples: [{labels: '{job="holdfast-ill"}', value: 1}]
   # Fires for a new webhook. Doesn't for an old one.
   - name: HoldfastWebhooksUnmatched
     interval: 1m

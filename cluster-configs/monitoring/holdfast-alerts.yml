@@ -369,6 +369,13 @@ groups:
           summary: Seats are kept for payments that a seller has left open too long
           description: '{{ $labels.instance }} reports {{ $value }} such payments.'
           runbook_url: '{{ $externalLabels.runbook }}/Payments.md#payments-overdue'
+      - alert: HoldfastPayoutsOverdue
+        expr: holdfast_payouts_overdue > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: Buyers have waited over a day for refunds that a seller has to pay out
+          description: '{{ $labels.instance }} reports {{ $value }} such refunds.'
+          runbook_url: '{{ $externalLabels.runbook }}/Payments.md#payouts-overdue'
       - alert: HoldfastWebhooksUnmatched
         expr: increase(holdfast_webhooks_unmatched_total[10m]) > 0
         labels: {severity: ticket}

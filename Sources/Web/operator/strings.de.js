@@ -72,6 +72,7 @@ export const words = {
     under_repair: "Kein Verkauf, bis die wiederhergestellten Daten repariert sind",
     show_in_past: "Eine verkaufte Vorstellung wurde in die Vergangenheit verlegt",
     paymentsOverdue: "Überfällige Zahlungen: #",
+    payoutsOverdue: "Überfällige Auszahlungen: #",
   },
   advice: {
     key: "Bitte oben einen Schlüssel der Rolle monitoring, operator oder admin eingeben.",
@@ -89,6 +90,7 @@ export const words = {
     program: "Das zuständige Programm starten oder sein Log lesen.",
     refund: "Das Guthaben beim Zahlungsanbieter aufladen oder die Käufer anders auszahlen.",
     date: "Das Datum korrigieren oder den Verkauf beenden.",
+    payout: "Prüfen, ob der Shop Erstattungen auszahlt. Die Veranstalterseite nennt die Gründe.",
     money: "Klären, ob das Geld angekommen ist, und es dem Cluster melden.",
   },
   runbook: "Handbuch (englisch)",

@@ -70,6 +70,7 @@ export const words = {
     under_repair: "Nothing is sold until the restored data has been repaired",
     show_in_past: "A sold show was moved into the past",
     paymentsOverdue: "Overdue payments: #",
+    payoutsOverdue: "Overdue payouts: #",
   },
   advice: {
     key: "At the top of the page, enter a key with the role monitoring, operator or admin.",
@@ -87,6 +88,7 @@ export const words = {
     program: "Start its program, or read that program's log.",
     refund: "Top up your balance at the provider, or pay the buyers another way.",
     date: "Correct its date, or end it.",
+    payout: "Check that your shop pays refunds out. The organizer's page says why each one waits.",
     money: "Find out whether the money has arrived, then report it to the cluster.",
   },
   runbook: "Runbook",

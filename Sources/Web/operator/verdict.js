@@ -46,6 +46,7 @@ const known = {
   refunds_blocked: ["refund", "Refunds due"],
   show_in_past: ["date", "Problems"],
   paymentsOverdue: ["money", "Payments overdue"],
+  payoutsOverdue: ["payout", "Payouts overdue"],
   keyNeeded: ["key"],
 };
 const order = Object.keys(known);
@@ -100,6 +101,8 @@ function addCounts(watch, add) {
   if (most(watch, "holdfast_payment_mismatches_total") > 0) add("mismatch");
   const overdue = most(watch, "holdfast_payments_overdue");
   if (overdue > 0) add("paymentsOverdue", { count: overdue });
+  const unpaid = most(watch, "holdfast_payouts_overdue");
+  if (unpaid > 0) add("payoutsOverdue", { count: unpaid });
 }
 
 /** The metrics have the codes of the nodes' list of problems. Their details need a key. */
