@@ -118,9 +118,12 @@ const openRefunds = (orders) => orders.flatMap((order) => order.open_refunds ?? 
 
 /**
  * An order's `refunded` includes money that the buyer doesn't have yet. After a reissue, it counts
- * in the new order, but is still owed by the old one.
+ * in the new order's seats, but may still be owed by the old order, which the buyer can't read.
  */
-const returned = ({ refunded, refund_owed: owed = refunded }) => Math.max(0, refunded - owed);
+function returned({ refunded, refund_owed: owed = refunded, exchange, seats }) {
+  const reissued = exchange?.reissued && seats || [];
+  return Math.max(0, reissued.reduce((rest, seat) => rest - (seat.refunded ?? 0), refunded - owed));
+}
 
 /** What is owed to the order's present holder, why it waits, and who has to act. */
 function owedNotes(orders) {
@@ -205,7 +208,7 @@ function whyInvalid({ order, event }) {
     const note = event.status === "cancelled" ? words.cancelled : words.orderFailed;
     return [note, words.stamps.unpaid];
   }
-  const isRefunded = order.status === "cancelled" && order.refunded > 0 && order.refund_owed === 0;
+  const isRefunded = order.status === "cancelled" && returned(order) > 0 && order.refund_owed === 0;
   const stamp = isRefunded ? words.refunded : words.stamps.cancelled;
   const isForfeit = order.status === "cancelled" && order.amount > 0 && order.refunded === 0;
   if (event.status === "cancelled" && !isForfeit) return [words.cancelled, stamp];

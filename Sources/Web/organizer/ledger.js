@@ -28,15 +28,18 @@ export const byTime = (movements) =>
   [...movements].sort((one, other) => Date.parse(one.at) - Date.parse(other.at));
 
 /**
- * The movements of a show, or of one of its orders.
+ * The payments and refunds of a show, or of one of its orders.
  * @param {{event_id: string, order_id?: string}} subject @param {AbortSignal} signal
- * @returns {Promise<Movement[]>}
+ * @returns {Promise<import("./types.js").MoneyRow[]>}
  */
-export async function movementsOf({ event_id: event, order_id: order }, signal) {
+export async function moneyOf({ event_id: event, order_id: order }, signal) {
   const rows = await readAll(`/events/${event}/payments`, signal, order ? { q: order } : {});
-  return rows.filter((row) => !order || row.order_id === order)
-    .flatMap((row) => row.movements ?? []);
+  return rows.filter((row) => !order || row.order_id === order);
 }
+
+/** @param {{event_id: string}} show @param {AbortSignal} signal */
+export const movementsOf = async (show, signal) =>
+  (await moneyOf(show, signal)).flatMap((row) => row.movements ?? []);
 
 /**
  * What was taken and paid back in each group, and in all of them.

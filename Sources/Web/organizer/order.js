@@ -7,9 +7,9 @@ import {
 } from "./controls.js";
 import { askForContact, correctionButtons } from "./corrections.js";
 import { table } from "./figures.js";
-import { byTime, kinds, movementsOf, wayOf } from "./ledger.js";
+import { byTime, kinds, moneyOf, wayOf } from "./ledger.js";
 import { isReserved, orderBadge } from "./orders.js";
-import { buyerOf, refundsOfOrder } from "./payouts.js";
+import { buyerOf, recordedPayouts, refundsOfOrder } from "./payouts.js";
 import { reservationCard } from "./reservations.js";
 import { nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
 import { ask, isCashier, isRefusal, keep, mayUndo, read, refresh, watch } from "./session.js";
@@ -63,17 +63,23 @@ function wayBack(orders) {
  * @param {Order[]} orders from `withOrigins` @param {Show} show @param {AbortSignal} signal
  */
 async function moneyCards(orders, show, signal) {
-  const lists = isCashier() ? [] : await Promise.all(orders.map((one) => movementsOf(one, signal)));
+  const lists = isCashier() ? [] : await Promise.all(orders.map((one) => moneyOf(one, signal)));
+  const all = lists.flat();
   // Only an older node names no creditor.
   const owed = new Map(orders.flatMap((order) => (order.open_refunds ?? []).map((one) =>
-    [one.refund_id, { ...order, ...one, holder: one.user_id ? one.holder : order.holder }])));
-  const rows = byTime(lists.flat()).map((one) => [
-    when(one.at, show.time_zone), `${kinds[one.type]} · ${wayOf(one)}`,
-    money(one.amount, one.currency),
+    [one.refund_id, {
+      ...order, ...one, holder: one.user_id ? one.holder : order.holder,
+      row: all.find((row) => row.refund_id === one.refund_id),
+    }])));
+  const rows = byTime(all.flatMap((row) => row.movements ?? [])).map((one) => [
+    make("div", {}, when(one.at, show.time_zone),
+      make("p.hint.reference", {}, one.reference ?? "")),
+    `${kinds[one.type]} · ${wayOf(one)}`, money(one.amount, one.currency),
   ]);
   return [
     ...await refundsOfOrder([...owed.values()], signal),
-    rows.length > 0 && card("Money", table(["Time", "Movement", "Amount"], rows)),
+    rows.length > 0 && card("Money", table(["Time and reference", "Movement", "Amount"], rows)),
+    recordedPayouts(all),
   ];
 }
 
@@ -112,7 +118,7 @@ export async function showOrder(main, [id, occasion], signal) {
   function draw(current, cards) {
     fill(accounts, cards);
     fill(badge, orderBadge(current[0]));
-    fill(details, facts(current[0], show));
+    fill(details, facts(current, show));
     shown = JSON.stringify(current);
     isRefunding = current.some((one) =>
       one.open_refunds?.some(({ waits_for: wait }) => wait === "provider"));
@@ -177,9 +183,17 @@ function seatsCard(orders, show, venue, admitted) {
   ].filter(Boolean));
 }
 
-/** @param {Order} order @param {Show} show */
-function facts(order, show) {
-  const { payment, exchange, moved_to: next, confirmed_at: time, refund_owed: owed } = order;
+/**
+ * After a reissue, a refund counts in the new order's `refunded`, but the old order still owes it.
+ * @param {Order[]} orders from `withOrigins` @returns {number}
+ */
+const owedFor = ([order, ...earlier]) =>
+  order.refund_owed + (order.exchange?.reissued && earlier.length > 0 ? owedFor(earlier) : 0);
+
+/** @param {Order[]} orders from `withOrigins` @param {Show} show */
+function facts(orders, show) {
+  const [order] = orders, owed = owedFor(orders);
+  const { payment, exchange, moved_to: next, confirmed_at: time } = order;
   const another = (/** @type {string} */ id, /** @type {string} */ text) =>
     make("a", { href: `#order/${id}` }, text);
   const all = {
@@ -223,7 +237,7 @@ async function askToRefund(orders, seats, venue, isArchived) {
     // The API accepts seats that are gone already, but refunds nothing for them.
     const now = await read(`/orders/${id}`);
     if (now.status !== "confirmed" || ids.some((seat) => !now.seat_ids.includes(seat))) {
-      toast("Some of these seats were already refunded or exchanged. Please check the order.");
+      toast("Some of these seats were already cancelled or exchanged. Please check the order.");
     } else {
       await ask("POST", `/orders/${id}/cancel`, { body });
       toast(`${counted(seats.length, "ticket")} cancelled.`);
@@ -234,7 +248,7 @@ async function askToRefund(orders, seats, venue, isArchived) {
   tell();
   question(`Refund ${counted(seats.length, "seat")}?`, [
     make("p", {}, nameSeats(venue, ids)), await usedWarning(orders[0], venue, ids),
-    !isArchived && make("p", {}, "Refunded tickets stop working, and their seats go on sale."),
+    !isArchived && make("p", {}, "These tickets stop working, and their seats go on sale."),
     price > 0 && entry(`Fee to keep (${currency})`, fee), outcome,
   ], { label: "Refund", kind: ".danger", work });
 }

@@ -1,11 +1,11 @@
 // Finds orders, in one show or in all current ones.
 import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
-import { button, counted, entry, form, hint, input, title } from "./controls.js";
+import { button, choice, counted, entry, form, hint, input, title } from "./controls.js";
 import { buyerOf } from "./payouts.js";
 import { nameSeats, venueOf } from "./seating.js";
 import { keep, kept, read, readAll } from "./session.js";
-import { currentShows } from "./shows.js";
+import { allShows, currentShows } from "./shows.js";
 import { nameAndDate, when } from "./zones.js";
 
 /**
@@ -98,7 +98,7 @@ async function search(panel, place, find) {
       : count >= shownMax ? "There may be more orders. Type more to narrow the search."
         : count ? `${counted(count, "order")} found` : `No order matches “${wanted}”.`;
   }
-  const label = "Name, email, phone, order number, reference, ticket code or seat";
+  const label = "Name, email, phone, order number, reference, charge, ticket code or seat";
   const element = form([entry(label, text)], { label: "Search", work });
   element.className = "inline";
   text.oninput = () => text.value || element.requestSubmit();
@@ -150,13 +150,15 @@ export function showOrdersOfShow(panel, opened, signal) {
 /** @type {import("./app.js").View} */
 export async function showOrders(main, _, signal) {
   const venues = new Map();
-  fill(main, title("Find an order"),
-    hint("This searches all current shows. For a past show, open it under Shows."));
+  // A chargeback often comes weeks after its show, and names only the charge.
+  const past = input({ type: "checkbox", checked: Boolean(kept("search-past")) });
+  past.onchange = () => keep("search-past", past.checked);
+  fill(main, title("Find an order"), choice("Include past shows", past));
   await search(main, "search", async (text) => {
     if (!text) return undefined;
     const lists = [];
     let count = 0;
-    for (const show of await currentShows(signal)) {
+    for (const show of await (past.checked ? allShows(signal, {}) : currentShows(signal))) {
       if (count >= shownMax) break;
       const id = show.venue_id;
       const venue = venues.get(id) ?? venueOf({ show, hall: await read(`/venues/${id}`, signal) });

@@ -50,16 +50,71 @@ const isOurs = ({ waits_for: wait }) => wait === "payout" || wait === "review";
 const creditorOf = (refund) =>
   (refund.former_holder && !refund.holder ? "The former holder" : buyerOf(refund));
 
+/** @param {OwedRefund} refund */
+function reasonOf({ waits_for: wait, provider, payout_reference: pending, row }) {
+  if (pending) return `The payout “${pending}” is pending, so don’t pay this in another way.`;
+  if (wait === "review" && row?.status === "failed") {
+    return `The payout ${row.reference ? `“${row.reference}” ` : ""}has failed, so the buyer `
+      + "doesn’t have this money.";
+  }
+  if (provider !== "external" || wait === "dispute") return reasons[wait];
+  if (wait !== "review") return "";
+  return row
+    ? "Two sellers may have recorded the same payment. Pay only if the buyer has paid twice."
+    : "A payout has failed, or two sellers may have recorded the same payment. "
+      + `${isCashier() ? "Ask a manager" : "Open the order"} to find out before you pay.`;
+}
+
 /** @param {OwedRefund} refund @param {boolean} isPayable */
 const line = (refund, isPayable) => make("li", {}, make("div", {},
   make("div.about", {}, make("a", { href: `#order/${refund.order_id}` }, creditorOf(refund)),
     hint([
       refund.order_number && `Order ${refund.order_number}.`,
-      refund.provider === "external" ? `Paid by: ${wayOf(refund)}.` : reasons[refund.waits_for],
+      refund.provider === "external" && `Paid by: ${wayOf(refund)}.`, reasonOf(refund),
       refund.former_holder && "The order has changed hands, but this money hasn’t.",
     ].filter(Boolean).join(" "))),
   make("strong", {}, money(refund.amount, refund.currency)),
-  isPayable && button("Pay out", () => askToPay(refund))));
+  isPayable && button("Pay out", () => askToPay(refund)),
+  refund.payout_reference && !isCashier()
+    && failButton(refund.refund_id, refund.payout_reference, refund.order_id)));
+
+/**
+ * The payouts that count as paid. A bank may still send their money back.
+ * @param {import("./types.js").MoneyRow[]} rows
+ */
+export function recordedPayouts(rows) {
+  const lines = rows.flatMap(({ refund_id: id, movements }) => {
+    const last = movements?.at(-1);
+    if (!id || last?.type !== "payout") return [];
+    return make("li", {}, make("div", {},
+      make("div.about", {}, wayOf(last), hint(last.reference ?? "")),
+      make("strong", {}, money(-last.amount, last.currency)),
+      failButton(id, last.reference ?? "")));
+  });
+  return lines.length > 0 && card("Payouts", make("ul.lines", {}, lines));
+}
+
+/**
+ * @param {string} id the refund's @param {string} reference the payout's
+ * @param {string} [pendingIn] the order's id, if the payout was shown as pending
+ */
+function failButton(id, reference, pendingIn) {
+  /** @param {import("./types.js").OpenRefund} one */
+  const isPending = (one) => one.refund_id === id && one.payout_reference === reference;
+  async function work() {
+    // The report would also reopen a payout that has succeeded since the list was read.
+    if (pendingIn && !(await readOrder(pendingIn)).open_refunds?.some(isPending)) {
+      return tell("Nothing was changed, because this payout is no longer pending.");
+    }
+    await ask("POST", `/payments/${id}/payout`, { body: { status: "failed", reference } });
+    return tell("The payout is marked as failed.");
+  }
+  return button("Mark as failed", () => question("Has this payout failed?", [
+    hint(reference),
+    make("p", {}, "The refund can then be paid out again. This doesn’t stop the money, so first "
+      + "check with your provider or bank that it can’t reach the buyer."),
+  ], { label: "It has failed", kind: ".danger", work }));
+}
 
 /** @param {string} heading @param {OwedRefund[]} refunds */
 const list = (heading, refunds, arePayable = false) => refunds.length > 0 && card(heading,
@@ -227,6 +282,7 @@ function askToPay(refund) {
     return record(payout);
   }
   question(`Pay ${what}?`, [
+    refund.waits_for === "review" && note(reasonOf(refund)),
     make("p", {}, "Record the payout first, and pay only when this page says so."),
     entry("Paid out by", way, "It counts in today’s takings."),
   ], { label: "Record the payout", needsPress: true, work });

@@ -99,7 +99,7 @@
  * @property {string} [reference]
  * @property {string} [reason]
  * @property {string} [moved_to]
- * @property {{order_id: string, seat_ids: string[]}} [exchange]
+ * @property {{order_id: string, seat_ids: string[], reissued?: boolean}} [exchange]
  * @property {boolean} [disputed]
  * @property {boolean} [dispute_lost]
  * @property {boolean} [own_sale] whether this key sold it. Only from `readOrder`, like the next
@@ -114,9 +114,13 @@
  * @property {string} [user_id] the creditor's, like `holder`. An older node leaves both out
  * @property {Order["holder"]} [holder]
  * @property {boolean} [former_holder]
+ * @property {string} [payout_reference] of the payout that is pending
  *
  * @typedef {OpenRefund & Pick<Order, "order_id" | "event_id" | "currency">
- *   & {order_number?: string}} OwedRefund
+ *   & {order_number?: string, row?: MoneyRow}} OwedRefund only an order's view reads its `row`
+ *
+ * @typedef {{refund_id?: string, status: string, reference: string | null,
+ *   movements?: Movement[]}} MoneyRow a payment or a refund, from `GET /events/{id}/payments`
  *
  * @typedef {object} Movement a row of the ledger
  * @property {string} at
