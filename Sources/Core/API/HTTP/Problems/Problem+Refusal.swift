@@ -65,11 +65,7 @@ extension Incoming {
         case .amountMismatch(let amount, let currency):
             Problem(.amountMismatch, "The hold costs \(amount) \(currency) (in minor units).")
         case .noProvider: .noProvider
-        case .refundPaid:
-            Problem(
-                .refundPaid,
-                "This refund was already paid out, another payout of it is pending, or a payout "
-                    + "with this reference has failed. Pay nothing.")
+        case .refundPaid: .refundPaid
         case .amountChanged(let amount, let currency):
             .amountChanged(to: amount, currency, at: endpoint)
         case .eventInvalid(let reason): reason.problem
@@ -91,8 +87,7 @@ extension Incoming {
                     + "to give more back, use POST /orders/{id}/refunds")
         case .refundTooHigh(let max):
             .unprocessable("refund", "must be at most \(max), which was paid for these seats")
-        case .feature(.paymentDisputed):
-            Problem(.paymentDisputed, "Pay nothing until the bank has decided the dispute.")
+        case .feature(.paymentDisputed): .paymentDisputed
         case .feature(.soldByAnother):
             Problem(
                 .forbidden,

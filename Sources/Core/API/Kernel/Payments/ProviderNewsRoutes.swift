@@ -39,6 +39,15 @@ extension RouteGroup {
     }
 }
 
+extension Problem {
+    static let refundPaid = Problem(
+        .refundPaid,
+        "This refund was already paid out, another payout of it is pending, or a payout with this "
+            + "reference has failed. Pay nothing.")
+    static let paymentDisputed = Problem(
+        .paymentDisputed, "Pay nothing until the bank has decided the dispute.")
+}
+
 private struct PayoutReportBody: RequestBody {
     var status = Payout.Status.pending
     var reference = ""
