@@ -1,11 +1,13 @@
 """A seller passes on what their own provider says, to the nodes that `new-cluster` sets up."""
 
 import uuid
+from urllib.request import urlopen
 
 import pytest
 from calls import read, refused, rows
 from cluster import wait_until
 from commands import run
+from dev import HOUR, dev_node
 from holdfast import Client, Unavailable
 from new_cluster import HOLDFAST, NewCluster
 from test_own_checkout import commit, hold
@@ -219,6 +221,29 @@ def test_a_late_payment_for_an_exchange_between_shows_keeps_its_method(own):
     assert [row["method"] for row in ledger if row["payment_id"] == late] == ["transfer"]
     order = old.report(late, status="succeeded", reference="pi_2", refund_if_unused=True)
     assert [refund["waits_for"] for refund in order["open_refunds"]] == ["review"]
+
+
+def test_a_payout_is_overdue_after_a_day_unless_it_is_cash():
+    def await_gauges(by_hand, overdue):
+        lines = {f"holdfast_refunds_due_by_hand {by_hand}", f"holdfast_payouts_overdue {overdue}"}
+        wait_until(lambda: lines <= set(urlopen(f"{dev.url}/metrics").read().decode().split("\n")))
+
+    def owe(method):
+        paid = {"method": method, "reference": method, "amount": 4500, "currency": "EUR"}
+        order = dev.seller.cancel(dev.buy(event, paid=paid)["order_id"])
+        return f"/payments/{order['open_refunds'][0]['refund_id']}/payout"
+
+    with dev_node() as dev:
+        event = dev.event()
+        payouts = [owe("cash"), owe("card")]
+        dev.advance(23 * HOUR)
+        payouts.append(owe("transfer"))
+        await_gauges(3, 0)
+        dev.advance(HOUR)
+        await_gauges(3, 1)
+        for payout in payouts:
+            dev.ask("POST", payout, {"status": "succeeded", "reference": "re_1"})
+        await_gauges(0, 0)
 
 
 @pytest.mark.slow
