@@ -663,6 +663,14 @@ class LedgerEntry(TypedDict):
     seller: str | None
 
 
+class PayoutState(TypedDict):
+    refund_id: str
+    amount: int
+    currency: str
+    status: Literal["pending", "succeeded", "failed"]
+    other_payouts: int
+
+
 class OwedRefund(OpenRefund):
     """Money that hasn't reached the buyer, with the order that owes it."""
 
@@ -931,10 +939,15 @@ class Client:
 
     def report_payment(self, payment_id: str, status: Literal["succeeded", "failed"],
                        reference: str | None = None, method: str | None = None,
-                       expected_amount: int | None = None) -> Order:
-        """Ends a payment that you began with `buy(..., paying={...})`."""
+                       expected_amount: int | None = None, *,
+                       refund_if_unused: bool = False) -> Order:
+        """Ends a payment that you began with `buy(..., paying={...})`.
+
+        With `refund_if_unused`, money that comes too late or twice is recorded, and its refund
+        becomes due. The order's `status` then says whether the buyer has the seats.
+        """
         body = _given(status=status, reference=reference, method=method,
-                      expected_amount=expected_amount)
+                      expected_amount=expected_amount, refund_if_unused=refund_if_unused or None)
         return cast(Order, self.call("POST", _path("payments", payment_id), body).json)
 
     def report_refund(self, refund_id: str, reference: str | None = None,
@@ -942,6 +955,22 @@ class Client:
         """Records a payout. Make it afterwards, unless this call is refused."""
         self.call("POST", _path("payments", refund_id, "refunded"),
                   _given(reference=reference, method=method, expected_amount=expected_amount))
+
+    def report_payout(self, refund_id: str, status: Literal["pending", "succeeded", "failed"],
+                      reference: str, method: str | None = None,
+                      expected_amount: int | None = None) -> PayoutState:
+        """Report `pending` first, and ask your provider only if the answer is `pending` too."""
+        body = _given(status=status, reference=reference, method=method,
+                      expected_amount=expected_amount)
+        path = _path("payments", refund_id, "payout")
+        return cast(PayoutState, self.call("POST", path, body).json)
+
+    def report_dispute(self, payment_id: str, status: Literal["open", "won", "lost"],
+                       reference: str, amount: int, payment_reference: str | None = None) -> None:
+        """Records a chargeback. `reference` names the dispute, `payment_reference` its charge."""
+        body = _given(status=status, reference=reference, amount=amount,
+                      payment_reference=payment_reference)
+        self.call("POST", _path("payments", payment_id, "disputes"), body)
 
     def ledger(self, start: str | None = None, end: str | None = None) -> list[LedgerEntry]:
         """The movements of money in all groups, from `start` until before `end` (RFC 3339)."""
