@@ -1,4 +1,4 @@
-"""The example shop's money code in processes that die at a chosen line, and its provider.
+"""A shop with a till, in processes that die at a chosen line, and its provider.
 
 Each line of standard input lists jobs that run at once. The answer lists their exit codes.
 """
@@ -12,7 +12,7 @@ from pathlib import Path
 import holdfast
 import holdfast_basket
 import holdfast_till
-import money
+import till_shop
 
 KILLED = 9
 
@@ -27,7 +27,7 @@ class Provider:
             id INTEGER PRIMARY KEY, day, key, amount, refund_of, UNIQUE (day, key))""")
 
     def sql(self, query, *values):
-        return money.sql(self.path, query, *values)
+        return till_shop.sql(self.path, query, *values)
 
     def end_day(self):
         self.sql("INSERT INTO days DEFAULT VALUES")
@@ -66,7 +66,7 @@ class Provider:
 
 
 def die_after(line_count):
-    files = {money.__file__, holdfast_till.__file__, holdfast_basket.__file__}
+    files = {till_shop.__file__, holdfast_till.__file__, holdfast_basket.__file__}
 
     def count(_frame, event, _argument):
         nonlocal line_count
@@ -83,10 +83,10 @@ def start(job, folder, node, key):
         return process
     try:
         cashier = holdfast.Client([node], key, strict=True, timeout=job["timeout"])
-        till = money.Till(folder / "shop.sqlite", Provider(folder / "provider.sqlite"))
+        till = till_shop.Till(folder / "shop.sqlite", Provider(folder / "provider.sqlite"))
         if job["lines"]:
             die_after(job["lines"])
-        os._exit(getattr(money, job["call"])(cashier, till, *job["arguments"]) is False)
+        os._exit(getattr(till_shop, job["call"])(cashier, till, *job["arguments"]) is False)
     except Exception:
         traceback.print_exc()
         os._exit(1)

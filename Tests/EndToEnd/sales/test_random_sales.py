@@ -1,4 +1,4 @@
-"""Random sales through the guide's shop, with crashes, late webhooks, staff and restores.
+"""Random sales through a shop with a till, with crashes, late webhooks, staff and restores.
 
 At the end, the provider's book, the ledger and every person's seats must agree with a model that
 knows only what people have asked for. HOLDFAST_SALES=FIRST-LAST chooses other seeds.
@@ -18,9 +18,9 @@ from collections import Counter
 from dataclasses import dataclass, field
 from uuid import NAMESPACE_URL, uuid5
 
-import money
 import pytest
 import shop_process
+import till_shop
 from cluster import PATIENCE_SECONDS, Cluster, wait_until
 from commands import attempt, run, running
 from holdfast import Problem
@@ -74,7 +74,7 @@ class Sale:
         self.events = [cluster.make_event(name, HALL, PRICES) for name in ("Matinee", "Evening")]
         self.on_sale = list(self.events)
         self.provider = shop_process.Provider(folder / "provider.sqlite")
-        self.till = money.Till(folder / "shop.sqlite", self.provider)
+        self.till = till_shop.Till(folder / "shop.sqlite", self.provider)
         self.tickets, self.accounts, self.checkouts = {}, [], []
         self.staff_payouts, self.counts = Counter(), Counter()
         self.source = self.random.choice(["webhooks", "webhooks", "feed", "left-out"])
@@ -160,7 +160,7 @@ class Sale:
         batch = sent[max(0, self.delivered - 3):until]
         for message in self.random.sample(batch, len(batch)):
             body = {name: value for name, value in message.items() if name != "id"}
-            money.store_webhook(self.till, message["id"], json.dumps(body).encode())
+            till_shop.store_webhook(self.till, message["id"], json.dumps(body).encode())
         self.delivered = max(self.delivered, until)
 
     # The model
@@ -324,7 +324,7 @@ class Sale:
             left_out = node / "left-out.json"
             self.saved_files.append(self.save(left_out.read_text() if left_out.exists() else "[]"))
         if self.source == "webhooks":
-            self.saved_files = [self.save("\n".join(money.webhook_bodies(self.till)) or "[]")]
+            self.saved_files = [self.save("\n".join(till_shop.webhook_bodies(self.till)) or "[]")]
         self.cluster.do("start", "1")
         self.cluster.await_ready(1)
         self.start_programs()
