@@ -139,6 +139,8 @@ class Hold(Seats):
     revision: NotRequired[int]
     # The order that the hold has become. Absent unless the hold is booked.
     order_id: NotRequired[str]
+    # The payment that is under way. Only for sellers, while the hold is `payment_pending`.
+    payment_id: NotRequired[str]
     # The allotment that the hold has named. Absent if it named none.
     allotment: NotRequired[str]
 
@@ -293,6 +295,10 @@ class OpenRefund(TypedDict):
     method: NotRequired[str | None]
     # The name of the key that took the payment. Absent for a buyer's own purchase.
     seller: NotRequired[str]
+    # The `reference` of the charge to refund. Absent if it has none.
+    payment_reference: NotRequired[str]
+    # The `reference` of the payout that is pending. Otherwise absent.
+    payout_reference: NotRequired[str]
     # The user to whom the refund is owed.
     user_id: NotRequired[str]
     # That person's name and address, if the order had them.
@@ -638,9 +644,9 @@ class LedgerEntry(TypedDict):
     entry_id: str
     # When the cluster learned of the movement.
     at: str
-    # `payment`, `refund` once the provider has confirmed it, `refund_returned` if it comes back,
-    # `payout` for a refund that you paid yourself, `dispute_lost`, or `dispute_won` if that money
-    # comes back.
+    # `payment`, `refund` once the provider has confirmed it, `payout` for a refund that you paid
+    # yourself, `refund_returned` if either comes back, `dispute_lost`, or `dispute_won` if that
+    # money comes back.
     type: Literal["payment", "refund", "refund_returned", "payout", "dispute_lost", "dispute_won"]
     # The money in minor units, which is negative if it went out.
     amount: int
@@ -664,10 +670,18 @@ class LedgerEntry(TypedDict):
 
 
 class PayoutState(TypedDict):
+    """A payout after a report."""
+
+    # The refund that it pays.
     refund_id: str
+    # The money to pay the buyer, in minor units. The first report fixes it.
     amount: int
+    # The ISO 4217 code of the currency, such as `EUR`.
     currency: str
+    # The present status of this `reference`.
     status: Literal["pending", "succeeded", "failed"]
+    # The sum of the payment's other payouts that are pending or have succeeded, by the payment's
+    # own method. If your provider has refunded more, somebody has done so there.
     other_payouts: int
 
 
@@ -1775,7 +1789,7 @@ def _is_read_or_keyed(method: str, path: str, headers: dict[str, str], body: obj
     """Whether another node may be asked while this request may still be under way."""
     fields = body if isinstance(body, Mapping) else {}
     # Repeating a report changes nothing, so the payment's id serves as its key.
-    is_report = re.fullmatch("/payments/[^/]+", path) is not None
+    is_report = re.fullmatch("/payments/[^/]+(/payout|/disputes)?", path) is not None
     return method in ("GET", "HEAD") or is_report or "idempotency-key" in headers or any(
         fields.get(name) for name in ("client_reservation_id", "idempotency_key", "scan_id"))
 

@@ -105,6 +105,8 @@ export interface Hold extends Seats {
   revision?: number;
   /** The order that the hold has become. Absent unless the hold is booked. */
   order_id?: string;
+  /** The payment that is under way. Only for sellers, while the hold is `payment_pending`. */
+  payment_id?: string;
   /** The allotment that the hold has named. Absent if it named none. */
   allotment?: string;
 }
@@ -295,6 +297,10 @@ export interface OpenRefund {
   method?: string | null;
   /** The name of the key that took the payment. Absent for a buyer's own purchase. */
   seller?: string;
+  /** The `reference` of the charge to refund. Absent if it has none. */
+  payment_reference?: string;
+  /** The `reference` of the payout that is pending. Otherwise absent. */
+  payout_reference?: string;
   /** The user to whom the refund is owed. */
   user_id?: string;
   /** That person's name and address, if the order had them. */
@@ -625,9 +631,9 @@ export interface LedgerEntry {
   /** When the cluster learned of the movement. */
   at: string;
   /**
-   * `payment`, `refund` once the provider has confirmed it, `refund_returned` if it comes back,
-   * `payout` for a refund that you paid yourself, `dispute_lost`, or `dispute_won` if that money
-   * comes back.
+   * `payment`, `refund` once the provider has confirmed it, `payout` for a refund that you paid
+   * yourself, `refund_returned` if either comes back, `dispute_lost`, or `dispute_won` if that
+   * money comes back.
    */
   type: "payment" | "refund" | "refund_returned" | "payout" | "dispute_lost" | "dispute_won";
   /** The money in minor units, which is negative if it went out. */
@@ -653,6 +659,23 @@ export interface LedgerEntry {
    * The name of the key that took the payment or made the payout. Null for a buyer's own purchase.
    */
   seller: string | null;
+}
+
+/** A payout after a report. */
+export interface PayoutState {
+  /** The refund that it pays. */
+  refund_id: string;
+  /** The money to pay the buyer, in minor units. The first report fixes it. */
+  amount: number;
+  /** The ISO 4217 code of the currency, such as `EUR`. */
+  currency: string;
+  /** The present status of this `reference`. */
+  status: "pending" | "succeeded" | "failed";
+  /**
+   * The sum of the payment's other payouts that are pending or have succeeded, by the payment's own
+   * method. If your provider has refunded more, somebody has done so there.
+   */
+  other_payouts: number;
 }
 
 /** Money that hasn't reached the buyer, with the order that owes it. */
@@ -1034,12 +1057,17 @@ export class Client {
     return answer.json;
   }
 
-  /** Ends a payment that you began with `buy` and `paying`. */
+  /**
+   * Ends a payment that you began with `buy` and `paying`.
+   *
+   * With `refund_if_unused`, money that comes too late or twice is recorded, and its refund becomes
+   * due. The order's `status` then says whether the buyer has the seats.
+   */
   reportPayment(
     paymentId: string, status: "succeeded" | "failed", reference?: string, method?: string,
-    expectedAmount?: number,
+    expectedAmount?: number, fields: { refund_if_unused?: boolean } = {},
   ): Promise<Order> {
-    const body = { status, reference, method, expected_amount: expectedAmount };
+    const body = { status, reference, method, expected_amount: expectedAmount, ...fields };
     return this.#json("POST", pathOf("payments", paymentId), { body });
   }
 
@@ -1049,6 +1077,24 @@ export class Client {
   ): Promise<void> {
     const body = { reference, method, expected_amount: expectedAmount };
     await this.call("POST", pathOf("payments", refundId, "refunded"), { body });
+  }
+
+  /** Report `pending` first, and ask your provider only if the answer is `pending` too. */
+  reportPayout(
+    refundId: string, status: PayoutState["status"], reference: string, method?: string,
+    expectedAmount?: number,
+  ): Promise<PayoutState> {
+    const body = { status, reference, method, expected_amount: expectedAmount };
+    return this.#json("POST", pathOf("payments", refundId, "payout"), { body });
+  }
+
+  /** Records a chargeback. `reference` names the dispute, and `paymentReference` its charge. */
+  async reportDispute(
+    paymentId: string, status: "open" | "won" | "lost", reference: string, amount: number,
+    paymentReference?: string,
+  ): Promise<void> {
+    const body = { status, reference, amount, payment_reference: paymentReference };
+    await this.call("POST", pathOf("payments", paymentId, "disputes"), { body });
   }
 
   /** The movements of money in all groups, from `from` until before `to` (RFC 3339). */
@@ -1236,6 +1282,11 @@ export class Client {
   async #logWarning(method: string, path: string, { headers }: Answer): Promise<void> {
     const warning = headers.get("holdfast-warning");
     if (warning) await this.#onWarning(`Holdfast: ${method} ${routeOf(path)}: ${warning}`);
+  }
+
+  /** Passes a message to `onWarning`, for helpers such as `payRefunds`. A logger may fail. */
+  logWarning(message: string): void {
+    new Promise((resolve) => { resolve(this.#onWarning(message)); }).catch(() => undefined);
   }
 
   /** Passes a retry to `onRetry`, for helpers such as `takePayment`. A logger may fail. */
@@ -1475,7 +1526,7 @@ function isReadOrKeyed(
   { method = "", headers }: RequestInit, path: string, body: unknown,
 ): boolean {
   // Repeating a report changes nothing, so the payment's id serves as its key.
-  if (/^\/payments\/[^/]+$/.test(path)) return true;
+  if (/^\/payments\/[^/]+(\/payout|\/disputes)?$/.test(path)) return true;
   const fields = (body ?? {}) as Fields;
   return ["GET", "HEAD"].includes(method) || new Headers(headers).has("idempotency-key")
     || ["client_reservation_id", "idempotency_key", "scan_id"].some((name) => fields[name]);

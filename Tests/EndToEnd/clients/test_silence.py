@@ -28,6 +28,8 @@ def new_client(driver, machines):
     ("hold", "evt_1", "k", {"user_id": "u", "seat_ids": ["A-1"]}),
     ("buy", "hold_1", "k", {"payment_token": "tok_visa"}),
     ("reportPayment", "pay_1", "succeeded"),
+    pytest.param(("reportPayout", "ref_1", "pending", "re_1"), marks=pytest.mark.slow),
+    pytest.param(("reportDispute", "pay_1", "open", "dp_1", 1), marks=pytest.mark.slow),
     ("change", "hold_1", "k", {"extend_seconds": 60}),
     ("admit", "evt_1", "k", {"code": "c"}),
 ], ids=lambda call: call[0])

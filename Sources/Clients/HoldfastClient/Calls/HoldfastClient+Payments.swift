@@ -37,9 +37,21 @@ extension HoldfastClient {
         _ id: String, succeeded: Bool, reference: String? = nil, method: String? = nil,
         expectedAmount: Int64? = nil
     ) async throws -> Order {
+        try await reportPayment(
+            id, succeeded: succeeded, reference: reference, method: method,
+            expectedAmount: expectedAmount, refundIfUnused: false)
+    }
+
+    /// Reports the result of a payment. With `refundIfUnused`, money that comes too late or twice
+    /// is recorded, and its refund becomes due.
+    /// - Returns: the order, whose `status` says whether the buyer has the seats.
+    public func reportPayment(
+        _ id: String, succeeded: Bool, reference: String?, method: String? = nil,
+        expectedAmount: Int64? = nil, refundIfUnused: Bool
+    ) async throws -> Order {
         let body = PaymentReport(
             status: succeeded ? "succeeded" : "failed", reference: reference, method: method,
-            expectedAmount: expectedAmount)
+            expectedAmount: expectedAmount, refundIfUnused: refundIfUnused ? true : nil)
         return try await document(Call("POST", ["payments", id], body))
     }
 
@@ -65,6 +77,30 @@ extension HoldfastClient {
             .amount
     }
 
+    /// Reports how far your payout of a refund has come: `pending`, `succeeded` or `failed`. Report
+    /// `pending` first, and ask your provider only if the answer is `pending` too.
+    @discardableResult
+    public func reportPayout(
+        _ refund: String, status: String, reference: String, method: String? = nil,
+        expectedAmount: Int64? = nil
+    ) async throws -> PayoutState {
+        let body = PaymentReport(
+            status: status, reference: reference, method: method, expectedAmount: expectedAmount)
+        return try await document(Call("POST", ["payments", refund, "payout"], body))
+    }
+
+    /// Records a chargeback that is `open`, `won` or `lost`. `reference` names the dispute, and
+    /// `paymentReference` its charge.
+    public func reportDispute(
+        _ payment: String, status: String, reference: String, amount: Int64,
+        paymentReference: String? = nil
+    ) async throws {
+        let body = PaymentReport(
+            status: status, reference: reference, amount: amount, paymentReference: paymentReference
+        )
+        _ = try await answer(to: Call("POST", ["payments", payment, "disputes"], body))
+    }
+
     /// The movements of money in all groups, from `start` until before `end`.
     public func ledger(from start: Date? = nil, to end: Date? = nil) async throws -> [LedgerEntry] {
         // Formatting rounds down, and a row's `at` may be just below its millisecond.
@@ -82,11 +118,15 @@ extension HoldfastClient {
 }
 
 private struct PaymentReport: Encodable {
-    let status, reference, method: String?
-    let expectedAmount: Int64?
+    var status, reference, method: String?
+    var amount, expectedAmount: Int64?
+    var paymentReference: String?
+    var refundIfUnused: Bool?
 
     private enum CodingKeys: String, CodingKey {
-        case status, reference, method
+        case status, reference, method, amount
+        case paymentReference = "payment_reference"
+        case refundIfUnused = "refund_if_unused"
         case expectedAmount = "expected_amount"
     }
 }

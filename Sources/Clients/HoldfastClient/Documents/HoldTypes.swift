@@ -93,6 +93,8 @@ public struct Hold: Decodable, Hashable, Sendable {
     public let revision: Int64?
     /// The order that the hold has become. Absent unless the hold is booked.
     public let orderID: String?
+    /// The payment that is under way. Only for sellers, while the hold is `payment_pending`.
+    public let paymentID: String?
     /// The allotment that the hold has named. Absent if it named none.
     public let allotment: String?
     /// The seats that these seats replace. Absent except in an exchange or a reissue.
@@ -116,6 +118,7 @@ public struct Hold: Decodable, Hashable, Sendable {
         case expiresAt = "expires_at"
         case seconds = "ttl_seconds"
         case orderID = "order_id"
+        case paymentID = "payment_id"
     }
 }
 

@@ -8,9 +8,9 @@ public struct LedgerEntry: Decodable, Hashable, Sendable {
     public let id: String
     /// When the cluster learned of the movement.
     public let at: Date
-    /// `payment`, `refund` once the provider has confirmed it, `refund_returned` if it comes back,
-    /// `payout` for a refund that you paid yourself, `dispute_lost`, or `dispute_won` if that money
-    /// comes back.
+    /// `payment`, `refund` once the provider has confirmed it, `payout` for a refund that you paid
+    /// yourself, `refund_returned` if either comes back, `dispute_lost`, or `dispute_won` if that
+    /// money comes back.
     public let type: String
     /// The money in minor units, which is negative if it went out.
     public let amount: Int64
@@ -42,6 +42,27 @@ public struct LedgerEntry: Decodable, Hashable, Sendable {
     }
 }
 
+/// A payout after a report.
+public struct PayoutState: Decodable, Hashable, Sendable {
+    /// The refund that it pays.
+    public let refundID: String
+    /// The money to pay the buyer, in minor units. The first report fixes it.
+    public let amount: Int64
+    /// The ISO 4217 code of the currency, such as `EUR`.
+    public let currency: String
+    /// The present status of this `reference`.
+    public let status: String
+    /// The sum of the payment's other payouts that are pending or have succeeded, by the payment's
+    /// own method. If your provider has refunded more, somebody has done so there.
+    public let otherPayouts: Int64
+
+    private enum CodingKeys: String, CodingKey {
+        case amount, currency, status
+        case refundID = "refund_id"
+        case otherPayouts = "other_payouts"
+    }
+}
+
 /// Money that hasn't reached the buyer, with the order that owes it.
 public struct OwedRefund: Decodable, Hashable, Sendable {
     /// The money that is owed, in minor units.
@@ -60,6 +81,10 @@ public struct OwedRefund: Decodable, Hashable, Sendable {
     public let method: String?
     /// The name of the key that took the payment. Absent for a buyer's own purchase.
     public let seller: String?
+    /// The `reference` of the charge to refund. Absent if it has none.
+    public let paymentReference: String?
+    /// The `reference` of the payout that is pending. Otherwise absent.
+    public let payoutReference: String?
     /// The user to whom the refund is owed.
     public let userID: String?
     /// That person's name and address, if the order had them.
@@ -81,6 +106,8 @@ public struct OwedRefund: Decodable, Hashable, Sendable {
         case waitsFor = "waits_for"
         case formerHolder = "former_holder"
         case id = "refund_id"
+        case paymentReference = "payment_reference"
+        case payoutReference = "payout_reference"
         case userID = "user_id"
         case paymentID = "payment_id"
         case eventID = "event_id"

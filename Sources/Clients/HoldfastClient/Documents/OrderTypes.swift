@@ -125,6 +125,10 @@ public struct Order: Decodable, Hashable, Sendable {
         public let method: String?
         /// The name of the key that took the payment. Absent for a buyer's own purchase.
         public let seller: String?
+        /// The `reference` of the charge to refund. Absent if it has none.
+        public let paymentReference: String?
+        /// The `reference` of the payout that is pending. Otherwise absent.
+        public let payoutReference: String?
         /// The user to whom the refund is owed.
         public let userID: String?
         /// That person's name and address, if the order had them.
@@ -135,6 +139,8 @@ public struct Order: Decodable, Hashable, Sendable {
             case waitsFor = "waits_for"
             case formerHolder = "former_holder"
             case id = "refund_id"
+            case paymentReference = "payment_reference"
+            case payoutReference = "payout_reference"
             case userID = "user_id"
         }
     }

@@ -82,8 +82,11 @@ struct Call {
     /// the first attempt may still be under way.
     var isReadOrKeyed: Bool {
         if isRead || idempotencyKey != nil { return true }
-        // `POST /payments/{id}` reports a payment's result, and repeating that changes nothing.
+        // Repeating a report about a payment, a payout or a dispute changes nothing.
         if path.count == 2, path[0] == "payments" { return true }
+        if path.count == 3, path[0] == "payments", ["payout", "disputes"].contains(path[2]) {
+            return true
+        }
         let fields = body.flatMap { try? JSONSerialization.jsonObject(with: $0) as? [String: Any] }
         return ["client_reservation_id", "idempotency_key", "scan_id"].contains {
             fields?[$0] is String

@@ -32,6 +32,25 @@ struct SwiftShop {
             try await office.userOrders("zoë").prefix(2).map(\.eventID),
             [arguments[5], arguments[5]])
         expect(try await office.erase("zoë"), [0, 1])
+        try await shop.reportSecondCharge(arguments[4])
+    }
+
+    func reportSecondCharge(_ event: String) async throws {
+        let hold = try await office.hold(["S-A-2"], of: event, for: "ben", key: "k")
+        var order = try await office.pay(for: hold.id, fields: .init(paying: .init()), key: "k")
+        let payment = order.paymentID ?? ""
+        for charge in ["ch_1", "ch_2"] {
+            order = try await office.reportPayment(
+                payment, succeeded: true, reference: charge, refundIfUnused: true)
+        }
+        let refund = order.openRefunds?.first?.id ?? ""
+        for status in ["pending", "succeeded", "failed"] {
+            let payout = try await office.reportPayout(refund, status: status, reference: "re_1")
+            expect(payout.status, status)
+        }
+        try await office.reportDispute(
+            payment, status: "open", reference: "dp_1", amount: 4_500, paymentReference: "ch_2")
+        expect(try await office.order(order.id).openRefunds?.first?.waitsFor, "dispute")
     }
 
     func buyWithToken(_ event: String, secret: String) async throws -> Order {
