@@ -9,7 +9,7 @@ import copy
 import hashlib
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Literal, NotRequired, Protocol, TypedDict, cast
 
 from holdfast import (
@@ -22,9 +22,11 @@ from holdfast import (
     PaymentFields,
     Problem,
     Unavailable,
+    _path,
 )
 
 Step = Literal["holding", "locking", "charging", "booking", "undoing", "sold", "undone"]
+_LOCK_SECONDS_MAX = 7 * 24 * 3600
 
 
 class StaffReport(TypedDict):
@@ -53,6 +55,7 @@ class Basket(TypedDict):
     user_id: str
     parts: list[Part]
     subscription: NotRequired[bool]  # each order's metadata then names the holds of all parts
+    lock_seconds: NotRequired[int | None]  # how long the seats wait for the charge
 
 
 class Sale(Basket):
@@ -104,6 +107,9 @@ def _new_sale(basket: Basket) -> Sale:
         raise ValueError("each part needs an event_id and a hold, or a hold_id of its own")
     if not basket["key"] or not _is_reference(basket["reference"]):
         raise ValueError("a basket needs a key, and a reference of 1 to 128 ASCII characters")
+    seconds = basket.get("lock_seconds")
+    if seconds is not None and not (type(seconds) is int and 1 <= seconds <= _LOCK_SECONDS_MAX):
+        raise ValueError(f"lock_seconds must be a whole number from 1 to {_LOCK_SECONDS_MAX}")
     # Each part is copied, because the list may have the same dictionary twice.
     return cast(Sale, {**basket, "parts": [part.copy() for part in parts], "step": "holding",
                        "amount": 0, "currency": "", "owed": 0, "unbooked": 0, "refund_ids": []})
@@ -142,13 +148,21 @@ class _Failure(Exception):
         self.code, self.part = code, part
 
 
+def _early_refusals(part: Part) -> tuple[int, ...]:
+    """Further statuses that end a sale before its charge.
+
+    If the sale makes the hold itself, 403 may be about a presale's code or a waiting room.
+    """
+    return (400, 403, 413) if "hold" in part else (400, 413)
+
+
 @contextlib.contextmanager
-def _refusal_fails(part: int, *, even_of_key: bool = False) -> Iterator[None]:
-    """A refused key or address says nothing about a part's state, so it is usually passed on."""
+def _refusal_fails(part: int, also: tuple[int, ...] = ()) -> Iterator[None]:
+    """A refused key or address says nothing about a part's state, so it is passed on."""
     try:
         yield
     except Problem as problem:
-        if problem.code and (even_of_key or problem.status in (402, 404, 409, 410, 422)):
+        if problem.code and problem.status in (402, 404, 409, 410, 422, *also):
             raise _Failure(problem.code, part) from problem
         raise
     except Unavailable as error:
@@ -173,25 +187,46 @@ def _payments(order: Order) -> list[Payment]:
     return payments or ([deciding] if deciding else [])
 
 
-def _paid_by(client: Client, event_id: str, *references: str) -> list[tuple[Order, Payment]]:
+def _is_paid_otherwise(order: Order, part: Part) -> bool:
+    """Whether another payment than the part's has bought the order's seats."""
+    payment = order.get("payment")
+    return (order["status"] == "confirmed" and payment is not None
+            and payment["payment_id"] != part.get("payment_id"))
+
+
+def _paid_by(client: Client, event_id: str, references: list[str],
+             accepts: Callable[[Order, Payment], bool] = lambda *_: True,
+             ) -> list[tuple[Order, Payment]]:
     """The payments with one of these references, which a repair keeps when it gives new ids.
 
     A payment without a reference gets the id of its lost order as one.
     """
-    def read(event: str) -> list[Order]:
-        path = f"/events/{event}/orders?consistency=linearizable"
-        return cast(list[Order], client.read_all(path))
+    def read(event: str, text: str | None) -> list[tuple[Order, Payment]]:
+        path = _path("events", event, "orders", q=text, consistency="linearizable")
+        try:
+            orders = cast(list[Order], client.read_all(path))
+        except Problem as problem:
+            if text is None or problem.code != "invalid_field":
+                raise
+            return []  # The reference has too many words for a search.
+        return [(order, payment) for order in orders for payment in _payments(order)
+                if payment["status"] == "succeeded" and payment.get("reference") in references
+                and accepts(order, payment)]
+
+    def search(events: list[str]) -> list[tuple[Order, Payment]]:
+        found = [one for event in events for text in dict.fromkeys(references)
+                 for one in read(event, text)]
+        # Nodes before 0.6.0 don't search payments, and an empty result makes money go back.
+        return found or [one for event in events for one in read(event, None)]
 
     try:
-        orders = read(event_id)
+        return search([event_id])
     except Problem as problem:
         if problem.code != "not_found":
             raise
         # The event itself may have been lost, and created again.
         events = client.read_all("/events?consistency=linearizable")
-        orders = [order for event in events for order in read(event["event_id"])]
-    return [(order, payment) for order in orders for payment in _payments(order)
-            if payment["status"] == "succeeded" and payment.get("reference") in references]
+        return search([event["event_id"] for event in events])
 
 
 class _Seller:
@@ -226,7 +261,7 @@ class _Seller:
         holds = {}
         for number, part in _in_turn(self.parts):
             self.save()
-            with _refusal_fails(number, even_of_key=True):
+            with _refusal_fails(number, _early_refusals(part)):
                 if "hold_id" in part:
                     hold = self.client.read_hold(part["hold_id"])
                 else:
@@ -245,7 +280,7 @@ class _Seller:
             ids = " ".join(part["hold_id"] for part in self.parts)
             for number, hold in holds.items():
                 metadata = (hold.get("metadata") or {}) | {"sale_holds": ids}
-                with _refusal_fails(number, even_of_key=True):
+                with _refusal_fails(number, _early_refusals(self.parts[number])):
                     self.client.change(hold["hold_id"], key=self.key(number), metadata=metadata)
         return "locking"
 
@@ -258,7 +293,7 @@ class _Seller:
         for number, part in sorted(_in_turn(self.parts), key=lambda one: one[1]["amount"] == 0):
             shown = part.get("expected_amount")
             expected = part["amount"] if shown is None else shown
-            with _refusal_fails(number, even_of_key=True):
+            with _refusal_fails(number, _early_refusals(part)):
                 order = self.lock_part(number, expected)
             self.require_seats(order, number)
             # A cluster that is being upgraded locks the seats at any price.
@@ -270,7 +305,8 @@ class _Seller:
 
     def lock_part(self, number: int, expected: int | None = None) -> Order:
         part, key = self.parts[number], self.key(number)
-        fields: PaymentFields = {"paying": {}}
+        seconds = self.sale.get("lock_seconds")
+        fields: PaymentFields = {"paying": {"seconds": seconds} if seconds else {}}
         if self.sale["reference"]:
             fields["reference"] = self.sale["reference"]
         if expected is not None:
@@ -362,9 +398,8 @@ class _Seller:
         references = [self.sale["charge"], part["order_id"]]
         if "staff_report" in part:
             references.append(part["staff_report"]["reference"])
-        found = [(order, payment) for order, payment
-                 in _paid_by(self.client, part["event_id"], *references)
-                 if payment["payment_id"] not in others and self.is_own(order, payment, part)]
+        found = _paid_by(self.client, part["event_id"], references, lambda order, payment: (
+            payment["payment_id"] not in others and self.is_own(order, payment, part)))
         if not found:
             return None
         order, payment = min(found, key=lambda one: (
@@ -398,7 +433,7 @@ class _Seller:
         return payment is not None and payment.get("method") == "cash"
 
     def require_seats(self, order: Order, number: int) -> None:
-        if self.is_paid_by_staff(order, number):
+        if self.is_paid_by_staff(order, number) or _is_paid_otherwise(order, self.parts[number]):
             raise _Failure("hold_committed", number)
         if order["status"] in ("failed", "cancelled") and order.get("reason") != "exchanged":
             raise _Failure(f"order_{order['status']}", number)
@@ -452,7 +487,7 @@ class _Seller:
             return None
         if self.is_paid_by_staff(order, number):
             return None
-        if order["status"] != "confirmed":
+        if order["status"] != "confirmed" or _is_paid_otherwise(order, part):
             return order
         try:
             return self.client.cancel(part["order_id"])

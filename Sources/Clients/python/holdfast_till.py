@@ -38,6 +38,7 @@ class Purchase(TypedDict):
     hold_id: str
     expected_amount: NotRequired[int | None]  # the price that the buyer was shown
     reference: NotRequired[str]  # of the order
+    lock_seconds: NotRequired[int | None]  # how long the seats wait for the charge
     details: NotRequired[Any]  # saved for your `charge`, such as the token of a card
 
 
@@ -46,6 +47,7 @@ class Sale(baskets.Sale):
     revision: int
     done: bool
     hold_id: NotRequired[str]  # unless it is a basket
+    late_charge: NotRequired[bool]  # the charge came after another process had ended the sale
     details: NotRequired[Any]
 
 
@@ -71,13 +73,16 @@ class Till(Protocol):
         """Takes `amount` with `key` as the idempotency key. Returns the charge's id."""
 
     def find_charge(self, sale: Sale, /) -> str | None:
-        """The id of the charge that has succeeded for this `key`, however long ago."""
+        """The id of the charge that has succeeded for this `key`, however long ago.
+
+        Raise an exception while a payment is pending. None means that no money is on its way.
+        """
 
     def refund(self, refund: Refund, /) -> object:
         """Gives `amount` of `charge` back, with `key` as the idempotency key."""
 
     def find_refunds(self, charge: str, /) -> Mapping[str, int]:
-        """The amount of each refund of this charge by its `key`, however long ago."""
+        """The amount of each refund of this charge by its `key`, unless it has failed."""
 
 
 def take_payment(client: Client, till: Till, purchase: Purchase | Basket | Record, *,
@@ -88,6 +93,7 @@ def take_payment(client: Client, till: Till, purchase: Purchase | Basket | Recor
     undoes a sale whose charge hasn't begun. `recheck` is for every sale after a restore.
     """
     basket = _as_basket(purchase)
+    charge = None
     while True:
         saved = till.load(basket["key"]) or _new_sale(basket)
         # A sale that `sell_basket` has saved lacks these fields.
@@ -96,8 +102,12 @@ def take_payment(client: Client, till: Till, purchase: Purchase | Basket | Recor
         if sale["kind"] != "sale" or baskets._contents(sale) != baskets._contents(basket):
             raise ValueError("this key belongs to another purchase")
         with contextlib.suppress(_OutdatedError):
-            _Cashier(client, till, sale).finish(give_up, recheck)
+            cashier = _Cashier(client, till, sale)
+            if charge:
+                cashier.keep_late_charge(charge)
+            cashier.finish(give_up, recheck)
             return sale
+        charge = sale.get("charge", charge)
         _log.info("Holdfast: take_payment: another process has saved the sale. Retrying now")
 
 
@@ -121,7 +131,11 @@ def pay_refunds(client: Client, till: Till) -> None:
                           if isinstance(error, Problem) else type(error).__name__)
                 _log.warning("Holdfast: pay_refunds: %s. Retrying in the next call", reason)
 
-    for_each(till.unfinished("refund"), payer.finish)
+    if unfinished := till.unfinished("refund"):
+        # Since a refund was saved, a dispute may have begun, or another payout may have failed.
+        waiting = {row["refund_id"] for row in client.owed_refunds()
+                   if row["waits_for"] != "payout"}
+        for_each([one for one in unfinished if one["refund_id"] not in waiting], payer.finish)
     for_each(client.owed_refunds(), payer.begin)
     if errors:
         raise errors[0]
@@ -164,6 +178,13 @@ class _Cashier(baskets._Seller):
         super().__init__(client, cast(baskets.Till, till), sale)
         self.shop, self.is_basket = till, "hold_id" not in sale
         self.may_have_charged = sale["step"] == "charging"
+
+    def keep_late_charge(self, charge: str) -> None:
+        """Another process may have ended the sale during this charge, which must then go back."""
+        if "charge" not in self.sale and self.sale["step"] in ("undoing", "undone"):
+            self.sale.update(
+                {"charge": charge, "late_charge": True, "step": "undoing", "done": False})
+            self.save()
 
     def finish(self, give_up: bool, recheck: bool) -> None:
         if not self.sale["done"]:
@@ -217,16 +238,34 @@ class _Cashier(baskets._Seller):
     def charge(self) -> baskets.Step:
         if self.may_have_charged:
             # During a repair, this read fails, so no money moves.
-            _read_order(self.client, self.parts[0]["order_id"])
+            orders = [_read_order(self.client, part["order_id"]) for part in self.parts]
             if charge := self.shop.find_charge(copy.deepcopy(self.sale)):
                 self.sale["charge"] = charge
                 return "booking"
+            self.require_shows()
+            for number, order in enumerate(orders):
+                self.require_lock(order, number)
         return super().charge()
 
+    def require_lock(self, order: Order | None, number: int) -> None:
+        """Ends the sale unless the order still waits for this part's payment."""
+        if not order:
+            raise _Failure("not_found", number)
+        self.require_seats(order, number)
+        part = self.parts[number]
+        pending = [one["payment_id"] for one in baskets._payments(order)
+                   if one["status"] == "pending"]
+        if part["amount"] and part.get("payment_id") not in pending:
+            raise _Failure("payment_pending" if pending else "hold_committed", number)
+
     def is_paid_by_staff(self, order: Order, number: int) -> bool:
-        is_uncharged = "charge" not in self.sale and self.parts[number]["amount"] > 0
-        return super().is_paid_by_staff(order, number) or (
-            is_uncharged and self.booked_payment(order, number) is not None)
+        payment = self.booked_payment(order, number)
+        if payment and self.parts[number]["amount"]:
+            if "charge" not in self.sale:
+                return True
+            if self.sale.get("late_charge"):
+                return payment.get("reference") != self.sale["charge"]
+        return super().is_paid_by_staff(order, number)
 
     def release(self, number: int) -> str:
         if self.is_basket:
@@ -273,7 +312,7 @@ class _Cashier(baskets._Seller):
         charge = self.sale["charge"]
         names: dict[str, Record] = {charge: {}}
         for part in self.parts:
-            if "payment_id" in part:
+            if "payment_id" in part and not self.sale.get("late_charge"):
                 fields = {"event_id": part["event_id"], "order_id": part["order_id"]}
                 if "staff_report" in part:
                     fields["reference"] = part["staff_report"]["reference"]
@@ -312,16 +351,31 @@ class _Payer:
         names = ("charge", "charge_amount", "event_id", "order_id", "reference")
         refund = {name: payment[name] for name in names if name in payment} | {
             "kind": "refund", "done": False, "refund_id": owed["refund_id"],
-            "amount": owed["amount"], "currency": owed["currency"]}
+            "owed_order_id": owed["order_id"], "amount": owed["amount"],
+            "currency": owed["currency"]}
         at_provider = self.till.find_refunds(payment["charge"])
-        if made := self.siblings(at_provider, refund):
-            payouts = self.payouts(refund, made)
-            lost = [key for key in made if key not in payouts and made[key] == owed["amount"]]
-            if lost and _unpaid(payouts, made)[1] >= owed["amount"]:
-                self.report(refund, min(lost))  # The buyer has had this money before a restore.
-                return
         # All processes choose the same key. After a restore, a refund's id can be used again.
         key = f"{owed['refund_id']}-{owed['amount']}"
+        credit = 0
+        if made := self.siblings(at_provider, refund):
+            payouts, others = self.payouts(refund, made)
+            credit = max(0, _unpaid(payouts, made)[1])
+            lost = [name for name in made if name not in payouts]
+            # Such a payout may be the lost one under the provider's id, or other money from staff.
+            is_unclear = refund["charge"] in others or any(
+                made[name] in others.values() for name in lost)
+            if credit and is_unclear and key not in lost:
+                _warn(refund, "is left to staff, because it may have been paid before a restore")
+                return
+            same = [name for name in lost if made[name] == owed["amount"]]
+            if same and credit >= owed["amount"]:
+                if self.report(refund, key if key in same else min(same)):
+                    _warn(refund, "is only recorded, because it was paid before a restore")
+                return
+        may_be_other_money = owed.get("payment_reference", refund["charge"]) != refund["charge"]
+        if may_be_other_money and _payable(refund, at_provider) + credit < owed["amount"]:
+            _warn(refund, "is left to staff, because too little of the charge remains")
+            return
         while key in made:
             key += "+"
         revision = (self.till.load(key) or {}).get("revision", 0)
@@ -336,12 +390,15 @@ class _Payer:
         key, made = refund["key"], self.siblings(at_provider, refund)
         if key not in made:
             # Even a report that was accepted is repeated, because a restore may have lost it.
-            amount = self.report(refund, key)
-            if amount is None or made:
-                amount = _unpaid(self.payouts(refund, [key, *made]), made)[0].get(key, 0)
-            if "charge_amount" in refund:
-                # `give_back` may have returned the money while a restore had lost this order.
-                amount = min(amount, refund["charge_amount"] - sum(at_provider.values()))
+            recorded = amount = self.report(refund, key) or 0
+            if not recorded or made:
+                payouts, _ = self.payouts(refund, made)
+                recorded = payouts.get(key, recorded)
+                amount = _unpaid(payouts, made)[0].get(key, 0)
+            # `give_back` may have returned the money while a restore had lost this order.
+            amount = _payable(refund | {"amount": amount}, at_provider)
+            if amount < recorded:
+                _warn(refund, f"gets {amount} of {recorded}, because the rest has gone back before")
             if amount > 0:
                 self.till.refund({"key": key, "charge": refund["charge"], "amount": amount,
                                   "currency": refund["currency"]})
@@ -385,26 +442,59 @@ class _Payer:
         """Ask the provider before you read `payouts`, or new refunds would look lost."""
         return {key: amount for key, amount in at_provider.items() if self.is_sibling(key, refund)}
 
-    def payouts(self, refund: Record, wanted: Iterable[str]) -> dict[str, int]:
-        """What the ledger has recorded, oldest first. Searches the show if a key is missing."""
-        def read(order_ids: Iterable[str]) -> dict[str, int]:
+    def payouts(self, refund: Record, made: Mapping[str, int],
+                ) -> tuple[dict[str, int], dict[str, int]]:
+        """The ledger's payouts by reference, oldest first: the till's own, and all others."""
+        own: dict[str, int] = {}
+        others: dict[str, int] = {}
+        rows = [row for order in self.paid_orders(refund, made) for row in order["payouts"]]
+        for row in sorted(rows, key=lambda row: row["at"]):
+            if key := row["reference"]:
+                amounts = own if key in made or self.is_sibling(key, refund) else others
+                amounts[key] = amounts.get(key, 0) - row["amount"]
+        # A payout wasn't lost if it has failed, or if a repair has given it the provider's id.
+        for key in sorted(made.keys() - own.keys()):
+            for row in self.movements(self.till.load(key) or {}):
+                if row["reference"] == key or others.get(row["reference"]) == made[key]:
+                    own[key] = others.pop(row["reference"], abs(row["amount"]))
+                    break
+        return own, others
+
+    def movements(self, saved: Record) -> list[Record]:
+        """The ledger's rows for a saved refund's id."""
+        order = _read_order(self.client, saved.get("owed_order_id") or saved["order_id"])
+        return [row for one in cast(Record, order or {}).get("refunds", [])
+                if one["refund_id"] == saved["refund_id"] for row in one["movements"]]
+
+    def paid_orders(self, refund: Record, made: Mapping[str, int]) -> list[Record]:
+        """The refund's order. If that isn't paid or lacks a payout, also the charge's others."""
+        def read(order_ids: Iterable[str]) -> list[Record]:
             orders = [cast(Record, order) for order_id in order_ids
                       if (order := _read_order(self.client, order_id))]
             if any("payouts" not in order for order in orders):
                 raise HoldfastError(_NODES_TOO_OLD)
-            amounts: dict[str, int] = {}
-            for row in sorted((row for order in orders for row in order["payouts"]),
-                              key=lambda row: row["at"]):
-                if (key := row["reference"]) and (key in wanted or self.is_sibling(key, refund)):
-                    amounts[key] = amounts.get(key, 0) - row["amount"]
-            return amounts
+            return orders
 
-        amounts = read([refund["order_id"]])
-        if all(key in amounts for key in wanted):
-            return amounts
-        paid = _paid_by(self.client, refund["event_id"], refund["charge"], refund["order_id"],
-                        refund.get("reference") or refund["charge"])
-        return read(sorted({refund["order_id"], *(order["order_id"] for order, _ in paid)}))
+        own = read([refund["order_id"]])
+        if own and own[0]["confirmed_at"] and made.keys() <= {
+                row["reference"] for row in own[0]["payouts"]}:
+            return own
+        references = [refund[name] for name in ("charge", "order_id", "reference")
+                      if refund.get(name)]
+        paid = _paid_by(self.client, refund["event_id"], references)
+        return own + read(sorted({order["order_id"] for order, _ in paid} - {refund["order_id"]}))
+
+
+def _payable(refund: Record, at_provider: Mapping[str, int]) -> int:
+    """The refund's amount, but at most what remains of its charge."""
+    amount: int = refund["amount"]
+    if "charge_amount" in refund:
+        amount = min(amount, refund["charge_amount"] - sum(at_provider.values()))
+    return max(0, amount)
+
+
+def _warn(refund: Record, text: str) -> None:
+    _log.warning("Holdfast: pay_refunds: %s %s", refund["refund_id"], text)
 
 
 _NODES_TOO_OLD = "pay_refunds needs nodes of version 0.5.0 or later"

@@ -8,6 +8,8 @@ import type { Client, Event, Hold, HoldFields, Order, Payment } from "./holdfast
 
 export type Step = "holding" | "locking" | "charging" | "booking" | "undoing" | "sold" | "undone";
 
+const LOCK_SECONDS_MAX = 7 * 24 * 3600;
+
 /** Give `event_id` and `hold`, or the `hold_id` of a hold that exists. The rest is filled in. */
 export interface Part {
   event_id?: string;
@@ -31,6 +33,8 @@ export interface Basket {
   parts: Part[];
   /** If true, each order's metadata names the holds of all parts. */
   subscription?: boolean;
+  /** How long the seats wait for the charge. */
+  lock_seconds?: number | undefined;
 }
 
 export interface Sale extends Basket {
@@ -93,6 +97,10 @@ export function newSale(basket: Basket): Sale {
   if (!basket.key || !isReference(basket.reference)) {
     throw new TypeError("a basket needs a key, and a reference of 1 to 128 ASCII characters");
   }
+  const seconds = basket.lock_seconds ?? LOCK_SECONDS_MAX;
+  if (!Number.isInteger(seconds) || seconds < 1 || seconds > LOCK_SECONDS_MAX) {
+    throw new TypeError(`lock_seconds must be a whole number from 1 to ${LOCK_SECONDS_MAX}`);
+  }
   return {
     ...basket, parts, step: "holding", amount: 0, currency: "", owed: 0, unbooked: 0,
     refund_ids: [],
@@ -138,13 +146,21 @@ export class Failure extends Error {
   }
 }
 
-/** A refused key or address says nothing about a part's state, so it is usually passed on. */
+/**
+ * Further statuses that end a sale before its charge. If the sale makes the hold itself, 403 may be
+ * about a presale's code or a waiting room.
+ */
+function earlyRefusals(part?: Part): number[] {
+  return part?.hold ? [400, 403, 413] : [400, 413];
+}
+
+/** A refused key or address says nothing about a part's state, so it is passed on. */
 export function refusalFails<Result>(
-  part: number, call: Promise<Result>, { evenOfKey = false } = {},
+  part: number, call: Promise<Result>, also: number[] = [],
 ): Promise<Result> {
   return call.catch((error: unknown) => {
     if (error instanceof Problem && error.code
-      && (evenOfKey || [402, 404, 409, 410, 422].includes(error.status))) {
+      && [402, 404, 409, 410, 422, ...also].includes(error.status)) {
       throw new Failure(error.code, part);
     }
     const isPaidByOther = error instanceof Unavailable && error.code === "idempotency_in_progress";
@@ -169,9 +185,16 @@ function isNotFound(error: unknown): boolean {
   return error instanceof Problem && error.code === "not_found";
 }
 
+export interface Movement {
+  at: string;
+  amount: number;
+  reference: string | null;
+}
+
 /** An order with `?expand=history`. Nodes before 0.5.0 leave `payouts` out. */
-interface OrderHistory extends Order {
-  payouts?: { at: string; amount: number; reference: string | null }[];
+export interface OrderHistory extends Order {
+  payouts?: Movement[];
+  refunds?: { refund_id: string; movements: Movement[] }[];
 }
 
 /** Undefined if the cluster doesn't know the order. */
@@ -195,21 +218,41 @@ export function paymentsOf({ payment, payments }: Order): Payment[] {
  */
 export async function paidBy(
   client: Client, eventId: string, references: (string | undefined)[],
+  accepts: (order: Order, payment: Payment) => boolean = () => true,
 ): Promise<{ order: Order; payment: Payment }[]> {
-  const read = (id: string) =>
-    client.readAll<Order>(`/events/${id}/orders?consistency=linearizable`);
-  const orders = await read(eventId).catch(async (error: unknown) => {
+  const read = async (events: string[], text?: string) => {
+    const query = `${text ? `q=${encodeURIComponent(text)}&` : ""}consistency=linearizable`;
+    const lists = [];
+    try {
+      for (const id of events) {
+        lists.push(await client.readAll<Order>(`/events/${id}/orders?${query}`));
+      }
+    } catch (error) {
+      // The reference may have too many words for a search.
+      if (!text || !isAboutField(error, "q")) throw error;
+    }
+    return lists.flat().flatMap((order) => paymentsOf(order)
+      .filter((one) => one.status === "succeeded" && references.includes(one.reference ?? ""))
+      .filter((one) => accepts(order, one))
+      .map((payment) => ({ order, payment })));
+  };
+  const search = async (events: string[]) => {
+    const found = [];
+    for (const text of new Set(references)) if (text) found.push(...await read(events, text));
+    // Nodes before 0.6.0 don't search payments, and an empty result makes money go back.
+    return found.length > 0 ? found : read(events);
+  };
+  return search([eventId]).catch(async (error: unknown) => {
     if (!isNotFound(error)) throw error;
     // The event itself may have been lost, and created again.
-    const lists = [];
-    for (const event of await client.readAll<Event>("/events?consistency=linearizable")) {
-      lists.push(await read(event.event_id));
-    }
-    return lists.flat();
+    const events = await client.readAll<Event>("/events?consistency=linearizable");
+    return search(events.map((event) => event.event_id));
   });
-  return orders.flatMap((order) => paymentsOf(order)
-    .filter((one) => one.status === "succeeded" && references.includes(one.reference ?? ""))
-    .map((payment) => ({ order, payment })));
+}
+
+/** Whether another payment than the part's has bought the order's seats. */
+function isPaidOtherwise({ status, payment }: Order, part: Part): boolean {
+  return status === "confirmed" && !!payment && payment.payment_id !== part.payment_id;
 }
 
 /** The part's own payment, if it has succeeded. */
@@ -266,7 +309,7 @@ export class Seller<Saved extends Sale = Sale> {
       await this.save();
       const call = part.hold_id ? client.readHold(part.hold_id) : client.hold(
         part.event_id ?? "", await this.key(number), { ...part.hold, user_id: sale.user_id });
-      const hold = await refusalFails(number, call, { evenOfKey: true });
+      const hold = await refusalFails(number, call, earlyRefusals(part));
       if (hold.user_id !== sale.user_id) throw new Failure("other_user", number);
       [part.hold_id, part.event_id, part.amount] = [hold.hold_id, hold.event_id, hold.amount];
       sale.currency ||= hold.currency;
@@ -278,7 +321,7 @@ export class Seller<Saved extends Sale = Sale> {
     for (const [number, hold] of sale.subscription ? holds : []) {
       const metadata = { ...hold.metadata, sale_holds: ids };
       const call = client.change(hold.hold_id, await this.key(number), { metadata });
-      await refusalFails(number, call, { evenOfKey: true });
+      await refusalFails(number, call, earlyRefusals(sale.parts[number]));
     }
     return "locking";
   }
@@ -295,7 +338,7 @@ export class Seller<Saved extends Sale = Sale> {
     for (const [number, part] of freeLast) {
       const expected = part.expected_amount ?? part.amount;
       const locking = this.lockPart(number, part, expected);
-      const order = await refusalFails(number, locking, { evenOfKey: true });
+      const order = await refusalFails(number, locking, earlyRefusals(part));
       this.requireSeats(order, number, part);
       // A cluster that is being upgraded locks the seats at any price.
       if (order.status === "pending" && order.amount !== expected) {
@@ -309,7 +352,8 @@ export class Seller<Saved extends Sale = Sale> {
 
   async lockPart(number: number, part: Part, expected?: number): Promise<Order> {
     const [hold, key] = [part.hold_id ?? "", await this.key(number)];
-    const { reference } = this.sale, fields = { paying: {}, ...reference && { reference } };
+    const { reference, lock_seconds: seconds } = this.sale;
+    const fields = { paying: seconds ? { seconds } : {}, ...reference && { reference } };
     const checked = expected === undefined ? fields : { ...fields, expected_amount: expected };
     const order = await this.client.buy(hold, key, checked).catch((error: unknown) => {
       // A strict client is refused until all nodes know the field.
@@ -393,9 +437,9 @@ export class Seller<Saved extends Sale = Sale> {
     const others = sale.parts.filter((other) => other !== part).map((other) => other.payment_id);
     const references = [sale.charge, part.order_id, part.staff_report?.reference];
     const isOthers = (order: Order) => Number(order.user_id !== sale.user_id);
-    const found = (await paidBy(client, part.event_id ?? "", references))
-      .filter(({ payment }) => !others.includes(payment.payment_id))
-      .filter(({ order, payment }) => this.isOwn(order, payment, part))
+    const accepts = (order: Order, payment: Payment) =>
+      !others.includes(payment.payment_id) && this.isOwn(order, payment, part);
+    const found = (await paidBy(client, part.event_id ?? "", references, accepts))
       .sort((one, other) => isOthers(one.order) - isOthers(other.order));
     const best = found.find(({ payment }) => payment.amount === part.amount) ?? found[0];
     if (!best) return undefined;
@@ -421,7 +465,9 @@ export class Seller<Saved extends Sale = Sale> {
   }
 
   requireSeats(order: Order, number: number, part: Part): void {
-    if (this.isPaidByStaff(order, part)) throw new Failure("hold_committed", number);
+    if (this.isPaidByStaff(order, part) || isPaidOtherwise(order, part)) {
+      throw new Failure("hold_committed", number);
+    }
     if (["failed", "cancelled"].includes(order.status) && order.reason !== "exchanged") {
       throw new Failure(`order_${order.status}`, number);
     }
@@ -476,7 +522,7 @@ export class Seller<Saved extends Sale = Sale> {
     }
     if (!order) await this.release(number, part.hold_id);
     if (!order || this.isPaidByStaff(order, part)) return undefined;
-    if (order.status !== "confirmed") return order;
+    if (order.status !== "confirmed" || isPaidOtherwise(order, part)) return order;
     try {
       return await client.cancel(part.order_id);
     } catch (error) {

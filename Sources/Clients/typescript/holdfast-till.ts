@@ -8,7 +8,9 @@ import type { Client, Hold, Order, OwedRefund } from "./holdfast.js";
 import {
   bookedPayment, contents, Failure, failureOf, newSale, paidBy, paymentsOf, readOrder, Seller,
 } from "./holdfast-basket.js";
-import type { Basket, Part, Sale as BasketSale, Step } from "./holdfast-basket.js";
+import type {
+  Basket, Movement, OrderHistory, Part, Sale as BasketSale, Step,
+} from "./holdfast-basket.js";
 
 export { Declined } from "./holdfast-basket.js";
 
@@ -30,6 +32,8 @@ export interface Purchase {
   expected_amount?: number | undefined;
   /** The order's reference. */
   reference?: string;
+  /** How long the seats wait for the charge. */
+  lock_seconds?: number | undefined;
   /** Saved for your `charge`, such as the token of a card. */
   details?: unknown;
 }
@@ -37,6 +41,8 @@ export interface Purchase {
 export interface Sale extends BasketSale, TillRecord {
   /** Missing for a basket. */
   hold_id?: string;
+  /** The charge came after another process had ended the sale. */
+  late_charge?: boolean;
   details?: unknown;
 }
 
@@ -56,11 +62,14 @@ export interface Till {
   unfinished(kind: TillRecord["kind"]): Promise<TillRecord[]>;
   /** Takes `amount` with `key` as the idempotency key. Returns the charge's id. */
   charge(sale: Sale): Promise<string>;
-  /** The id of the charge that has succeeded for this `key`, however long ago. */
+  /**
+   * The id of the charge that has succeeded for this `key`, however long ago. Throw while a payment
+   * is pending. No id means that no money is on its way.
+   */
   findCharge(sale: Sale): Promise<string | null | undefined>;
   /** Gives `amount` of `charge` back, with `key` as the idempotency key. */
   refund(refund: Refund): Promise<unknown>;
-  /** The amount of each refund of this charge by its `key`, however long ago. */
+  /** The amount of each refund of this charge by its `key`, unless it has failed. */
   findRefunds(charge: string): Promise<Record<string, number>>;
 }
 
@@ -75,6 +84,7 @@ export async function takePayment(
   { giveUp = false, recheck = false } = {},
 ): Promise<Sale> {
   const basket = asBasket(purchase as Purchase | Basket);
+  let charge: string | undefined;
   for (;;) {
     const saved = await till.load(basket.key) ?? firstRecord(basket);
     // A sale that `sellBasket` has saved lacks these fields.
@@ -84,10 +94,13 @@ export async function takePayment(
       throw new TypeError("this key belongs to another purchase");
     }
     try {
-      await new Cashier(client, till, sale).finish(giveUp, recheck);
+      const cashier = new Cashier(client, till, sale);
+      if (charge) await cashier.keepLateCharge(charge);
+      await cashier.finish(giveUp, recheck);
       return sale;
     } catch (error) {
       if (!(error instanceof OutdatedError)) throw error;
+      charge ??= sale.charge;
       const message = "Holdfast: takePayment: another process has saved the sale. Retrying now";
       client.logRetry({ message, level: "info" });
     }
@@ -109,8 +122,12 @@ export async function payRefunds(client: Client, till: Till): Promise<void> {
     const message = `Holdfast: payRefunds: ${reason}. Retrying in the next call`;
     client.logRetry({ message, level: "warn" });
   };
-  for (const saved of await till.unfinished("refund")) {
-    await payer.finish(saved as SavedRefund).catch(keep);
+  const unfinished = await till.unfinished("refund") as SavedRefund[];
+  // Since a refund was saved, a dispute may have begun, or another payout may have failed.
+  const waiting = new Set((unfinished.length > 0 ? await client.owedRefunds() : [])
+    .filter((row) => row.waits_for !== "payout").map((row) => row.refund_id));
+  for (const saved of unfinished) {
+    if (!waiting.has(saved.refund_id)) await payer.finish(saved).catch(keep);
   }
   for (const owed of await client.owedRefunds()) await payer.begin(owed).catch(keep);
   if (errors.length > 0) throw errors[0];
@@ -150,6 +167,13 @@ class Cashier extends Seller<Sale> {
     super(client, till, sale);
     this.shop = till;
     this.mayHaveCharged = sale.step === "charging";
+  }
+
+  /** Another process may have ended the sale during this charge, which must then go back. */
+  async keepLateCharge(charge: string): Promise<void> {
+    if (this.sale.charge || !["undoing", "undone"].includes(this.sale.step)) return;
+    Object.assign(this.sale, { charge, late_charge: true, step: "undoing", done: false });
+    await this.save();
   }
 
   async finish(giveUp: boolean, recheck: boolean): Promise<void> {
@@ -201,17 +225,36 @@ class Cashier extends Seller<Sale> {
 
   override async charge(): Promise<Step> {
     if (!this.mayHaveCharged) return super.charge();
+    const { parts } = this.sale, orders = [];
     // During a repair, this read fails, so no money moves.
-    await readOrder(this.client, this.sale.parts[0]?.order_id);
+    for (const part of parts) orders.push(await readOrder(this.client, part.order_id));
     const charge = await this.shop.findCharge(structuredClone(this.sale));
-    if (!charge) return super.charge();
-    this.sale.charge = charge;
-    return "booking";
+    if (charge) {
+      this.sale.charge = charge;
+      return "booking";
+    }
+    await this.requireShows();
+    for (const [number, part] of parts.entries()) this.requireLock(orders[number], number, part);
+    return super.charge();
+  }
+
+  /** Ends the sale unless the order still waits for this part's payment. */
+  requireLock(order: Order | undefined, number: number, part: Part): void {
+    if (!order) throw new Failure("not_found", number);
+    this.requireSeats(order, number, part);
+    const pending = paymentsOf(order).find((one) => one.status === "pending");
+    if (part.amount && pending?.payment_id !== part.payment_id) {
+      throw new Failure(pending ? "payment_pending" : "hold_committed", number);
+    }
   }
 
   override isPaidByStaff(order: Order, part: Part): boolean {
-    const isUncharged = !this.sale.charge && (part.amount ?? 0) > 0;
-    return super.isPaidByStaff(order, part) || isUncharged && !!bookedPayment(order, part);
+    const payment = bookedPayment(order, part);
+    if (payment && part.amount) {
+      if (!this.sale.charge) return true;
+      if (this.sale.late_charge) return payment.reference !== this.sale.charge;
+    }
+    return super.isPaidByStaff(order, part);
   }
 
   override async release(number: number, holdId: string): Promise<string | undefined> {
@@ -266,6 +309,7 @@ class Cashier extends Seller<Sale> {
       key: `payment:${name}`, kind: "payment", revision: 0, done: true, charge,
       charge_amount: this.sale.amount, ...fields });
     await remember(charge);
+    if (this.sale.late_charge) return;
     for (const part of this.sale.parts) {
       const { payment_id: payment, event_id: event, order_id: order, staff_report: report } = part;
       const staff = report && { reference: report.reference };
@@ -292,6 +336,8 @@ interface OwnPayment {
 /** Its `key` is also its reference in the ledger, and its idempotency key at the provider. */
 interface SavedRefund extends TillRecord, Refund, OwnPayment {
   refund_id: string;
+  /** The order whose history has the refund. Version 0.5.0 didn't save it. */
+  owed_order_id?: string;
 }
 
 type Amounts = Map<string, number>;
@@ -315,18 +361,34 @@ class Payer {
     const { refund_id: id = "", amount, currency } = owed;
     const refund: SavedRefund = {
       ...payment, key: `${id}-${amount}`, kind: "refund", revision: 0, done: false, refund_id: id,
-      amount, currency,
+      owed_order_id: owed.order_id, amount, currency,
     };
     const atProvider = await this.till.findRefunds(refund.charge);
     const made = await this.siblings(atProvider, refund);
+    let credit = 0;
     if (made.size > 0) {
-      const payouts = await this.payouts(refund, [...made.keys()]);
-      const [lost] = [...made.keys()].filter((key) => !payouts.has(key) && made.get(key) === amount)
-        .sort();
-      if (lost && unpaid(payouts, made).credit >= amount) {
-        await this.report(refund, lost); // The buyer has had this money before a restore.
+      const { own, others } = await this.payouts(refund, made);
+      credit = Math.max(0, unpaid(own, made).credit);
+      const lost = [...made.keys()].filter((key) => !own.has(key)).sort();
+      // Such a payout may be the lost one under the provider's id, or other money from staff.
+      const isUnclear = others.has(refund.charge)
+        || lost.some((key) => [...others.values()].includes(made.get(key) ?? 0));
+      if (credit > 0 && isUnclear && !lost.includes(refund.key)) {
+        this.warn(refund, "is left to staff, because it may have been paid before a restore");
         return;
       }
+      const same = lost.filter((key) => made.get(key) === amount);
+      if (same[0] && credit >= amount) {
+        if (await this.report(refund, same.includes(refund.key) ? refund.key : same[0])) {
+          this.warn(refund, "is only recorded, because it was paid before a restore");
+        }
+        return;
+      }
+    }
+    const mayBeOtherMoney = (owed.payment_reference ?? refund.charge) !== refund.charge;
+    if (mayBeOtherMoney && remainder(refund, atProvider) + credit < amount) {
+      this.warn(refund, "is left to staff, because too little of the charge remains");
+      return;
     }
     // All processes choose the same key. After a restore, a refund's id can be used again.
     while (made.has(refund.key)) refund.key += "+";
@@ -342,13 +404,18 @@ class Payer {
     const made = await this.siblings(atProvider, refund);
     if (!made.has(key)) {
       // Even a report that was accepted is repeated, because a restore may have lost it.
-      let amount = await this.report(refund, key);
-      if (amount === undefined || made.size > 0) {
-        amount = unpaid(await this.payouts(refund, [key, ...made.keys()]), made).amounts.get(key);
+      let recorded = await this.report(refund, key) ?? 0;
+      let amount = recorded;
+      if (!recorded || made.size > 0) {
+        const { own } = await this.payouts(refund, made);
+        recorded = own.get(key) ?? recorded;
+        amount = unpaid(own, made).amounts.get(key) ?? 0;
       }
       // `giveBack` may have returned the money while a restore had lost this order.
-      const left = (refund.charge_amount ?? Infinity) - sum(Object.values(atProvider));
-      amount = Math.min(amount ?? 0, left);
+      amount = Math.min(amount, remainder(refund, atProvider));
+      if (amount < recorded) {
+        this.warn(refund, `gets ${amount} of ${recorded}, because the rest has gone back before`);
+      }
       if (amount > 0) await this.till.refund({ key, charge, amount, currency });
     }
     await save(this.till, { ...refund, done: true });
@@ -406,29 +473,60 @@ class Payer {
     return made;
   }
 
-  /** What the ledger has recorded, oldest first. Searches the show if a key is missing. */
-  async payouts(refund: SavedRefund, wanted: string[]): Promise<Amounts> {
-    const read = async (orderIds: string[]) => {
-      const rows = [], amounts: Amounts = new Map();
-      for (const id of new Set(orderIds.sort())) {
-        const order = await readOrder(this.client, id);
-        if (order && !order.payouts) throw new HoldfastError(NODES_TOO_OLD);
-        rows.push(...order?.payouts ?? []);
-      }
-      rows.sort((one, other) => Date.parse(one.at) - Date.parse(other.at));
-      for (const { reference: key, amount } of rows) {
-        if (key && (wanted.includes(key) || await this.isSibling(key, refund))) {
-          amounts.set(key, (amounts.get(key) ?? 0) - amount);
-        }
-      }
-      return amounts;
+  /** The ledger's payouts by reference, oldest first: the till's own, and all others. */
+  async payouts(refund: SavedRefund, made: Amounts): Promise<{ own: Amounts; others: Amounts }> {
+    const own: Amounts = new Map(), others: Amounts = new Map();
+    const rows = (await this.paidOrders(refund, made)).flatMap((order) => order.payouts ?? []);
+    rows.sort((one, other) => Date.parse(one.at) - Date.parse(other.at));
+    for (const { reference: key, amount } of rows) {
+      if (!key) continue;
+      const amounts = made.has(key) || await this.isSibling(key, refund) ? own : others;
+      amounts.set(key, (amounts.get(key) ?? 0) - amount);
+    }
+    // A payout wasn't lost if it has failed, or if a repair has given it the provider's id.
+    for (const key of [...made.keys()].filter((one) => !own.has(one)).sort()) {
+      const row = (await this.movements(key)).find(({ reference }) =>
+        reference === key || others.get(reference ?? "") === made.get(key));
+      if (!row?.reference) continue;
+      own.set(key, others.get(row.reference) ?? Math.abs(row.amount));
+      others.delete(row.reference);
+    }
+    return { own, others };
+  }
+
+  /** The ledger's rows for a saved refund's id. */
+  async movements(key: string): Promise<Movement[]> {
+    const saved = await this.till.load(key) as SavedRefund;
+    const order = await readOrder(this.client, saved.owed_order_id ?? saved.order_id);
+    return order?.refunds?.find((one) => one.refund_id === saved.refund_id)?.movements ?? [];
+  }
+
+  /** The refund's order. If that isn't paid or lacks a payout, also the charge's others. */
+  async paidOrders(refund: SavedRefund, made: Amounts): Promise<OrderHistory[]> {
+    const read = async (id: string) => {
+      const order = await readOrder(this.client, id);
+      if (order && !order.payouts) throw new HoldfastError(NODES_TOO_OLD);
+      return order ? [order] : [];
     };
-    const amounts = await read([refund.order_id]);
-    if (wanted.every((key) => amounts.has(key))) return amounts;
+    const orders = await read(refund.order_id), [own] = orders;
+    const isRecorded = (key: string) => own?.payouts?.some((row) => row.reference === key);
+    if (own?.confirmed_at && [...made.keys()].every(isRecorded)) return orders;
     const references = [refund.charge, refund.order_id, refund.reference];
     const paid = await paidBy(this.client, refund.event_id, references);
-    return read([refund.order_id, ...paid.map(({ order }) => order.order_id)]);
+    for (const id of new Set(paid.map(({ order }) => order.order_id).sort())) {
+      if (id !== refund.order_id) orders.push(...await read(id));
+    }
+    return orders;
   }
+
+  warn({ refund_id: id }: SavedRefund, text: string): void {
+    this.client.logWarning(`Holdfast: payRefunds: ${id} ${text}`);
+  }
+}
+
+/** What is left of a charge after the provider's refunds. */
+function remainder(payment: OwnPayment, atProvider: Record<string, number>): number {
+  return Math.max(0, (payment.charge_amount ?? Infinity) - sum(Object.values(atProvider)));
 }
 
 /**

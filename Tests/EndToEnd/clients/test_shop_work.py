@@ -18,6 +18,7 @@ from two_groups import PRICE, SELLER_KEY, TOKEN_SECRET
 SEAT = {"seat_ids": ["S-A-1"]}
 SECRET, OTHER_SECRET = (f"whsec_{base64.b64encode(byte * 32).decode()}" for byte in (b"\xfe", b"b"))
 SENT_AT = 1_800_000_000
+TILL_PAGE = "../Reference/MoneySteps.md"
 
 
 @pytest.fixture
@@ -114,6 +115,21 @@ def test_own_payments_and_payouts_reach_the_ledger_in_order_over_all_groups(conn
     assert office.do("ledger", rows[1]["at"].replace("Z", "+00:00"), rows[2]["at"]) == [rows[1]]
 
 
+def test_a_second_charge_its_payouts_and_its_dispute_are_reported(connect, site):
+    shop = connect(SELLER_KEY, strict=True)
+    payment = shop.do("buy", site.hold(site.show(1), "S-A-1"), "k", {"paying": {}})["payment_id"]
+    for charge in ("ch_1", "ch_2"):
+        order = shop.do("reportPayment", payment, "succeeded", charge, "card", PRICE,
+                        {"refund_if_unused": True})
+    [refund] = [one["refund_id"] for one in order["open_refunds"]]
+    expect(shop.attempt("reportPayout", refund, "pending", "re_1", "card", 1),
+           code="amount_changed")
+    for status in ("pending", "succeeded", "failed"):
+        expect(shop.do("reportPayout", refund, status, "re_1"), status=status, amount=PRICE)
+    shop.do("reportDispute", payment, "open", "dp_1", PRICE, "ch_2")
+    expect(shop.attempt("reportPayout", refund, "pending", "re_2"), code="payment_disputed")
+
+
 def test_a_reissued_ticket_admits_once_and_the_old_one_never(connect, site):
     event, office = site.show(1), connect(site.key, strict=True)
     old = site.pay(site.hold(event, "S-A-1"))
@@ -153,14 +169,19 @@ def test_only_a_fresh_webhook_with_a_right_signature_is_accepted(connect):
         expect(verify(secret), error="Misuse")
 
 
-def example(guide, word, site):
-    """The command that runs the guide's example in Python that has this word."""
+def code_in(guide, word):
+    """The guide's example in Python that has this word."""
     page = (ROOT / "Sources/Documentation/Guides" / guide).read_text()
     [code] = [one for one in re.findall("```python\n(.*?)```", page, re.S) if word in one]
+    return code
+
+
+def example(guide, word, site):
+    """The command that runs the till's job, and then the guide's example."""
     return [sys.executable, "-c", f"""
 import os, sys
-sys.path[:0] = "{ROOT}/Sources/Clients/python", "{ROOT}/Sources/Clients/example"
-import holdfast, money
+sys.path[:0] = "{ROOT}/Sources/Clients/python", "{ROOT}/Tests/EndToEnd/support"
+import holdfast, till_shop
 nodes, events, event_id, basket = ["{site.url}"], sys.argv[1:], sys.argv[1], "basket"
 client = holdfast.Client(nodes, "{SELLER_KEY}", timeout={PATIENCE_SECONDS})
 class Provider:
@@ -168,15 +189,21 @@ class Provider:
         return os._exit(9) if "CRASH" in os.environ else f"ch_{{key}}"
     def find_charge(self, key):
         return None
-till, card = money.Till("shop.db", Provider()), "good"
-money.finish(client, till)
-{code}"""]
+till, card = till_shop.Till("shop.db", Provider()), "good"
+key, user_id, hold_id, amount = "form", "ann", sys.argv[1], {PRICE}
+{code_in(TILL_PAGE, "pay_refunds")}
+{code_in(guide, word)}"""]
 
 
 def test_the_guides_token_holds_seats(site, tmp_path):
     (tmp_path / "shop-1-secret").write_text(TOKEN_SECRET)
     command = example("Clients.md", "sign_token", site)
     assert run(*command, site.show(0), cwd=tmp_path) == "customer-17\n"
+
+
+def test_the_tills_page_sells_a_hold(site, tmp_path):
+    command = example(TILL_PAGE, "lock_seconds", site)
+    assert run(*command, site.hold(site.show(0), "S-A-1"), cwd=tmp_path) == "sold\n"
 
 
 def test_the_guides_season_is_finished_by_the_next_process(site, tmp_path):

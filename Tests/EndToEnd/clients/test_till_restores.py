@@ -1,6 +1,7 @@
 """`take_payment` and `pay_refunds` during a repair, and after a restore has lost their work."""
 
 import json
+import re
 
 import pytest
 from remote import expect
@@ -8,6 +9,7 @@ from till_stories import (
     BOTH_SEATS,
     CALLS,
     TOTAL,
+    assert_warned,
     begin_sale,
     cancel,
     check_refund,
@@ -15,6 +17,7 @@ from till_stories import (
     make_basket,
     pay_out,
     problem,
+    record_paths,
     reissue,
     report,
     sell,
@@ -179,11 +182,54 @@ def test_a_paid_refund_that_no_repair_knows_counts_towards_later_ones(shop, late
     with shop.lost():
         cancel(shop, order, "S-A-1")
         shop.pay_refunds()
-    for seats in later:
+    for number, seats in enumerate(later):
         cancel(shop, order, *seats)
         shop.provider.let_a_day_pass()
-        expect(shop.pay_refunds(), error=None)
+        expect(reply := shop.pay_refunds(), error=None)
+        assert any(" before" in warning for warning in reply["warnings"]) == (number == 0)
     assert (shop.provider.money(), shop.owed()) == ([[TOTAL], [PRICE, PRICE]], [])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_order_lost", [True, False], ids=["new-ids", "same-ids"])
+def test_a_payout_under_the_providers_id_does_not_swallow_the_next_refund(shop, is_order_lost):
+    order = None if is_order_lost else sell(shop)
+    with shop.lost():
+        cancel(shop, order or sell(shop), "S-A-1")
+        shop.pay_refunds()
+    cancel(shop, order := order or book_again(shop), "S-A-1")
+    shop.seller().report_refund(shop.owed()[0]["refund_id"], "re_1")
+    cancel(shop, order)
+    reply = shop.pay_refunds()
+    if is_order_lost:
+        assert_warned(reply, f"{shop.owed()[0]['refund_id']} is left to staff")
+    assert shop.provider.money()[1] == [PRICE] * (1 if is_order_lost else 2)
+
+
+@pytest.mark.slow
+def test_an_equal_payout_by_staff_does_not_make_a_lost_refund_be_paid_again(shop):
+    cancel(shop, order := sell(shop), "S-A-1")
+    pay_out(shop)
+    cancel(shop, order)
+    with shop.lost():
+        shop.pay_refunds()
+    assert_warned(shop.pay_refunds(), "is only recorded")
+    assert (shop.provider.money()[1], shop.owed()) == ([PRICE], [])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("search", [None, "unknown", "a-b-c-d-e-f-g-h-i"],
+                         ids=["found", "old-nodes", "too-many-words"])
+def test_a_recheck_reads_all_orders_only_if_the_search_finds_none(shop, search):
+    with shop.lost():
+        sell(shop)
+    order, paths = book_again(shop), record_paths(shop)
+    if search:
+        forward = shop.forward
+        shop.forward = lambda request: forward(
+            request._replace(path=re.sub("q=[^&]*", f"q={search}", request.path)))
+    assert shop.pay(recheck=True)["result"]["parts"][0]["order_id"] == order
+    assert any("/orders?" in path and "q=" not in path for path in paths) == bool(search)
 
 
 @pytest.mark.slow

@@ -124,6 +124,9 @@ class Shop:
         self.interrupts = lambda request: (
             request.path.endswith(path_end) and next(moments) == moment and action())
 
+    def charge(self):
+        return self.provider.find_charge(self.purchase["key"])
+
     def seller(self):
         return self.site.groups[0].client(SELLER_KEY)
 

@@ -57,6 +57,7 @@ SALES = {
     "cash": (take_cash, "hold_committed", [[TOTAL], [TOTAL]], BOTH_SEATS),
     "show-cancelled": (cancel_show, "event_cancelled", [[TOTAL], [TOTAL]], {}),
 }
+ENDED_LOCKS = SALES.keys() - {"sold", "declined"}
 
 
 def begin_sale(shop, story):
@@ -97,6 +98,18 @@ def reissue(shop, order):
 def pay_out(shop):
     for row in shop.owed():
         shop.site.ask("POST", f"/payments/{row['refund_id']}/refunded", {"reference": "staff"})
+
+
+def assert_warned(reply, text):
+    expect(reply, error=None)
+    assert any(text in warning for warning in reply["warnings"]), reply
+
+
+def record_paths(shop):
+    """Returns a list that gets the path of each further request to the cluster."""
+    paths = []
+    shop.forward = lambda request: paths.append(request.path) or shop.site.forward(request)
+    return paths
 
 
 def cancel_after_paid_refund(shop, order):

@@ -9,6 +9,7 @@ extension HoldfastClient {
     public func takePayment(_ purchase: Purchase, till: some Till, recheck: Bool = false)
         async throws -> Sale
     {
+        var charge: String?
         while true {
             let record = try await till.load(purchase.key)
             guard let sale = record == nil ? Sale(purchase: purchase) : try record?.sale,
@@ -19,11 +20,16 @@ extension HoldfastClient {
                 client: lenient, till: till, sale: sale, revision: record?.revision ?? 0,
                 mayHaveCharged: sale.step == .charging)
             do {
-                if record?.isDone != true { try await cashier.finish() }
+                if let charge, sale.charge == nil, [.undoing, .undone].contains(sale.step) {
+                    try await cashier.returnLateCharge(charge)
+                } else if record?.isDone != true {
+                    try await cashier.finish()
+                }
                 // A sale that wasn't done may still have reached its last step before the restore.
                 if recheck, try await cashier.reopen() { try await cashier.finish() }
                 return cashier.sale
             } catch is OutdatedError {
+                charge = charge ?? cashier.sale.charge
                 let reason = "another process has saved the sale"
                 log(
                     Retry(
@@ -83,12 +89,22 @@ private struct Cashier {
             let payment = OwnPayment(
                 charge: charge, eventID: sale.eventID ?? event, orderID: sale.orderID ?? "",
                 chargeAmount: sale.amount, reference: sale.staffReport?.reference)
-            for name in [charge, sale.paymentID ?? charge] {
+            let id = sale.isChargeLate == true ? nil : sale.paymentID
+            for name in [charge, id ?? charge] {
                 _ = try await till.save(
                     payment, as: "payment", key: "payment:\(name)", after: 0, isDone: true)
             }
         }
         try await save(isDone: true)
+    }
+
+    /// Finishes a sale that another process has ended while this one was charging.
+    mutating func returnLateCharge(_ charge: String) async throws {
+        sale.charge = charge
+        sale.isChargeLate = true
+        sale.step = .undoing
+        try await save()
+        try await finish()
     }
 
     /// Goes back to the step that a restore may have lost. Returns false if there is none.
@@ -137,6 +153,9 @@ private struct Cashier {
     }
 
     private mutating func checkHold() async throws -> Sale.Step {
+        if let seconds = sale.purchase.lockSeconds, !(1...Purchase.lockSecondsMax ~= seconds) {
+            throw Failure(code: "invalid_field")
+        }
         let hold = try await client.readHold(sale.purchase.hold)
         guard hold.userID == sale.purchase.user else { throw Failure(code: "other_user") }
         if hold.status == "payment_pending" { throw Failure(code: "payment_pending") }
@@ -162,7 +181,8 @@ private struct Cashier {
         // Sends a hash as the idempotency key, because the purchase's own key must stay secret.
         let key = String(SHA256.first128(Array(purchase.key.utf8)), radix: 16)
         let fields = PaymentFields(
-            paying: .init(), expectedAmount: amount, reference: purchase.reference)
+            paying: .init(seconds: purchase.lockSeconds), expectedAmount: amount,
+            reference: purchase.reference)
         let order = try await client.pay(for: purchase.hold, fields: fields, key: key)
         if order.status != "pending" {
             // The hold is booked, but perhaps by somebody else, because a commit returns a booked
@@ -183,8 +203,9 @@ private struct Cashier {
         if mayHaveCharged {
             // The cluster refuses this read during a repair, which keeps the sale from charging
             // then.
-            _ = try await client.findOrder(sale.orderID) as Order?
+            let order: Order? = try await client.findOrder(sale.orderID)
             sale.charge = try await till.findCharge(sale)
+            if sale.charge == nil { try await requireLock(order) }
         }
         do {
             if sale.charge == nil { sale.charge = try await till.charge(sale) }
@@ -252,7 +273,9 @@ private struct Cashier {
             return .undone
         }
         do {
-            if order.status == "confirmed" { _ = try await client.cancel(order.id) }
+            if order.status == "confirmed", !isPaidOtherwise(order) {
+                _ = try await client.cancel(order.id)
+            }
         } catch let problem as Problem where problem.code == "order_replaced" {
             // Staff have given the buyer other tickets.
         }
@@ -286,8 +309,7 @@ private struct Cashier {
         }
         let references: [String?] = [charge, sale.orderID, sale.staffReport?.reference]
         let user: String? = sale.purchase.user
-        let paid = try await client.orders(paidBy: references, at: event)
-        let found = paid.filter { isOwn($0.1, in: $0.0) }
+        let found = try await client.orders(paidBy: references, at: event, where: isOwn)
         guard let (order, payment) = found.first(where: { $0.0.userID == user }) ?? found.first
         else { return nil }
         (sale.eventID, sale.orderID, sale.paymentID) = (order.eventID, order.id, payment.id)
@@ -313,14 +335,32 @@ private struct Cashier {
     }
 
     /// Whether staff have confirmed the sale's payment with other money than its charge. That is so
-    /// if they took cash, or if the sale hasn't charged yet.
+    /// if they took cash, or if the sale hadn't charged by then.
     private func isPaidByStaff(_ order: Order) -> Bool {
         guard let payment = bookedPayment(in: order) else { return false }
+        if sale.isChargeLate == true { return payment.reference != sale.charge }
         return payment.method == "cash" || sale.charge == nil && sale.amount > 0
     }
 
+    /// Whether another payment than the sale's has bought the order's seats.
+    private func isPaidOtherwise(_ order: Order) -> Bool {
+        guard order.status == "confirmed", let payment = order.payment else { return false }
+        return payment.id != sale.paymentID
+    }
+
+    /// Throws unless the order still waits for the sale's payment.
+    private func requireLock(_ order: Order?) async throws {
+        guard let order else { throw Failure(code: "not_found") }
+        try await requireEventNotCancelled()
+        try requireSeats(order)
+        let pending = order.payments?.first { $0.status == "pending" }
+        guard pending?.id == sale.paymentID else {
+            throw Failure(code: pending == nil ? "hold_committed" : "payment_pending")
+        }
+    }
+
     private func requireSeats(_ order: Order) throws {
-        if isPaidByStaff(order) { throw Failure(code: "hold_committed") }
+        if isPaidByStaff(order) || isPaidOtherwise(order) { throw Failure(code: "hold_committed") }
         if ["failed", "cancelled"].contains(order.status), order.reason != "exchanged" {
             throw Failure(code: "order_\(order.status)")
         }

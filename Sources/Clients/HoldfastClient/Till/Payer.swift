@@ -18,9 +18,15 @@ extension HoldfastClient {
                 log(Retry(message: "Holdfast: payRefunds: \(reason). Retrying in the next call"))
             }
         }
-        for record in try await till.unfinished("refund") {
+        let unfinished = try await till.unfinished("refund")
+        // Since a refund was saved, a dispute may have begun, or another payout may have failed.
+        let open = unfinished.isEmpty ? [] : try await owedRefunds()
+        let waiting = Set(open.filter { $0.waitsFor != "payout" }.map(\.id))
+        for record in unfinished {
             try await attempt {
-                guard let refund: SavedRefund = try record.value(ofKind: "refund") else { return }
+                guard let refund: SavedRefund = try record.value(ofKind: "refund"),
+                    !waiting.contains(refund.id)
+                else { return }
                 try await payer.finish(refund, key: record.key, after: record.revision)
             }
         }
@@ -36,6 +42,8 @@ private struct SavedRefund: Codable {
     let amount: Int64
     let currency: String
     let payment: OwnPayment
+    /// The order whose history has the refund. Version 0.5.0 didn't save it.
+    let owedOrderID: String?
 }
 
 /// A refund that the ledger has recorded as paid by the shop.
@@ -44,6 +52,28 @@ private struct Payout: Decodable {
     /// Negative.
     let amount: Int64
     let reference: String?
+}
+
+/// The parts of an order's history that concern its refunds.
+private struct History: Decodable {
+    let confirmedAt: Date?
+    let payouts: [Payout]?
+    let refunds: [Refund]?
+
+    struct Refund: Decodable {
+        let id: String
+        let movements: [Payout]
+
+        private enum CodingKeys: String, CodingKey {
+            case movements
+            case id = "refund_id"
+        }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case payouts, refunds
+        case confirmedAt = "confirmed_at"
+    }
 }
 
 /// Pays the refunds that the ledger lists as owed for this till's charges.
@@ -65,24 +95,36 @@ private struct Payer {
             let payment = try await ownPayment(of: owed)
         else { return }
         let refund = SavedRefund(
-            id: id, amount: owed.amount, currency: owed.currency, payment: payment)
+            id: id, amount: owed.amount, currency: owed.currency, payment: payment,
+            owedOrderID: owed.orderID)
         let atProvider = try await till.findRefunds(of: payment.charge)
         let made = try await ownRefunds(among: atProvider, of: payment)
+        // The key is derived, so that all processes choose the same one.
+        var key = "\(id)-\(owed.amount)"
+        var credit: Int128 = 0
         if !made.isEmpty {
-            let payouts = try await payouts(of: payment, wanted: Array(made.keys))
-            let lost = made.keys.filter { key in
-                made[key] == owed.amount && !payouts.contains { $0.reference == key }
+            let (own, others) = try await payouts(of: payment, made)
+            credit = max(0, unpaid(own, made).credit)
+            let lost = made.filter { name, _ in !own.contains { $0.reference == name } }
+            // Such a payout may be the lost one under the provider's id, or other money from staff.
+            let isUnclear =
+                others[payment.charge] != nil
+                || lost.values.contains { others.values.contains(Int128($0)) }
+            if credit > 0, isUnclear, lost[key] == nil {
+                return warn(id, "is left to staff, because it may have been paid before a restore")
             }
-            if let key = lost.min(), unpaid(payouts, made).credit >= owed.amount {
-                // The provider paid this amount before a restore, so it is only reported, and not
-                // paid again.
-                _ = try await report(refund, as: key)
-                return
+            let same = lost.filter { $0.value == owed.amount }.keys
+            if let name = same.contains(key) ? key : same.min(), credit >= owed.amount {
+                guard try await report(refund, as: name) != nil else { return }
+                return warn(id, "is only recorded, because it was paid before a restore")
             }
         }
-        // The key is derived, so that all processes choose the same one. After a restore, a new
-        // refund may have the id of a paid one, so `+` is added until the key is unused.
-        var key = "\(id)-\(owed.amount)"
+        let left = remainder(of: payment.chargeAmount ?? .max, after: atProvider)
+        let mayBeOtherMoney = (owed.paymentReference ?? payment.charge) != payment.charge
+        if mayBeOtherMoney, Int128(left) + credit < owed.amount {
+            return warn(id, "is left to staff, because too little of the charge remains")
+        }
+        // After a restore, a new refund may have the id of a paid one.
         while made[key] != nil { key += "+" }
         let revision = try await till.load(key)?.revision ?? 0
         try await finish(refund, key: key, after: revision, atProvider: atProvider)
@@ -100,18 +142,23 @@ private struct Payer {
         let made = try await ownRefunds(among: atProvider, of: refund.payment)
         if made[key] == nil {
             // Even a report that was accepted is repeated, because a restore may have lost it.
-            var amount = try await report(refund, as: key)
+            var recorded = try await report(refund, as: key) ?? 0
+            var amount = recorded
             // The ledger decides how much to pay if the report was refused, perhaps as a
             // repetition, or if earlier refunds may have been lost.
-            if amount == nil || !made.isEmpty {
-                let payouts = try await payouts(of: refund.payment, wanted: [key] + made.keys)
-                amount = unpaid(payouts, made).amounts[key].map { Int64(clamping: $0) }
+            if recorded == 0 || !made.isEmpty {
+                let own = try await payouts(of: refund.payment, made).own
+                recorded = totals(of: own)[key].map(Int64.init(clamping:)) ?? recorded
+                amount = Int64(clamping: unpaid(own, made).amounts[key] ?? 0)
             }
             // The sale may have given the money back while a restore had lost this order.
             let left = remainder(of: refund.payment.chargeAmount ?? .max, after: atProvider)
-            if let amount, min(amount, left) > 0 {
-                try await till.refund(min(amount, left), refund.currency, of: charge, key: key)
+            amount = min(amount, left)
+            if amount < recorded {
+                let text = "gets \(amount) of \(recorded), because the rest has gone back before"
+                warn(refund.id, text)
             }
+            if amount > 0 { try await till.refund(amount, refund.currency, of: charge, key: key) }
         }
         _ = try await till.save(refund, as: "refund", key: key, after: revision + 1, isDone: true)
     }
@@ -168,27 +215,69 @@ private struct Payer {
         return made
     }
 
-    /// What the ledger has recorded, oldest first. If the payment's order lacks one of the `wanted`
-    /// keys, searches all of the event's orders, because a repair may have made another.
-    private func payouts(of payment: OwnPayment, wanted: [String]) async throws -> [Payout] {
-        struct History: Decodable { let payouts: [Payout]? }
-        func read(_ orders: [String]) async throws -> [Payout] {
-            var own: [Payout] = []
-            for id in Set(orders).sorted() {
-                guard let history: History = try await client.findOrder(id) else { continue }
-                guard let payouts = history.payouts else { throw TillError.nodesTooOld }
-                for payout in payouts where try await isRefund(payout.reference ?? "", of: payment)
-                {
-                    own.append(payout)
-                }
-            }
-            return own.sorted { $0.at < $1.at }
+    /// The till's own payouts in the ledger, oldest first, and the others' amounts by reference.
+    private func payouts(of payment: OwnPayment, _ made: [String: Int64]) async throws
+        -> (own: [Payout], others: [String: Int128])
+    {
+        let all = try await paidOrders(of: payment, made).flatMap { $0.payouts ?? [] }
+        var own: [Payout] = []
+        var others = totals(of: all)
+        for payout in all.sorted(by: { $0.at < $1.at }) {
+            guard let key = payout.reference, try await isRefund(key, of: payment) else { continue }
+            own.append(payout)
+            others[key] = nil
         }
-        let payouts = try await read([payment.orderID])
-        if Set(payouts.compactMap(\.reference)).isSuperset(of: wanted) { return payouts }
+        // A payout wasn't lost if it has failed, or if a repair has given it the provider's id.
+        for (key, amount) in made.sorted(by: <) where totals(of: own)[key] == nil {
+            let row = try await movements(ofRefund: key).first {
+                $0.reference == key || others[$0.reference ?? ""] == Int128(amount)
+            }
+            guard let row else { continue }
+            let renamed = others.removeValue(forKey: row.reference ?? "")
+            let recorded = renamed.map { Int64(clamping: -$0) } ?? row.amount
+            own.append(Payout(at: row.at, amount: recorded, reference: key))
+        }
+        return (own, others)
+    }
+
+    /// The ledger's rows for a saved refund's id.
+    private func movements(ofRefund key: String) async throws -> [Payout] {
+        let saved: SavedRefund? = try await till.load(key)?.value(ofKind: "refund")
+        let order = saved?.owedOrderID ?? saved?.payment.orderID
+        let history: History? = try await client.findOrder(order)
+        return history?.refunds?.first { $0.id == saved?.id }?.movements ?? []
+    }
+
+    /// The payment's order. If that isn't paid or lacks a payout, also the charge's other orders,
+    /// because a repair may have made one.
+    private func paidOrders(of payment: OwnPayment, _ made: [String: Int64]) async throws
+        -> [History]
+    {
+        func read(_ order: String) async throws -> [History] {
+            guard let history: History = try await client.findOrder(order) else { return [] }
+            guard history.payouts != nil else { throw TillError.nodesTooOld }
+            return [history]
+        }
+        var orders = try await read(payment.orderID)
+        let recorded = Set(orders.first?.payouts?.compactMap(\.reference) ?? [])
+        if orders.first?.confirmedAt != nil, recorded.isSuperset(of: made.keys) { return orders }
         let references: [String?] = [payment.charge, payment.reference, payment.orderID]
         let paid = try await client.orders(paidBy: references, at: payment.eventID)
-        return try await read([payment.orderID] + paid.map(\.0.id))
+        for id in Set(paid.map(\.0.id)).sorted() where id != payment.orderID {
+            orders += try await read(id)
+        }
+        return orders
+    }
+
+    private func warn(_ refund: String, _ text: String) {
+        client.onWarning("Holdfast: payRefunds: \(refund) \(text)")
+    }
+}
+
+/// What was paid out under each reference.
+private func totals(of payouts: [Payout]) -> [String: Int128] {
+    payouts.reduce(into: [:]) { totals, payout in
+        if let key = payout.reference { totals[key, default: 0] -= Int128(payout.amount) }
     }
 }
 

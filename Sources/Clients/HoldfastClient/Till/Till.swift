@@ -13,11 +13,12 @@ public protocol Till: Sendable {
     func unfinished(_ kind: String) async throws -> [TillRecord]
     /// Takes `amount` with the purchase's `key` as the idempotency key. Returns the charge's id.
     func charge(_ sale: Sale) async throws -> String
-    /// The id of the charge that has succeeded for the purchase's `key`, however long ago.
+    /// The id of the charge that has succeeded for the purchase's `key`, however long ago. Throw
+    /// while a payment is pending. Nil means that no money is on its way.
     func findCharge(_ sale: Sale) async throws -> String?
     /// Gives `amount` of `charge` back, with `key` as the idempotency key.
     func refund(_ amount: Int64, _ currency: String, of charge: String, key: String) async throws
-    /// The amount of each refund of this charge by its key, however long ago.
+    /// The amount of each refund of this charge by its key, unless it has failed.
     func findRefunds(of charge: String) async throws -> [String: Int64]
 }
 
@@ -64,6 +65,10 @@ public struct Purchase: Codable, Hashable, Sendable {
     public var reference: String?
     /// Saved for your `charge`, such as the token of a card.
     public var details: [String: String]
+    /// How long the seats wait for the charge, up to a week. Nil keeps them until the sale ends.
+    public var lockSeconds: Int?
+
+    static let lockSecondsMax = 7 * 24 * 3_600
 
     /// Each argument sets the property of the same name.
     public init(
@@ -100,6 +105,8 @@ public struct Sale: Codable, Hashable, Sendable {
     /// through your `refund`, and the ledger shows neither the charge nor the refund.
     public internal(set) var isUnbooked = false
     var staffReport: StaffReport?
+    /// True if the charge came after another process had ended the sale.
+    var isChargeLate: Bool?
 }
 
 /// The reference and the seats with which staff have reported a sale's payment before the sale did.
@@ -131,6 +138,31 @@ struct OwnPayment: Codable {
     var chargeAmount: Int64?
     /// The `StaffReport`'s reference, if there is one.
     var reference: String?
+}
+
+extension OwnPayment {
+    private enum ManualKeys: String, CodingKey {
+        case eventID = "event_id"
+        case orderID = "order_id"
+        case chargeAmount = "charge_amount"
+    }
+
+    /// Reads the names that this client saves, and those of a record that follows the manual.
+    init(from decoder: any Decoder) throws {
+        let own = try decoder.container(keyedBy: CodingKeys.self)
+        let manual = try decoder.container(keyedBy: ManualKeys.self)
+        func id(_ key: CodingKeys, or other: ManualKeys) throws -> String {
+            try manual.decodeIfPresent(String.self, forKey: other)
+                ?? own.decode(String.self, forKey: key)
+        }
+        charge = try own.decode(String.self, forKey: .charge)
+        eventID = try id(.eventID, or: .eventID)
+        orderID = try id(.orderID, or: .orderID)
+        chargeAmount =
+            try manual.decodeIfPresent(Int64.self, forKey: .chargeAmount)
+            ?? own.decodeIfPresent(Int64.self, forKey: .chargeAmount)
+        reference = try own.decodeIfPresent(String.self, forKey: .reference)
+    }
 }
 
 /// What is left of a charge's amount after these refunds, but at least zero.
@@ -172,25 +204,40 @@ extension HoldfastClient {
     /// The event's succeeded payments with one of these references. If a restore from a backup has
     /// lost an order, an operator's repair books it again with new ids, but with the same
     /// reference. A payment that had no reference gets the lost order's id as one.
-    func orders(paidBy references: [String?], at event: String) async throws
-        -> [(Order, Order.Payment)]
-    {
+    func orders(
+        paidBy references: [String?], at event: String,
+        where accepts: (Order.Payment, Order) -> Bool = { _, _ in true }
+    ) async throws -> [(Order, Order.Payment)] {
         let wanted = Set<String>(references.compactMap { $0 })
-        let query = ["consistency": "linearizable"]
-        var orders: [Order] = []
-        do {
-            orders = try await readAll(["events", event, "orders"], query: query)
-        } catch let problem as Problem where problem.code == "not_found" {
-            // The event itself may have been lost, and created again.
-            for event: Event in try await readAll(["events"], query: query) {
-                orders +=
-                    try await readAll(["events", event.id, "orders"], query: query) as [Order]
+        func read(_ events: [String], _ text: String?) async throws -> [(Order, Order.Payment)] {
+            let query = ["consistency": "linearizable", "q": text]
+            var orders: [Order] = []
+            do {
+                for id in events {
+                    orders += try await readAll(["events", id, "orders"], query: query) as [Order]
+                }
+            } catch let problem as Problem where text != nil && problem.code == "invalid_field" {
+                // The reference has too many words for a search.
+            }
+            return orders.flatMap { order in
+                (order.payments ?? [])
+                    .filter { $0.status == "succeeded" && wanted.contains($0.reference ?? "") }
+                    .filter { accepts($0, order) }
+                    .map { (order, $0) }
             }
         }
-        return orders.flatMap { order in
-            (order.payments ?? [])
-                .filter { $0.status == "succeeded" && wanted.contains($0.reference ?? "") }
-                .map { (order, $0) }
+        func search(_ events: [String]) async throws -> [(Order, Order.Payment)] {
+            var found: [(Order, Order.Payment)] = []
+            for text in wanted.sorted() { found += try await read(events, text) }
+            // Nodes before 0.6.0 don't search payments, and an empty result makes money go back.
+            return found.isEmpty ? try await read(events, nil) : found
+        }
+        do {
+            return try await search([event])
+        } catch let problem as Problem where problem.code == "not_found" {
+            // The event itself may have been lost, and created again.
+            let all: [Event] = try await readAll(["events"], query: ["consistency": "linearizable"])
+            return try await search(all.map(\.id))
         }
     }
 }

@@ -1,5 +1,8 @@
 import Foundation
 import HoldfastClient
+import Synchronization
+
+private let warnings = Mutex<[String]>([])
 
 /// Makes the calls `takePayment` and `payRefunds` that arrive on standard input. remote.py has the
 /// protocol.
@@ -15,14 +18,17 @@ struct TillDriver {
             guard let client = clients[name] else {
                 guard let node = (values[0] as? [String])?.first.flatMap(URL.init) else { exit(2) }
                 clients[name] = HoldfastClient(node: node, key: values[1] as? String, strict: true)
+                clients[name]?.onWarning = { text in warnings.withLock { $0.append(text) } }
                 reply(number, ["result": true])
                 continue
             }
             let purchase = (values.first as? [String: Any]).map {
-                Purchase(
+                var purchase = Purchase(
                     key: $0["key"] as? String ?? "", user: $0["user_id"] as? String ?? "",
                     hold: $0["hold_id"] as? String ?? "",
                     expectedAmount: ($0["expected_amount"] as? Int).map(Int64.init))
+                purchase.lockSeconds = $0["lock_seconds"] as? Int
+                return purchase
             }
             let recheck = values.last as? Bool ?? false
             Task.detached { reply(number, await perform(client, purchase, recheck: recheck)) }
@@ -46,7 +52,7 @@ private func perform(_ client: HoldfastClient, _ purchase: Purchase?, recheck: B
         ]
         return ["result": fields.compactMapValues { $0 }]
     } catch let problem as Problem {
-        return ["error": "Problem", "code": problem.code]
+        return ["error": "Problem", "code": problem.code, "request_id": problem.requestID ?? ""]
     } catch TillError.nodesTooOld {
         return ["error": "TillError", "message": "0.5.0"]
     } catch {
@@ -55,7 +61,8 @@ private func perform(_ client: HoldfastClient, _ purchase: Purchase?, recheck: B
 }
 
 private func reply(_ number: Int, _ fields: [String: Any]) {
-    let all = fields.merging(["number": number]) { $1 }
+    let logged = warnings.withLock { exchange(&$0, with: []) }
+    let all = fields.merging(["number": number, "warnings": logged]) { $1 }
     guard let json = try? JSONSerialization.data(withJSONObject: all) else { exit(2) }
     FileHandle.standardOutput.write(json + Data("\n".utf8))
 }
