@@ -485,11 +485,13 @@ class Payer {
     }
     // A payout wasn't lost if it has failed, or if a repair has given it the provider's id.
     for (const key of [...made.keys()].filter((one) => !own.has(one)).sort()) {
-      const row = (await this.movements(key)).find(({ reference }) =>
-        reference === key || others.get(reference ?? "") === made.get(key));
-      if (!row?.reference) continue;
-      own.set(key, others.get(row.reference) ?? Math.abs(row.amount));
-      others.delete(row.reference);
+      for (const row of await this.movements(key)) {
+        const reference = row.reference ?? "";
+        if (reference !== key && others.get(reference) !== made.get(key)) continue;
+        own.set(key, others.get(reference) ?? Math.abs(row.amount));
+        others.delete(reference);
+        break;
+      }
     }
     return { own, others };
   }
