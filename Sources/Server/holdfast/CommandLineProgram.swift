@@ -45,22 +45,24 @@ enum CommandLineProgram {
             WebhookCommand.command, MailCommand.command { PageFiles.all }, OffsiteCommand.command,
             ProviderCommand.command,
         ].map(\.service)
+        let audit = [
+            ReconcileCommand.command, DrawCommand.command, BallotCommand.command,
+            CertificateCommand.command,
+        ]
         let inspection = [
             VerifyCommand.command, HistoryCommand.command, LogCommand.command, StateCommand.command,
         ]
         return [
             .init("shop", isFeatured: true, shop), .init("cluster", isFeatured: true, cluster),
             .init("setup", setup), .init("service", services),
-            .init(
-                "audit", [DrawCommand.command, BallotCommand.command, CertificateCommand.command]),
-            .init("inspection", inspection),
+            .init("audit", audit), .init("inspection", inspection),
         ]
     }
 
     private static let exitCodes = [
         ("0", "success"), ("1", "failure; see standard error for the reason"),
         ("2", "invalid command line"),
-        ("3", "see the help of `draw check`, `ballot check` and `order compare`"),
+        ("3", "see the help of `draw check`, `ballot check`, `order compare` and `reconcile`"),
         ("77", "`mail --check`: the password is refused"),
         ("130", "stopped immediately by a second SIGINT"),
         (

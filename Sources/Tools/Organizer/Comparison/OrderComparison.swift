@@ -71,6 +71,11 @@ enum OrderComparison {
         } else {
             print(comparison, summary, codes: applies ? [:] : codes)
         }
+        if !arguments.positionals.isEmpty {
+            writeToStandardError(
+                "This finds only what a restore has lost. To check each charge's sum, run "
+                    + "`holdfast reconcile`.\n")
+        }
         guard applies else { return ExitCode.success }
         func say(_ text: String) {
             arguments.form == .json ? writeToStandardError(text) : writeToStandardOutput(text)
@@ -112,7 +117,7 @@ enum OrderComparison {
             (arguments.has("--unlock") && !applies, "--unlock needs --apply"),
         ]
         if let misuse = misuses.first(where: \.0) { throw CommandError.misused(misuse.1) }
-        let export = try arguments.positionals.first.map(ChargeFile.init)
+        let export = try arguments.positionals.first.map { try ChargeFile($0) }
         let files = try paths.map(ChangeFile.init)
         // A download that has failed leaves an empty file.
         guard export?.isBlank == false || files.contains(where: { !$0.isBlank }) else {

@@ -2,11 +2,9 @@ import CommandSupport
 import HTTPProtocol
 import Primitives
 import API
-import SeatingPlans
 import SystemIO
 
-// Reads a payment provider's list of charges for `holdfast order compare`. After a restore, a
-// charge that the cluster doesn't know is evidence of a lost order.
+// Reads a payment provider's list of charges for `holdfast reconcile` and `holdfast order compare`.
 
 /// Money that a payment provider has taken, as its dashboard exports it.
 struct Charge {
@@ -26,6 +24,18 @@ struct Charge {
     var refunds: [(reference: String, amount: Int64)] = []
     /// The time and the payer's email address, if the export has them. They are only printed.
     var paidAt, payer: String?
+    /// What lost disputes have taken. The shop's own list has them among the refunds instead.
+    var chargedBack: Int64 = 0
+
+    var net: Int64 { amount &- refunded &- chargedBack }
+
+    /// Whether the reference names another charge of this provider, as `pi_1` does for `pi_2`. A
+    /// second charge has the first one's payment id as its metadata, so that id proves nothing.
+    func isOtherCharge(than reference: String?) -> Bool {
+        guard let reference, !names.contains(reference), let end = reference.firstIndex(of: "_")
+        else { return false }
+        return names.contains { $0.hasPrefix(reference[...end]) }
+    }
 }
 
 extension Charge {
@@ -39,7 +49,7 @@ extension Charge {
         }
         self.init(
             id: id, names: names, amount: amount, refunded: refunded, currency: charge.currency,
-            isOurs: holdfastID != nil)
+            isOurs: holdfastID != nil, chargedBack: charge.money("amount_lost") ?? 0)
     }
 }
 
@@ -50,27 +60,48 @@ extension Charge {
 /// `ch_1,80.00,EUR,` and `re_1,15.00,EUR,ch_1` are one charge of 80 EUR, of which 15 EUR were
 /// refunded.
 struct ChargeFile {
+    enum Purpose {
+        /// Needs Holdfast's metadata, and leaves out the charges that lack it.
+        case repair
+        /// Takes every charge whose money has arrived, once.
+        case reconciliation
+    }
+
+    private let purpose: Purpose
     private(set) var charges: [Charge] = []
     /// The number of charges that don't come from a Holdfast cluster.
     private(set) var foreignCount = 0
     /// Whether the file has nothing at all.
     private(set) var isBlank = false
+    /// The columns that the provider can export, and without which charges may seem to differ.
+    private(set) var missingColumns: [String] = []
 
-    init(_ path: String) throws {
+    init(_ path: String, for purpose: Purpose = .repair) throws {
+        self.purpose = purpose
         let bytes = try readFile(path == "-" ? "/dev/stdin" : path)
-        let text = bytes.decodedText ?? bytes
+        // Text that isn't Unicode is read as Latin-1.
+        let text = bytes.decodedText ?? bytes.flatMap { Unicode.Scalar($0).utf8 }
         let first = text.first { $0 > 0x20 }
         if first == nil {
             isBlank = true
         } else if first == UInt8(ascii: "{") {
             try read(JSONValue(parsing: text), path)
+        } else if let table = ChargeTable(text) {
+            let isShopsOwnList = Set(Self.shopColumns).isSubset(of: table.names)
+            try isShopsOwnList ? readShopsList(table, path) : readExport(table, path)
         } else {
-            // A spreadsheet with decimal commas separates fields with semicolons.
-            let head = text.prefix { $0 != UInt8(ascii: "\n") }
-            let usesSemicolons =
-                !head.contains(UInt8(ascii: ",")) && head.contains(UInt8(ascii: ";"))
-            let separator = usesSemicolons ? UInt8(ascii: ";") : UInt8(ascii: ",")
-            try read(DelimitedText(text, separator: separator), path)
+            throw ChargeColumns.error(missing: "amount", path)
+        }
+        if purpose == .reconciliation { try removeRepetitions(path) }
+    }
+
+    /// Exports that were joined may overlap.
+    private mutating func removeRepetitions(_ path: String) throws {
+        var nets: [String: Int64] = [:]
+        charges = try charges.filter { charge in
+            guard let first = nets.updateValue(charge.net, forKey: charge.id) else { return true }
+            if first == charge.net { return false }
+            throw CommandError("\(path) has the charge \(charge.id) twice, with different sums")
         }
     }
 
@@ -89,32 +120,17 @@ struct ChargeFile {
         }
     }
 
-    private mutating func read(_ table: DelimitedText, _ path: String) throws(CommandError) {
-        var table = table
-        let head = (table.next()?.cells ?? []).map { $0.lowercased().replacing(" ", with: "_") }
-        let isShopsOwnList = Set(Self.shopColumns).isSubset(of: head)
-        let columns = isShopsOwnList ? nil : try ChargeColumns(head, path)
-        var rows: [ShopRow] = []
-        while let record = table.next() {
-            do throws(CommandError) {
-                guard !record.hasUnclosedQuote else { throw CommandError("unclosed quote") }
-                guard record.cells.contains(where: { !$0.isEmpty }) else { continue }
-                guard let columns else {
-                    // The shop's own list has refunds as separate rows, which are joined below.
-                    rows.append(try ShopRow(record.cells, head))
-                    continue
-                }
-                guard let charge = try columns.charge(record.cells) else { continue }
-                if columns.identifiesForeignCharges, !charge.isOurs {
-                    foreignCount += 1
-                } else {
-                    charges.append(charge)
-                }
-            } catch {
-                throw CommandError("\(path), line \(record.line): \(error)")
+    private mutating func readExport(_ table: ChargeTable, _ path: String) throws(CommandError) {
+        let columns = try ChargeColumns(table.names, path, for: purpose)
+        missingColumns = columns.missing
+        try table.forEachRow(of: path) { row in
+            guard let charge = try columns.charge(row) else { return }
+            if purpose == .repair, columns.identifiesForeignCharges, !charge.isOurs {
+                foreignCount += 1
+            } else {
+                charges.append(charge)
             }
         }
-        try addShopCharges(rows, path)
     }
 
     // MARK: the shop's own provider
@@ -128,18 +144,19 @@ struct ChargeFile {
         let currency: Currency
         let amount: Int64
 
-        init(_ cells: [String], _ head: [String]) throws(CommandError) {
-            let row = Dictionary(zip(head, cells)) { first, _ in first }
-            (reference, refundOf) = (row["reference"] ?? "", row["refund_of"]?.nonEmpty)
-            currency = Currency(row["currency"] ?? "")
-            amount = try currency.minorUnits(inTable: row["amount"] ?? "")
-            guard !reference.isEmpty, currency.code.count == 3, cells.count <= head.count else {
+        init(_ row: ChargeTable.Row) throws(CommandError) {
+            (reference, refundOf) = (row["reference"] ?? "", row["refund_of"])
+            currency = row.currency
+            amount = try row.amount()
+            guard !reference.isEmpty, currency.code.count == 3, !row.isTooLong else {
                 throw CommandError("this line lacks its reference or currency, or has more cells")
             }
         }
     }
 
-    private mutating func addShopCharges(_ rows: [ShopRow], _ path: String) throws(CommandError) {
+    private mutating func readShopsList(_ table: ChargeTable, _ path: String) throws(CommandError) {
+        var rows: [ShopRow] = []
+        try table.forEachRow(of: path) { rows.append(try ShopRow($0)) }
         var refunds: [String: [ShopRow]] = [:]
         for row in rows {
             if let charge = row.refundOf { refunds[charge, default: []].append(row) }
@@ -150,6 +167,10 @@ struct ChargeFile {
                 throw CommandError("\(path) has the charge \(row.reference) twice")
             }
             let own = refunds.removeValue(forKey: row.reference) ?? []
+            guard purpose == .repair || own.allSatisfy({ $0.currency.code == row.currency.code })
+            else {
+                throw CommandError("\(path) has a refund of \(row.reference) in another currency")
+            }
             charges.append(
                 Charge(
                     id: row.reference, names: [row.reference], amount: row.amount,
@@ -164,15 +185,21 @@ struct ChargeFile {
 
 /// Finds the needed columns in Stripe's or Razorpay's table, and reads a row as a charge.
 private struct ChargeColumns {
-    private let columnIndexes: [String: Int]
+    private let purpose: ChargeFile.Purpose
+    /// Whether a charge without a Holdfast id certainly wasn't made by a cluster.
+    let identifiesForeignCharges: Bool
+    let missing: [String]
+    /// The columns in which a shop's own checkout may have put the payment's id.
+    private let metadata: [String]
 
     /// The field of Stripe's metadata or Razorpay's notes that has Holdfast's payment id.
     private static let ourIDField = "holdfast_attempt"
     private static let ourIDColumn = "\(ourIDField) (metadata)"
-    /// Razorpay's dashboard says `id`, its report `Payment ID`.
-    private static let idColumns = ["id", "payment_id"]
-    private static let refundColumns = ["amount_refunded"]
-    private static let orderIDColumn = "order_id"
+    private static let ourIDKey = ourIDColumn.replacing(" ", with: "_")
+    /// How the statuses begin of a charge whose money hasn't arrived, such as a direct debit.
+    private static let unpaidStatuses = [
+        "pending", "processing", "incomplete", "requires", "expired",
+    ]
 
     /// The statuses that the two dashboards export, in lower case.
     private enum Status: String {
@@ -182,56 +209,62 @@ private struct ChargeColumns {
         var hasTakenMoney: Bool { [.paid, .succeeded, .captured, .refunded].contains(self) }
     }
 
-    init(_ names: [String], _ path: String) throws(CommandError) {
-        columnIndexes = Dictionary(zip(names, names.indices)) { first, _ in first }
-        let isFromRazorpay = columnIndexes[Self.orderIDColumn] != nil
-        // Razorpay's report has no refund column. Its status shows what was refunded.
-        let refunds = isFromRazorpay ? [] : [Self.refundColumns]
-        for names in [Self.idColumns, ["amount"], ["currency"]] + refunds
-        where !names.contains(where: { columnIndexes[$0] != nil }) {
-            throw CommandError(
-                "\(path) has no column \(names[0]); export all columns. Your own provider's list "
-                    + "needs the columns reference, amount, currency and refund_of")
+    static func error(missing column: String, _ path: String) -> CommandError {
+        CommandError(
+            "\(path) has no column \(column); export all columns as CSV. Your own provider's list "
+                + "needs the columns reference, amount, currency and refund_of")
+    }
+
+    init(_ names: [String], _ path: String, for purpose: ChargeFile.Purpose) throws(CommandError) {
+        self.purpose = purpose
+        identifiesForeignCharges = names.contains(Self.ourIDKey)
+        metadata = names.filter { $0.hasSuffix("(metadata)") && $0 != Self.ourIDKey }
+        let isFromRazorpay = names.contains("order_id")
+        let useful = isFromRazorpay ? ["Amount Refunded"] : ["PaymentIntent ID", "Dispute Status"]
+        missing = useful.filter { !names.contains($0.lowercased().replacing(" ", with: "_")) }
+        // Razorpay's report says `Payment ID`, and only its status shows what was refunded.
+        let refunds = isFromRazorpay ? [] : [["amount_refunded"]]
+        for choices in [["id", "payment_id"], ["currency"]] + refunds
+        where !choices.contains(where: names.contains) {
+            throw Self.error(missing: choices[0], path)
         }
-        guard identifiesForeignCharges || isFromRazorpay else {
+        guard identifiesForeignCharges || isFromRazorpay || purpose == .reconciliation else {
             throw CommandError(
                 "\(path) has no column \(Self.ourIDColumn); export all columns and the metadata. "
                     + "If you already did, none of the charges came from Holdfast")
         }
     }
 
-    /// Whether a charge without a Holdfast id certainly belongs to another shop.
-    var identifiesForeignCharges: Bool { columnIndexes[Self.ourIDKey] != nil }
-    private static let ourIDKey = ourIDColumn.replacing(" ", with: "_")
-
     /// Nil if no money was taken.
-    func charge(_ cells: [String]) throws(CommandError) -> Charge? {
-        /// The cell in the first of these columns that the table has. Nil if it is blank.
-        func cell(_ names: [String]) -> String? {
-            let index = names.lazy.compactMap { columnIndexes[$0] }.first
-            return index.flatMap { cells.indices.contains($0) ? cells[$0].nonEmpty : nil }
-        }
-        let statusText = cell(["status"])?.lowercased()
+    func charge(_ row: ChargeTable.Row) throws(CommandError) -> Charge? {
+        let statusText = row["status"]?.lowercased()
         let status = statusText.flatMap(Status.init)
-        guard let id = cell(Self.idColumns) else {
+        guard let id = row["id", "payment_id"] else {
             // Stripe lists an attempt that has charged nothing without an id.
             if statusText != nil, status?.hasTakenMoney != true { return nil }
             throw CommandError("this charge has no id")
         }
         // A charge with an id counts as paid, unless a cell says that it isn't.
-        let isUncaptured = ["false", "0"].contains(cell(["captured"])?.lowercased())
+        let isUncaptured = ["false", "0"].contains(row["captured"]?.lowercased())
         guard !isUncaptured, status?.hasTakenMoney != false else { return nil }
-        let notes = cell(["notes"]).flatMap { try? JSONValue(parsing: Array($0.utf8)) }
-        let holdfastID = (notes?[Self.ourIDField]?.text ?? cell([Self.ourIDKey]))?.nonEmpty
-        let names = [holdfastID, cell(["paymentintent_id"]), cell([Self.orderIDColumn]), id]
-        let currency = Currency(cell(["currency"]) ?? "")
-        let amount = try currency.minorUnits(inTable: cell(["amount"]) ?? "")
-        var refunded = status == .refunded ? amount : 0
-        if let text = cell(Self.refundColumns) { refunded = try currency.minorUnits(inTable: text) }
-        return Charge(
+        let notes = row["notes"].flatMap { try? JSONValue(parsing: Array($0.utf8)) }
+        let holdfastID = (notes?[Self.ourIDField]?.text ?? row[Self.ourIDKey])?.nonEmpty
+        let names = [holdfastID, row["paymentintent_id", "payment_intent_id"], row["order_id"], id]
+        let amount = try row.amount()
+        let refunded = try row.money("amount_refunded") ?? (status == .refunded ? amount : 0)
+        var charge = Charge(
             id: id, names: names.compactMap(\.self), amount: amount, refunded: refunded,
-            currency: currency, isOurs: holdfastID != nil,
-            paidAt: cell(["created_date_(utc)", "created_(utc)", "created_at"]),
-            payer: cell(["customer_email", "email"]))
+            currency: row.currency, isOurs: holdfastID != nil,
+            paidAt: row["created_date_(utc)", "created_(utc)", "created_at"],
+            payer: row["customer_email", "email"])
+        guard purpose == .reconciliation else { return charge }
+        if let statusText, Self.unpaidStatuses.contains(where: statusText.hasPrefix) { return nil }
+        guard charge.currency.code.count == 3 else { throw CommandError("no currency") }
+        if let session = row["checkout_session_id"] { charge.names.append(session) }
+        charge.names += metadata.compactMap { row[$0] }.filter { $0.hasPrefix("pay_") }
+        if row["dispute_status", "status"]?.lowercased().hasSuffix("lost") == true {
+            charge.chargedBack = try row.money("disputed_amount") ?? amount
+        }
+        return charge
     }
 }

@@ -1,0 +1,89 @@
+import CommandSupport
+import Primitives
+import SeatingPlans
+
+/// The rows of a provider's export, also after a spreadsheet has saved it with another separator or
+/// a title. It reads one row at a time, because a year's export is too large for `Spreadsheet`.
+struct ChargeTable {
+    struct Row {
+        fileprivate let cells: [String]
+        fileprivate let columns: [String: Int]
+        /// Whether it has more cells than the header, as after a decimal comma without quotes.
+        let isTooLong: Bool
+
+        /// The cell in the first of these columns that the table has. Nil if it is blank.
+        subscript(names: String...) -> String? {
+            for name in names {
+                guard let index = columns[name] else { continue }
+                return index < cells.count ? cells[index].trimmed.nonEmpty : nil
+            }
+            return nil
+        }
+
+        var currency: Currency { Currency(self["currency"] ?? "") }
+
+        /// Nil if the cell is blank.
+        func money(_ name: String) throws(CommandError) -> Int64? {
+            guard let text = self[name] else { return nil }
+            return try currency.minorUnits(inTable: text)
+        }
+
+        func amount() throws(CommandError) -> Int64 {
+            guard let amount = try money("amount") else { throw CommandError("no amount") }
+            return amount
+        }
+    }
+
+    private static let titleLinesMax = 20
+
+    /// The columns' names in lower case, with `_` between words.
+    let names: [String]
+    private let header: [String]
+    private let body: DelimitedText
+
+    /// Nil if none of the first lines is a header with an amount.
+    init?(_ text: [UInt8]) {
+        var readers = ",;\t|".utf8.map { DelimitedText(text, separator: $0) }
+        for _ in 0...Self.titleLinesMax {
+            for index in readers.indices {
+                let cells = readers[index].next()?.cells ?? []
+                let names = cells.map {
+                    $0.trimmed.lowercased().split { $0.isWhitespace || $0 == "-" }
+                        .joined(separator: "_")
+                }
+                guard names.contains("amount") else { continue }
+                self.names = names
+                header = cells
+                body = readers[index]
+                return
+            }
+        }
+        return nil
+    }
+
+    /// Skips blank rows, and the further headers of exports that were joined.
+    func forEachRow(of path: String, _ take: (Row) throws -> Void) throws(CommandError) {
+        let columns = Dictionary(zip(names, names.indices)) { first, _ in first }
+        var body = body
+        while let record = body.next() {
+            let cells = record.cells
+            do {
+                guard !record.hasUnclosedQuote else { throw CommandError("unclosed quote") }
+                guard cells != header, cells.contains(where: { !$0.trimmed.isEmpty }) else {
+                    continue
+                }
+                try take(Row(cells: cells, columns: columns, isTooLong: cells.count > names.count))
+            } catch {
+                throw CommandError("\(path), line \(record.line): \(error)")
+            }
+        }
+    }
+}
+
+extension String {
+    fileprivate var trimmed: String {
+        var rest = unicodeScalars.drop { $0.isBlank }
+        while rest.last?.isBlank == true { rest.removeLast() }
+        return String(rest)
+    }
+}
