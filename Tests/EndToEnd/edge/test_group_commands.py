@@ -77,3 +77,16 @@ def test_a_user_is_erased_in_every_group_or_the_command_names_the_rest(cluster):
     assert named() == [False, True]
     assert holdfast(cluster, "order", "erase", "ann", "--yes").returncode == 0
     assert named() == [False, False]
+
+
+def test_reconcile_reads_the_ledgers_of_all_groups(cluster, tmp_path):
+    for group in (cluster, cluster.group(1)):
+        event = group.make_event("Basket", HALL, {"S": 1000})
+        hold = group.ask("POST", f"/events/{event}/reservations", {
+            "client_reservation_id": "h", "user_id": "ann", "seat_ids": ["S-A-1"]})["hold_id"]
+        paid = {"method": "card", "reference": "ch_1", "amount": 1000, "currency": "EUR"}
+        group.ask("POST", f"/reservations/{hold}/commit", {"idempotency_key": "k", "paid": paid})
+    (tmp_path / "own.csv").write_text("reference,amount,currency,refund_of\nch_1,20,EUR,\n")
+    done = holdfast(cluster, "reconcile", tmp_path / "own.csv")
+    assert (done.returncode, done.stdout) == (0, "")
+    assert "1 of 2 groups" in holdfast(cluster, "reconcile", tmp_path / "own.csv", port=1).stdout

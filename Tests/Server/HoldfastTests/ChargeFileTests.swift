@@ -6,10 +6,10 @@ import Testing
 
 /// Reading a provider's list of charges.
 struct ChargeFileTests {
-    private func read(_ text: String) throws -> ChargeFile {
+    private func read(_ text: String, for use: ChargeFile.Purpose = .repair) throws -> ChargeFile {
         let folder = try TemporaryDirectory()
         return try withExtendedLifetime(folder) {
-            try ChargeFile(try folder.write("payments.csv", text))
+            try ChargeFile(try folder.write("payments.csv", text), for: use)
         }
     }
 
@@ -31,6 +31,22 @@ struct ChargeFileTests {
         #expect(file.charges.map(\.refunded) == [0, 0, 500])
         #expect(file.charges[0].names == ["pay_1", "ch_1"] && file.charges[0].payer == "a@b.c")
         #expect(file.foreignCount == 1)
+    }
+
+    @Test(arguments: [",", ";", "\t", " , "])
+    func stripesExportIsReconciledWithoutOurMetadata(separator: String) throws {
+        let export = """
+            id,Amount,Amount Refunded,Currency,Status,Disputed Amount,Dispute Status,\
+            PaymentIntent ID,payment_id (metadata)
+            ch_1,90.00,10.00,eur,Paid,50.00,lost,pi_1,pay_1
+            ch_2,90.00,0.00,eur,Paid,90.00,won,pi_2,
+            ch_3,90.00,0.00,eur,Paid,90.00,needs_response,pi_3,
+            py_4,90.00,0.00,eur,Pending,,,pi_4,
+
+            """.replacing(",", with: separator)
+        let file = try read("Payments, January\n\n" + export + export, for: .reconciliation)
+        #expect(file.charges.map(\.net) == [3_000, 9_000, 9_000])
+        #expect(file.charges.first?.names == ["pi_1", "ch_1", "pay_1"])
     }
 
     /// The notes, if present, identify our payment.
@@ -70,6 +86,11 @@ struct ChargeFileTests {
     private static let head = "id,amount,amount_refunded,currency,order_id\n"
     private static let ownHead = "reference,amount,currency,refund_of\n"
 
+    @Test(arguments: ["\"1\u{A0}280,50 €\",EUR", "CHF 1'280.50,CHF", "128050.00,JPY"])
+    func aSpreadsheetsFormattedAmountIsRead(_ cells: String) throws {
+        #expect(try read(Self.ownHead + "ch_1,\(cells),").charges.map(\.amount) == [128_050])
+    }
+
     /// Otherwise a charge would be misread.
     @Test(
         arguments: [
@@ -83,7 +104,7 @@ struct ChargeFileTests {
             (#"{"data":[],"has_more":true}"#, "first page"),
             (ownHead + "re_1,1.00,EUR,ch_1", "not that charge"),
             (ownHead + "ch_1,1.00,EUR,\nch_1,1.00,EUR,", "twice"),
-            (ownHead + "ch_1,1,50,EUR,", "line 2"),
+            (ownHead + "ch_1,1,50,EUR,", "line 2"), (ownHead + "ch_1,1 50,EUR,", "1 50 is not"),
         ])
     func missingColumnOrValueIsAnError(_ text: String, _ reason: String) {
         let error = #expect(throws: CommandError.self) { try read(text) }

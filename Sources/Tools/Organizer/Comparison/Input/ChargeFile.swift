@@ -259,7 +259,9 @@ private struct ChargeColumns {
             payer: row["customer_email", "email"])
         guard purpose == .reconciliation else { return charge }
         if let statusText, Self.unpaidStatuses.contains(where: statusText.hasPrefix) { return nil }
-        guard charge.currency.code.count == 3 else { throw CommandError("no currency") }
+        guard charge.currency.code.utf8.count == 3, !row.isTooLong else {
+            throw CommandError("this line lacks a currency such as EUR, or has more cells")
+        }
         if let session = row["checkout_session_id"] { charge.names.append(session) }
         charge.names += metadata.compactMap { row[$0] }.filter { $0.hasPrefix("pay_") }
         if row["dispute_status", "status"]?.lowercased().hasSuffix("lost") == true {

@@ -25,7 +25,14 @@ struct ChargeTable {
         /// Nil if the cell is blank.
         func money(_ name: String) throws(CommandError) -> Int64? {
             guard let text = self[name] else { return nil }
-            return try currency.minorUnits(inTable: text)
+            let currency = currency
+            do {
+                return try currency.minorUnits(inTable: text)
+            } catch {
+                guard let amount = try? currency.minorUnits(inTable: text.unformatted(currency))
+                else { throw error }
+                return amount
+            }
         }
 
         func amount() throws(CommandError) -> Int64 {
@@ -81,6 +88,22 @@ struct ChargeTable {
 }
 
 extension String {
+    /// An amount without a spreadsheet's formatting: `1 280,50 €` is `1280,50`, and in JPY,
+    /// `4500.00` is `4500`.
+    fileprivate func unformatted(_ currency: Currency) -> String {
+        var text = Substring(self)
+        if text.first?.isCurrencySymbol == true { text.removeFirst() }
+        if text.last?.isCurrencySymbol == true { text.removeLast() }
+        let groups = text.split { $0.isWhitespace || "'’".contains($0) }
+            .filter { $0 != currency.code }
+        guard groups.dropFirst().allSatisfy({ $0.prefix(while: \.isNumber).count == 3 }) else {
+            return self
+        }
+        let number = groups.joined()
+        let zeros = [".0", ",0", ".00", ",00"].first(where: number.hasSuffix) ?? ""
+        return String(number.dropLast(currency.decimals == 0 ? zeros.count : 0))
+    }
+
     fileprivate var trimmed: String {
         var rest = unicodeScalars.drop { $0.isBlank }
         while rest.last?.isBlank == true { rest.removeLast() }

@@ -99,7 +99,7 @@ extension Reconciliation.Difference {
     private var advice: String {
         switch kind {
         case .unknown:
-            "The charge is unknown to the ledger. Find out what it paid for, and report or refund it"
+            "The charge is unknown to the ledger. Look it up, and then report or refund it"
         case .missing:
             "The charge is missing from the file. Look it up at the provider. If it has failed, "
                 + "collect the money or take the seats back"
