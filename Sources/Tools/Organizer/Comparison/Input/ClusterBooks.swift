@@ -1,5 +1,6 @@
 import CommandSupport
 import HTTPProtocol
+import Inventory
 import Primitives
 
 /// The restored cluster's events, orders and payments, as its API shows them now. `holdfast order
@@ -13,6 +14,9 @@ struct ClusterBooks {
         let isExternal: Bool
         let hasFailed: Bool
         let disputes: [Dispute]
+        let method: PaymentMethod?
+        /// The name of the API key that took the money.
+        let seller: String?
         var refunds: [PaymentRefund] = []
     }
 
@@ -21,6 +25,11 @@ struct ClusterBooks {
         let amount: Int64
         /// Nil until the buyer has the money.
         let settledAt: RecordedTime?
+        let hasFailed: Bool
+        /// The money that has gone out, which is less than `amount` if a dispute has covered some.
+        let paid: Int64
+        /// The reference of the payout that has settled it.
+        let paidAs: String?
         /// Whether the refund was paid by another method than the payment, such as in cash for a
         /// card payment.
         var hasOtherMethod = false
@@ -71,14 +80,19 @@ struct ClusterBooks {
         let method: PaymentMethod?
 
         init(_ row: JSONValue) {
-            method = row.list("movements").last?["method"]?.text.map(PaymentMethod.init)
+            let movements = row.list("movements")
+            method = movements.last?["method"]?.text.map(PaymentMethod.init)
             let (paymentID, reference) = (row["payment_id"]?.text, row["reference"]?.text)
             let amount = row.money("amount") ?? 0
             if let id = row["refund_id"]?.text {
-                let isSettled = row.decode("status", as: Refund.Status.self) == .succeeded
+                let status = row.decode("status", as: Refund.Status.self)
+                let isPaidOut = movements.last?.decode("type", as: Movement.Kind.self) == .payout
                 let refund = PaymentRefund(
                     id: id, reference: reference ?? "", amount: amount,
-                    settledAt: isSettled ? RecordedTime(row["settled_at"]?.text) : nil)
+                    settledAt: status == .succeeded ? RecordedTime(row["settled_at"]?.text) : nil,
+                    hasFailed: status == .failed,
+                    paid: 0 &- movements.sum { $0["amount"]?.integer ?? 0 },
+                    paidAs: isPaidOut ? movements.last?["reference"]?.text ?? "" : nil)
                 kind = .refund(refund, ofPayment: paymentID)
             } else {
                 let payment = Payment(
@@ -86,7 +100,8 @@ struct ClusterBooks {
                     buyer: row["user_id"]?.text ?? "", reference: reference, amount: amount,
                     isExternal: row.isExternal,
                     hasFailed: [.declined, .cancelled].contains(row.paymentStatus),
-                    disputes: row.list("disputes").compactMap(Dispute.init))
+                    disputes: row.list("disputes").compactMap(Dispute.init), method: method,
+                    seller: movements.first?["seller"]?.text)
                 kind = .payment(payment)
             }
         }

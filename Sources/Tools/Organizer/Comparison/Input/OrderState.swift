@@ -44,6 +44,8 @@ struct OrderState {
         let creditor: Holder
         /// Whether staff have to pay it out, because the provider won't.
         let isPayout: Bool
+        /// The reference of its pending payout.
+        let pendingAs: String?
     }
 
     let id: String
@@ -87,7 +89,10 @@ struct OrderState {
             let amount = order.money("amount"), order["user_id"]?.text != nil,
             case .array? = order["seat_ids"]
         else { throw CommandError("an order lacks its ids, status, seats or amount") }
-        (self.id, self.event, self.status, self.amount) = (id, event, status, amount)
+        (self.id, self.event, self.amount) = (id, event, amount)
+        // Staff can cancel an order whose payment has failed. Late money for it has booked nothing.
+        let isUnsold = order["confirmed_at"] == .null && order["payment"]?.isExternal == true
+        self.status = status == .cancelled && isUnsold ? .failed : status
         hold = order["hold_id"]?.text ?? ""
         listedSeats = order.seatIDs
         fares = order.list("seats").map {
@@ -114,7 +119,8 @@ struct OrderState {
             return OpenRefund(
                 id: $0["refund_id"]?.text ?? "", amount: $0.money("amount") ?? 0,
                 creditor: Holder($0),
-                isPayout: wait == .payout || wait == .review)
+                isPayout: wait == .payout || wait == .review || wait == .dispute && $0.isExternal,
+                pendingAs: $0["payout_reference"]?.text)
         }
         let confirmedAt = order["confirmed_at"]?.text.map(RecordedTime.init)
         createdAt = confirmedAt ?? payments.first?.createdAt ?? .unknown

@@ -26,6 +26,10 @@ struct ShopRecords {
         var refunds: [Refund] = []
         /// The refunds that have reached the buyer. A refund that was paid twice is here twice.
         var settledRefunds: [Refund] = []
+        /// The refund of each `refund.failed`, as it was when the shop read the change.
+        var failures: [Refund] = []
+        /// When a dispute was first decided.
+        var disputeClosedAt: Stamp?
         /// When refunds for its seats became due, and to whom.
         var creditors: [(at: RecordedTime, holder: Holder)] = []
         /// Whether money was given back without cancelling a seat.
@@ -84,8 +88,17 @@ struct ShopRecords {
         switch change.subject {
         case .order(let order):
             record(order, in: change, isFinal: true)
+            if change.type == .disputeClosed, orders[order.id]?.disputeClosedAt == nil {
+                orders[order.id]?.disputeClosedAt = change.stamp
+            }
         case .refund(let refund, let order):
             record(order, in: change, isFinal: false)
+            if change.type == .refundFailed {
+                orders[order.id]?.failures.append(refund)
+                orders[order.id]?.settledRefunds.removeAll {
+                    $0.id == refund.id && $0.stamp.history == refund.stamp.history
+                }
+            }
             record(refund, of: order.id)
         case .event(let state, let edit):
             var event = events[state.id] ?? Event(state: state, stamp: change.stamp)

@@ -22,6 +22,10 @@ enum Step {
     /// Marks the refund with this id as paid, so that nobody pays it again.
     case confirmRefund(String, Payout)
     case recordDispute(OrderState, payment: String, Dispute)
+    case recordSellersDispute(payment: String, Dispute)
+    case recordUnusedMoney(payment: String, OrderState.Payment, Seller?)
+    /// Reports a payout of the refund with this id.
+    case reportPayout(String, Payout.Status, reference: String, Seller?)
     case changeEvent(String, [JSONValue.Member])
     case changeVenue(String, [JSONValue.Member])
     case block(String, [String], SeatUse)
@@ -60,7 +64,12 @@ enum Step {
             return "release the unpaid order" + Self.run("order release", order.id)
         case .honour(let booking, let isKept): return booking.text(isKept: isKept)
         case .confirmRefund(let id, let payout):
-            return payout.text(isDue: true) + "; send: POST /payments/\(id)/refunded \(body.line)"
+            return payout.text(isDue: true) + post(id, payout.route)
+        case .recordSellersDispute(let id, _): return "record the dispute" + post(id, "/disputes")
+        case .recordUnusedMoney(let id, _, _):
+            return "record the money that has bought nothing" + post(id, "")
+        case .reportPayout(let id, let status, _, _):
+            return "record the \(status.rawValue) payout" + post(id, "/payout")
         case .recordDispute(let order, let payment, let dispute):
             let sum = order.currency.text(dispute.amount)
             return "record the dispute"
@@ -113,6 +122,21 @@ enum Step {
             .fields([
                 "reference": .string(payout.reference),
                 "method": payout.method.map(JSONValue.string),
+                "status": payout.isPending ? .string(Payout.Status.succeeded.rawValue) : nil,
+            ])
+        case .reportPayout(_, let status, let reference, _):
+            .fields(["status": .string(status.rawValue), "reference": .string(reference)])
+        case .recordSellersDispute(_, let dispute):
+            .fields([
+                "reference": .string(dispute.id), "status": .string(dispute.status.rawValue),
+                "amount": .integer(dispute.amount),
+            ])
+        case .recordUnusedMoney(_, let unused, _):
+            .fields([
+                "status": .string(APIPaymentStatus.succeeded.rawValue),
+                "refund_if_unused": .boolean(true),
+                "method": unused.method.map { .string($0.description) },
+                "reference": unused.reference.map(JSONValue.string),
             ])
         case .block(_, let seats, .allotted(let name)):
             .fields(["seat_ids": .texts(seats), "allotment": .string(name)])
@@ -145,7 +169,13 @@ enum Step {
             try send(.post, path("/payments", order.payment?.id ?? ""), as: seller)
         case .release(let order): try OrderRepairs.release(order, client)
         case .honour: throw CommandError("only `SeatKeeper` sells lost orders")
-        case .confirmRefund(let id, _): try send(.post, path("/payments", id, "/refunded"))
+        case .confirmRefund(let id, let payout):
+            try send(.post, path("/payments", id, payout.route), as: payout.seller)
+        case .reportPayout(let id, _, _, let seller):
+            try send(.post, path("/payments", id, "/payout"), as: seller)
+        case .recordUnusedMoney(let id, _, let seller):
+            try send(.post, path("/payments", id), as: seller)
+        case .recordSellersDispute(let id, _): try send(.post, path("/payments", id, "/disputes"))
         case .recordDispute(let order, let payment, let dispute):
             guard let secretFile else {
                 throw CommandError.refused("pass the nodes' webhook secret with --secret-file")
@@ -175,9 +205,14 @@ enum Step {
     var recordsExternalFact: Bool {
         switch self {
         case .recordPayment, .confirmRefund, .recordDispute: true
+        case .recordSellersDispute, .recordUnusedMoney, .reportPayout: true
         case .withdrawWish(_, _, let wasTaken): wasTaken
         default: false
         }
+    }
+
+    private func post(_ id: String, _ route: String) -> String {
+        "; send: POST /payments/\(id)\(route) \(body.line)"
     }
 
     private func change(_ order: OrderState) -> String {
@@ -196,9 +231,18 @@ enum Step {
 
 /// Money that a buyer has already got.
 struct Payout {
+    enum Status: String {
+        case pending, succeeded, failed
+    }
+
     let sum, order, reference: String
     var method: String?
     var toWhom = ""
+    var seller: Seller?
+    /// Whether the cluster has it as pending. `…/refunded` would then need its reporter's key.
+    var isPending = false
+
+    var route: String { isPending ? "/payout" : "/refunded" }
 
     func text(isDue: Bool) -> String {
         "confirm the refund of \(sum) for \(order) with the reference \"\(reference)\""

@@ -1,8 +1,7 @@
 import CommandSupport
 
-/// After a restore, finds the money that has moved without the cluster knowing: disputes, refunds
-/// that were paid, and charges in the provider's export. Each finding becomes a line of the report
-/// (see `Comparison`).
+/// After a restore, finds the money that has moved without the cluster knowing: disputes, and
+/// refunds that were paid. Each finding becomes a line of the report (see `Comparison`).
 ///
 /// A *payout* is a refund that staff have paid by hand. A *family* is an order together with the
 /// orders that exchanges link it to, which share its payments. An order is *unsettled* while it has
@@ -21,7 +20,7 @@ extension Comparison {
     mutating func compareDisputes(of history: OrderHistory) {
         let order = history.last.order
         for (id, dispute) in disputes(of: history) {
-            guard let payment = books.payment(id) else {
+            guard let payment = payment(id, of: history) else {
                 // The payment is lost too, so the dispute can't be recorded. Warn about it instead.
                 guard dispute.status != .won else { continue }
                 let note =
@@ -39,14 +38,28 @@ extension Comparison {
                 let paid = books.orders[payment.order],
                 !lines.contains(where: { $0.id == dispute.id })
             else { continue }
-            let step = Step.recordDispute(paid, payment: id, dispute)
+            let step: Step =
+                payment.isExternal
+                ? .recordSellersDispute(payment: payment.id, dispute)
+                : .recordDispute(paid, payment: id, dispute)
+            // The dispute would cover a refund that was paid before it, so that payout comes first.
+            if payment.isExternal, let closedAt = history.record.disputeClosedAt,
+                payouts(of: history).contains(where: { payout in
+                    payout.payment == id && payout.stamp < closedAt
+                        && !payment.refunds.contains { $0.paidAs == payout.reference }
+                })
+            {
+                waitingDisputes[history.id] = closedAt
+                lines.append(Line(id: dispute.id, order: paid, step: step, waits: true))
+                continue
+            }
             add(blocking: Line(id: dispute.id, order: paid, step: step))
             disputedFamilies.insert(family(of: paid.id))
         }
     }
 
     /// The disputes of the order's own payments, each as far as it has gone.
-    private func disputes(of history: OrderHistory) -> [(payment: String, dispute: Dispute)] {
+    func disputes(of history: OrderHistory) -> [(payment: String, dispute: Dispute)] {
         var latest: [String: (payment: String, dispute: Dispute)] = [:]
         for order in history.record.snapshots.map(\.order) where order.exchange?.isReissue != true {
             for payment in order.payments {
@@ -71,7 +84,7 @@ extension Comparison {
         for (family, members) in byFamily.sorted(by: { $0.key < $1.key }) {
             let orders = families[family] ?? []
             let known = orders.flatMap { books.paymentsByOrder[$0.id] ?? [] }.flatMap(\.refunds)
-            var open = orders.flatMap(\.openRefunds).filter(\.isPayout)
+            var open = orders.flatMap(\.openRefunds).filter { $0.isPayout || $0.pendingAs != nil }
             let isSettled = !unsettledFamilies.contains(family)
             let payouts = members.flatMap { history in
                 self.payouts(of: history).map { ($0, history) }
@@ -80,8 +93,19 @@ extension Comparison {
             // A refund's id is derived from what is refunded, so a repeated refund often has the
             // same id. Those are matched first.
             lost.removeAll { payout, history in
-                guard let same = open.first(where: { $0.id == payout.id && payout.isOwed(as: $0) })
-                else { return false }
+                if let closedAt = waitingDisputes[history.id], closedAt < payout.stamp {
+                    return true
+                }
+                let owed = refunds(among: open, for: payout, of: history)
+                // A change shows the whole refund, even if a dispute has left only a part to pay.
+                let own = payment(payout.payment, of: history)?.refunds ?? []
+                let reduced = owed.first { rest in
+                    rest.amount < payout.amount
+                        && own.contains { $0.id == rest.id && $0.amount == payout.amount }
+                }
+                let isClear = isSettled && owed.count == 1
+                let same = owed.first { $0.id == payout.id } ?? (isClear ? reduced : nil)
+                guard let same else { return false }
                 open.removeAll { $0.id == same.id }
                 confirm(payout, of: history, as: [same])
                 return true
@@ -91,7 +115,7 @@ extension Comparison {
                 // payments. While the family is unsettled, more refunds may become due, so only a
                 // single refund of the same amount counts.
                 let own = currentPayments(of: history).flatMap(\.refunds)
-                let owed = open.filter(payout.isOwed)
+                let owed = refunds(among: open, for: payout, of: history)
                 let ofPayment = owed.filter { refund in own.contains { $0.id == refund.id } }
                 let parts =
                     isSettled
@@ -109,8 +133,26 @@ extension Comparison {
         }
     }
 
+    /// The open refunds that the payout may stand for. Money that has bought nothing goes back to
+    /// its own charge, and a pending payout ends only under its own reference.
+    private func refunds(
+        among open: [OrderState.OpenRefund], for payout: Refund, of history: OrderHistory
+    ) -> [OrderState.OpenRefund] {
+        open.filter { refund in
+            guard refund.pendingAs ?? payout.reference == payout.reference else { return false }
+            for unused in history.unusedPayments {
+                let own = payment(unused.id, of: history)?.refunds ?? []
+                if own.contains(where: { $0.id == refund.id }) != (unused.id == payout.payment) {
+                    return false
+                }
+                if unused.id == payout.payment { return true }
+            }
+            return payout.creditor?.isSamePerson(as: refund.creditor) ?? true
+        }
+    }
+
     /// The payments of the cluster's order. Empty if the order is still lost.
-    private func currentPayments(of history: OrderHistory) -> [ClusterBooks.Payment] {
+    func currentPayments(of history: OrderHistory) -> [ClusterBooks.Payment] {
         history.current.flatMap { books.paymentsByOrder[$0.id] } ?? []
     }
 
@@ -122,7 +164,7 @@ extension Comparison {
         return history.record.settledRefunds.filter { refund in
             // A lost dispute settles a refund, with its own id as the reference.
             let dispute = disputes.first { $0.id == refund.reference }
-            let clusterHasPayment = books.payment(refund.payment) != nil
+            let clusterHasPayment = payment(refund.payment, of: history) != nil
             return clusterHasPayment
                 ? refund.isByHand && dispute == nil
                 : isOrWillBeBooked && refund.isForSeats && dispute?.status != .won
@@ -185,7 +227,7 @@ extension Comparison {
     }
 
     /// The fewest open refunds that add up to the amount. Nil if none do.
-    private static func parts(
+    static func parts(
         of amount: Int64, in open: [OrderState.OpenRefund]
     ) -> [OrderState.OpenRefund]? {
         // For each sum that can be reached, the fewest refunds that reach it.
@@ -206,9 +248,13 @@ extension Comparison {
         _ payout: Refund, of history: OrderHistory, as parts: [OrderState.OpenRefund]
     ) {
         let order = history.current ?? history.last.order
-        let paid = Payout(
+        var paid = Payout(
             sum: order.money(payout.amount), order: order.id, reference: payout.reference,
             method: payout.method, toWhom: payout.toWhom)
+        let payment = payment(payout.payment, of: history)
+        if payout.method == nil || payout.method == payment?.method?.description {
+            paid.seller = seller(of: payment)
+        }
         // If the order is lost or its event was cancelled, that already has a line. The payout then
         // gets no line of its own.
         if parts.isEmpty, cancelledFamilies.contains(family(of: order.id)) {
@@ -218,6 +264,7 @@ extension Comparison {
             lines.append(Line(id: payout.id, order: order, note: paid.text(isDue: false)))
         }
         for part in parts {
+            paid.isPending = part.pendingAs != nil
             add(blocking: Line(id: payout.id, order: order, step: .confirmRefund(part.id, paid)))
         }
     }
@@ -248,7 +295,8 @@ extension Comparison {
         let order = history.last.order
         guard !unsettled.contains(history.id) else { return }
         for refund in history.record.refunds where refund.status != .succeeded {
-            let (sum, payment) = (order.money(refund.amount), books.payment(refund.payment))
+            if history.pendingPayouts.contains(where: { $0.id == refund.id }) { continue }
+            let (sum, payment) = (order.money(refund.amount), payment(refund.payment, of: history))
             let isRepeated = history.current != nil && refund.isForSeats
             var note: String?
             if let known = payment?.refunds.first(where: { $0.id == refund.id }) {
@@ -267,6 +315,11 @@ extension Comparison {
             {
                 // The cluster has the payment and can refund it, or the refund was paid before.
                 continue
+            } else if let unused = history.unusedPayments.first(where: { $0.id == refund.payment })
+            {
+                note =
+                    "refund \(sum) of \"\(unused.reference ?? "")\", unless the provider already "
+                    + "has: it bought nothing"
             } else if refund.isExternal, !isRepeated {
                 note = "pay out \(sum)\(refund.toWhom): it was still due"
             } else if !refund.isByHand, charge(of: history.booking.order) == nil,
@@ -276,182 +329,5 @@ extension Comparison {
             }
             if let note { lines.append(Line(id: refund.id, order: order, note: note)) }
         }
-    }
-
-    // MARK: the provider's export
-
-    /// Handles a refund by the cluster's provider for which no change shows a returned seat.
-    mutating func compareProvidersRefunds(of charge: Charge) {
-        guard let payment = payments(of: charge).first, !payment.isExternal else { return }
-        explain(charge.refunded - payment.refunds.sum(\.amount), of: charge, [payment])
-    }
-
-    private func payments(of charge: Charge) -> [ClusterBooks.Payment] {
-        let named = charge.names.compactMap { books.payments[$0] }.first ?? []
-        return named.filter { !$0.isExternal || !$0.hasFailed }
-    }
-
-    /// Says what to do about `excess`, which is money that the provider has refunded and the
-    /// cluster's ledger doesn't show as refunded.
-    ///
-    /// If the whole charge was refunded, the step cancels its order. A partial refund may have been
-    /// for any of the seats, so a person has to decide.
-    private mutating func explain(
-        _ excess: Int64, of charge: Charge, _ payments: [ClusterBooks.Payment]
-    ) {
-        let ids = payments.map { family(of: $0.order) }
-        guard excess > 0, unsettledFamilies.isDisjoint(with: ids) else { return }
-        let ordersWithSeats = ids.flatMap { families[$0] ?? [] }.filter {
-            $0.isBooked && !$0.seats.isEmpty
-        }
-        let sum = "\(charge.currency.text(excess)) \(charge.currency.code)"
-        guard let order = ordersWithSeats.first else {
-            guard payments[0].isExternal else { return }
-            let note = "paid twice: the provider has refunded \(sum) more than was due"
-            return lines.append(Line(id: charge.id, charge: charge, note: note))
-        }
-        var line = Line(id: charge.id, charge: charge, order: order)
-        if excess == charge.amount, ordersWithSeats.count == 1, order.id == payments[0].order,
-            order.exchange == nil, histories[origin(of: order.id)] == nil
-        {
-            line.step = .cancel(order, seats: order.seats, refund: nil)
-            line.note = "; its money was refunded"
-        } else {
-            line.note =
-                "unclear: \(sum) of \(order.id) was refunded. For which seats, if any? If Holdfast "
-                + "refunded them, cancel them with --refund \(charge.currency.text(excess))"
-        }
-        add(blocking: line)
-    }
-
-    /// Handles the charges that the cluster has as a seller's money, or not at all.
-    mutating func compareCharges(with ordered: [OrderHistory]) {
-        // The orders that each charge has paid for, by the charge's id.
-        var paid: [String: [OrderHistory]] = [:]
-        for history in ordered where history.booking.order.exchange?.isReissue != true {
-            let names = history.record.snapshots.flatMap {
-                [$0.order.payment] + $0.order.payments.map(Optional.some)
-            }
-            .flatMap { [$0?.id, $0?.reference] }
-            for id in Set(names.compactMap { $0.flatMap { charges[$0]?.id } }) {
-                paid[id, default: []].append(history)
-            }
-        }
-        for charge in input.charges {
-            let orders = paid[charge.id] ?? []
-            var payments = payments(of: charge)
-            if payments.isEmpty {
-                // If staff have sold the order again by hand, the payment's reference may be the
-                // lost order's id, and not the charge's.
-                payments = orders.filter { self.charge(of: $0.booking.order)?.id == charge.id }
-                    .flatMap(currentPayments)
-                    .filter { $0.isExternal && !$0.hasFailed }
-            }
-            let ids = orders.map(\.id) + payments.map(\.order)
-            guard unsettledFamilies.isDisjoint(with: ids.map(family)) else { continue }
-            if payments.isEmpty {
-                compareLostCharge(charge, orders.first)
-            } else if payments[0].isExternal {
-                compareSellersCharge(charge, payments)
-            }
-        }
-    }
-
-    /// Closes the refunds that only the export shows as paid, because their webhooks never came.
-    ///
-    /// A charge of 80 EUR has two refunds of 15 EUR, and the ledger has one. If the cluster owes
-    /// another 15 EUR from that charge, that refund is confirmed with the export's reference.
-    private mutating func compareSellersCharge(_ charge: Charge, _ payments: [ClusterBooks.Payment])
-    {
-        let refunds = payments.flatMap(\.refunds)
-        // The provider doesn't know of a refund that staff have paid in cash.
-        let settled = refunds.filter { refund in
-            refund.settledAt != nil
-                && (!refund.hasOtherMethod
-                    || charge.refunds.contains { $0.reference == refund.reference })
-        }
-        // One charge can pay for a basket of several orders. If some of them couldn't be booked,
-        // their money went back at once.
-        let unbooked = max(0, charge.amount - payments.sum(\.amount))
-        var excess = charge.refunded - settled.sum(\.amount) - unbooked
-        var open = payments.flatMap { families[family(of: $0.order)] ?? [] }.flatMap(\.openRefunds)
-            .filter { refund in refunds.contains { $0.id == refund.id } }
-        var rows = charge.refunds.filter { row in
-            !settled.contains { $0.reference == row.reference }
-        }
-        // An export that doesn't list single refunds has only their total, which counts as one row.
-        if charge.refunds.isEmpty { rows = [(charge.id, excess)] }
-        for row in rows where row.amount > 0 && row.amount <= excess {
-            guard let parts = Self.parts(of: row.amount, in: open),
-                let order = books.orders[payments[0].order]
-            else { continue }
-            let paid = Payout(
-                sum: order.money(row.amount), order: order.id, reference: row.reference)
-            for part in parts {
-                let step = Step.confirmRefund(part.id, paid)
-                add(blocking: Line(id: charge.id, charge: charge, order: order, step: step))
-                open.removeAll { $0.id == part.id }
-            }
-            excess -= row.amount
-        }
-        explain(excess, of: charge, payments)
-        guard charge.isOwn, unbooked > charge.refunded else { return }
-        let sum = "\(charge.currency.text(unbooked - charge.refunded)) \(charge.currency.code)"
-        let note = "unclear: no order is known for \(sum) of this. Ask the buyer for the seats"
-        lines.append(Line(id: charge.id, charge: charge, note: note))
-    }
-
-    /// Handles money whose order isn't sold again.
-    ///
-    /// A lost order of 90 EUR was cancelled with a fee of 10 EUR. If the export shows no refund,
-    /// the line says to refund 80 EUR.
-    private mutating func compareLostCharge(_ charge: Charge, _ history: OrderHistory?) {
-        guard charge.amount > charge.refunded else { return }
-        var line = Line(id: charge.id, charge: charge, order: history?.last.order)
-        guard let history, let order = line.order else {
-            line.note =
-                charge.isOurs
-                ? "unclear: no order is known. Ask the buyer for the seats"
-                : "unclear: is it for an order in this list, or another shop's?"
-            return lines.append(line)
-        }
-        let refunds = history.record.refunds.filter {
-            charge.isOwn || charge.names.contains($0.payment)
-        }
-        // `compareUnpaidRefunds` has a line for each of a seller's refunds.
-        guard !refunds.contains(where: \.isExternal) else { return }
-        let disputes = disputes(of: history).map(\.dispute)
-        let chargedBack = disputes.filter { $0.status == .lost }.sum(\.amount)
-        let paidOut = refunds.filter { refund in
-            refund.isByHand && refund.status == .succeeded
-                && !disputes.contains { $0.id == refund.reference }
-        }
-        let due = min(charge.amount, refunds.filter { !$0.isRenewed }.sum(\.amount))
-        // Money can have gone back in three ways: by chargeback, by hand, or through the provider.
-        let owed = due &- chargedBack &- paidOut.sum(\.amount) &- charge.refunded
-        if owed > 0 {
-            line.note =
-                disputes.contains { $0.status == .open }
-                ? "unclear: \(order.money(owed)) is due only if you win the dispute"
-                : "refund \(order.money(owed)): it was still due"
-        } else if order.seats.isEmpty, history.successors.isEmpty, refunds.isEmpty,
-            order.status == .failed || order.refunded != 0, chargedBack < charge.amount
-        {
-            // The order has ended, but no refund is recorded. An order with a `refunded` of 0 is
-            // left out, because its seller has kept all of the money as a fee.
-            line.note =
-                order.amount == charge.amount
-                ? "refund: the order was cancelled"
-                : "unclear: the order was cancelled. Should all of the money be refunded?"
-        } else {
-            return
-        }
-        lines.append(line)
-    }
-}
-
-extension Refund {
-    fileprivate func isOwed(as open: OrderState.OpenRefund) -> Bool {
-        creditor?.isSamePerson(as: open.creditor) ?? true
     }
 }

@@ -15,7 +15,7 @@ struct Comparison {
     /// What stays the same from one comparison to the next.
     struct Input {
         let shop: ShopRecords
-        let charges: [Charge]
+        var charges: [Charge]
         /// The files in which no change has a known type.
         let unreadFiles: [String]
         /// The allotment that keeps the seats of lost orders. Nil if the command only reads.
@@ -69,6 +69,8 @@ struct Comparison {
     private(set) var unsettledFamilies: Set<String> = []
     /// The families whose dispute must be recorded first, because it may cover their refunds.
     var disputedFamilies: Set<String> = []
+    /// The histories whose dispute waits for earlier payouts, and when it was decided.
+    var waitingDisputes: [String: Stamp] = [:]
     /// The families that were cancelled with their event, in a cancellation that the restore has
     /// lost. They get no lines, because the event's line covers them.
     var cancelledFamilies: Set<String> = []
@@ -81,6 +83,8 @@ struct Comparison {
     var ordersToResell: Set<String> = []
 
     init(_ input: Input, _ books: ClusterBooks, _ feed: ClusterFeed) throws {
+        var input = input
+        input.charges = Self.chargesWithoutChargebacks(input, books)
         (self.input, self.books, self.feed) = (input, books, feed)
         let names = input.charges.flatMap { charge in charge.names.map { ($0, charge) } }
         charges = Dictionary(names) { first, _ in first }
@@ -92,12 +96,15 @@ struct Comparison {
             ($0.booking.stamp, $0.id) < ($1.booking.stamp, $1.id)
         }
         compareErasuresAndKeys()
+        for history in ordered { compareUnusedMoney(of: history) }
+        for history in ordered { compareFailedPayouts(of: history) }
         for history in ordered { compareDisputes(of: history) }
         for history in ordered { compareBookedOrder(history) }
         for history in ordered { compareOpenOrder(history) }
         for charge in input.charges { compareProvidersRefunds(of: charge) }
         compareLostOrders(ordered)
         comparePayouts(of: ordered)
+        for history in ordered { compareOpenPayouts(of: history) }
         compareCharges(with: ordered)
         reportOpenPayments()
         try compareWishes()
@@ -128,7 +135,7 @@ struct Comparison {
     }
 
     func charge(of order: OrderState) -> Charge? {
-        [order.payment?.id, order.payment?.reference].compactMap { $0.flatMap { charges[$0] } }
+        [order.payment?.reference, order.payment?.id].compactMap { $0.flatMap { charges[$0] } }
             .first
     }
 

@@ -33,6 +33,7 @@ struct OrderHistory {
         record.snapshots += other.snapshots
         record.refunds += other.refunds
         record.settledRefunds += other.settledRefunds
+        record.failures += other.failures
         record.creditors += other.creditors
         record.hasGoodwill = record.hasGoodwill || other.hasGoodwill
         record.seller = record.seller ?? other.seller
