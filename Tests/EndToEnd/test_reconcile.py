@@ -190,6 +190,16 @@ def test_the_repair_repeats_a_sellers_lost_reports(
 
 
 @pytest.mark.slow
+def test_chargebacks_are_repeated_after_a_second_restore(shop: Checkout) -> None:
+    shop.staff.back_up()
+    list(chargebacks(shop))
+    books, changes = shop.books(), []
+    for _ in range(2):
+        changes += shop.staff.changes()
+        assert (shop.restore(changes), shop.books()) == ([], books)
+
+
+@pytest.mark.slow
 def test_the_repair_books_no_seats_with_late_money(shop: Checkout) -> None:
     orders = [shop.begin(), shop.begin()]
     shop.staff.back_up()

@@ -43,13 +43,13 @@ extension Comparison {
                 ? .recordSellersDispute(payment: payment.id, dispute)
                 : .recordDispute(paid, payment: id, dispute)
             // The dispute would cover a refund that was paid before it, so that payout comes first.
-            if payment.isExternal, let closedAt = history.record.disputeClosedAt,
-                payouts(of: history).contains(where: { payout in
-                    payout.payment == id && payout.stamp < closedAt
-                        && !payment.refunds.contains { $0.paidAs == payout.reference }
-                })
-            {
-                waitingDisputes[history.id] = closedAt
+            let earlier = payouts(of: history).filter { payout in
+                guard let closedAt = history.record.disputeClosedAt else { return false }
+                return payout.payment == id && payout.stamp < closedAt
+                    && !payment.refunds.contains { $0.paidAs == payout.reference }
+            }
+            if payment.isExternal, !earlier.isEmpty {
+                waitingDisputes[history.id] = earlier.map(\.reference)
                 lines.append(Line(id: dispute.id, order: paid, step: step, waits: true))
                 continue
             }
@@ -93,9 +93,7 @@ extension Comparison {
             // A refund's id is derived from what is refunded, so a repeated refund often has the
             // same id. Those are matched first.
             lost.removeAll { payout, history in
-                if let closedAt = waitingDisputes[history.id], closedAt < payout.stamp {
-                    return true
-                }
+                if waitingDisputes[history.id]?.contains(payout.reference) == false { return true }
                 let owed = refunds(among: open, for: payout, of: history)
                 // A change shows the whole refund, even if a dispute has left only a part to pay.
                 let own = payment(payout.payment, of: history)?.refunds ?? []

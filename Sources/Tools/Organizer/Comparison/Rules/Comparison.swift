@@ -69,8 +69,8 @@ struct Comparison {
     private(set) var unsettledFamilies: Set<String> = []
     /// The families whose dispute must be recorded first, because it may cover their refunds.
     var disputedFamilies: Set<String> = []
-    /// The histories whose dispute waits for earlier payouts, and when it was decided.
-    var waitingDisputes: [String: Stamp] = [:]
+    /// The histories whose dispute waits for earlier payouts, and the references of those.
+    var waitingDisputes: [String: [String]] = [:]
     /// The families that were cancelled with their event, in a cancellation that the restore has
     /// lost. They get no lines, because the event's line covers them.
     var cancelledFamilies: Set<String> = []
