@@ -1,3 +1,4 @@
+import HTTPProtocol
 package import PaymentProviders
 package import Primitives
 
@@ -40,6 +41,8 @@ extension WebRequest {
     /// The target up to its question mark.
     var path: Substring { target.prefix { $0 != "?" } }
 
+    fileprivate var setsClock: Bool { method == "POST" && path == "/dashboard/clock" }
+
     /// The query as sent; nil when there is none.
     var query: ArraySlice<UInt8>? {
         target.utf8.firstIndex(of: UInt8(ascii: "?")).map { mark in
@@ -63,6 +66,9 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
     private var callsInFlight = 0
     /// The latest time seen so far, so that setting the clock back has no effect.
     private var time = WallTime.zero
+    /// How far `POST /dashboard/clock` has set the account's time ahead of the real time.
+    private var lead = Milliseconds.zero
+    private static var leadSecondsMax: Int64 { 50 * 365 * 24 * 3_600 }
 
     init(account: Account, secrets: WebhookSecrets, misbehaviour: Misbehaviour) {
         self.account = account
@@ -74,6 +80,14 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
         advance(to: now)
         if request.method == "GET" && request.path == "/charges" {
             return .json(200, ChargeReport(account.charges).json)
+        }
+        if request.setsClock {
+            guard addLead(request) else {
+                return .json(400, Array(#"{"error":"advance_seconds: 0 to 50 years"}"#.utf8))
+            }
+            advance(to: now)
+            inputs.append(.request(StandInInput.Request(request, fault: nil, time: time)))
+            return .json(200, Array(#"{"now":\#(time.rawValue / 1_000)}"#.utf8))
         }
         if let page = Account.page(for: request) { return page }
         let kind = account.kind(of: request)
@@ -108,16 +122,28 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
     }
 
     private mutating func advance(to now: WallTime) {
-        time = max(time, now)
+        time = max(time, now + lead)
         account.advance(to: time)
         post(account.takeEvents())
+    }
+
+    /// Applies a form such as `advance_seconds=60`. Returns whether it was valid.
+    private mutating func addLead(_ request: WebRequest) -> Bool {
+        guard let text = (try? FormTree(request.body[...]))?.value["advance_seconds"]?.text,
+            let seconds = Int64(text),
+            (0...Self.leadSecondsMax - lead.rawValue / 1_000).contains(seconds)
+        else { return false }
+        lead = lead + .seconds(seconds)
+        return true
     }
 
     // MARK: webhooks
 
     package mutating func takeWebhooks(at now: WallTime) -> [WebRequest] {
         advance(to: now)
-        return outbox.take(at: time).map { Account.webhook($0, secrets: secrets, at: time) }
+        // Receivers compare a signature's time with their own clocks.
+        let realTime = WallTime(time.rawValue - lead.rawValue)
+        return outbox.take(at: time).map { Account.webhook($0, secrets: secrets, at: realTime) }
     }
 
     package mutating func recordWebhookResponse(
@@ -159,7 +185,9 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
     package mutating func replay(_ input: StandInInput) {
         time = max(time, input.time)
         account.advance(to: time)
-        if case .request(let input) = input {
+        if case .request(let input) = input, input.request.setsClock {
+            _ = addLead(input.request)
+        } else if case .request(let input) = input {
             _ = account.respond(to: input.request, failure: input.failure, at: input.time)
         }
         for var event in account.takeEvents() {

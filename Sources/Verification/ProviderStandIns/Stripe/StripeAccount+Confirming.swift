@@ -10,6 +10,7 @@ package import Primitives
 extension StripeAccount {
     /// How long a slow payment or refund takes. At Stripe it is days.
     static let taskDelay = Milliseconds.seconds(5)
+    private static let debitDelay = Milliseconds.seconds(3 * 24 * 3_600)
     private static let authenticationLifetime = Milliseconds.seconds(3_600)
 
     /// Confirms an intent (docs.stripe.com/api/payment_intents/confirm). On a decline, the intent
@@ -60,6 +61,10 @@ extension StripeAccount {
             return succeed(intent, with: method, because: call.cause, at: call.time)
         case (.isSlow, _):
             schedule.add(.succeed(intent: id), at: call.time + Self.taskDelay)
+            return change(id, to: .processing(method), because: call.cause, at: call.time)
+        case (.debits(let fails), _):
+            let task: Task = fails ? .failDebit(intent: id) : .succeed(intent: id)
+            schedule.add(task, at: call.time + Self.debitDelay)
             return change(id, to: .processing(method), because: call.cause, at: call.time)
         case (.authenticates, false) where call.parameters.flag("error_on_requires_action") != true:
             let action = StripeIntent.NextAction(
@@ -176,6 +181,10 @@ extension StripeAccount {
                 return
             }
             _ = succeed(intent, with: method, because: nil, at: now)
+        case .failDebit(let id):
+            let problem = StripeProblem(code: "insufficient_funds", "The debit has failed.")
+            change(id, to: .requiresPaymentMethod(problem), because: nil, at: now)
+        case .expireSession(let id): _ = try? expireSession(id, because: nil, at: now)
         case .forgetAuthentication(let id):
             guard case .requiresConfirmation(_, let time?) = intents[id]?.state,
                 now - time >= Self.authenticationLifetime

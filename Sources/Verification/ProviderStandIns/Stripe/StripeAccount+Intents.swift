@@ -126,6 +126,7 @@ extension StripeAccount {
         intents[slot].state = state
         let json = intents[slot].json
         if let event = state.event { emit(event, json, because: cause, at: now) }
+        updateSession(of: intents[slot], at: now)
         return json
     }
 }

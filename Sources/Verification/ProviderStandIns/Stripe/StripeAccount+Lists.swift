@@ -28,6 +28,25 @@ extension StripeAccount {
         }
     }
 
+    func listSessions(_ parameters: StripeParameters) throws(StripeProblem) -> JSONFragment {
+        let period = try StripePeriod(parameters)
+        let intent = parameters.text("payment_intent")
+        let status = parameters.text("status")
+        return try StripePage(parameters).json(sessions, "/v1/checkout/sessions") { session in
+            guard period.contains(session.createdAt), intent == nil || session.intent == intent,
+                status == nil || session.state.rawValue == status
+            else { return nil }
+            return session.json()
+        }
+    }
+
+    func listDisputes(_ parameters: StripeParameters) throws(StripeProblem) -> JSONFragment {
+        let intent = parameters.text("payment_intent")
+        return try StripePage(parameters).json(disputes, "/v1/disputes") { dispute in
+            intent == nil || dispute.intent == intent ? dispute.json() : nil
+        }
+    }
+
     func event(_ id: String, at now: WallTime) throws(StripeProblem) -> StripeEvent {
         guard let event = events[id], now - event.createdAt <= Self.eventLifetime else {
             throw .missing("event", id)

@@ -9,6 +9,8 @@ package struct StripeAccount: ProviderAccount {
     /// Work that runs later, on a timer.
     enum Task: Sendable {
         case succeed(intent: String)
+        case failDebit(intent: String)
+        case expireSession(String)
         /// An authentication is valid for an hour.
         case forgetAuthentication(intent: String)
         case succeedRefund(String)
@@ -24,6 +26,7 @@ package struct StripeAccount: ProviderAccount {
     private var permissions = StripePermissions()
     var ids = IDMaker(length: 24)
     var intents = Records<StripeIntent>()
+    var sessions = Records<StripeSession>()
     var refunds = Records<StripeRefund>()
     var events = Records<StripeEvent>()
     var disputes = Records<StripeDispute>()
@@ -67,6 +70,7 @@ package struct StripeAccount: ProviderAccount {
     package func kind(of request: WebRequest) -> RequestKind {
         let isWrite = request.method != "GET"
         if request.path.hasPrefix("/act/") || request.path.hasPrefix("/dashboard/")
+            || request.path.hasPrefix("/pay/")
             || request.path == "/v1/confirmation_tokens" && isWrite
         {
             return .buyer
@@ -128,6 +132,7 @@ package struct StripeAccount: ProviderAccount {
     ) -> WebResponse {
         if request.path.hasPrefix("/act/") { return act(request, at: now) }
         do throws(StripeProblem) {
+            if request.path.hasPrefix("/pay/") { return try visitHostedPage(request, at: now) }
             if request.path == "/dashboard/balance" { return try setBalance(request, at: now) }
             if request.path == "/dashboard/permissions" { return try permissions.replace(request) }
             let endpoint = try StripeEndpoint(request)
@@ -182,7 +187,13 @@ package struct StripeAccount: ProviderAccount {
     }
 
     private mutating func answer(_ call: StripeCall) throws(StripeProblem) -> JSONFragment {
-        switch call.endpoint {
+        if let id = call.endpoint.changedIntent, intents[id]?.sessionSlot != nil {
+            throw StripeProblem(400, "Only Checkout can confirm or cancel its PaymentIntents.")
+        }
+        return switch call.endpoint {
+        case .createSession: try createSession(call)
+        case .fetchSession(let id): try fetchSession(id, call)
+        case .expireSession(let id): try expireSession(id, because: call.cause, at: call.time)
         case .createIntent: try createIntent(call)
         case .confirmIntent(let id): try confirm(id, call)
         case .cancelIntent(let id): try cancel(id, call)
@@ -200,6 +211,8 @@ package struct StripeAccount: ProviderAccount {
         case .listIntents: try listIntents(call.parameters)
         case .searchIntents: try searchIntents(call)
         case .listRefunds: try listRefunds(call.parameters)
+        case .listSessions: try listSessions(call.parameters)
+        case .listDisputes: try listDisputes(call.parameters)
         case .listEvents: try listEvents(call)
         }
     }

@@ -20,6 +20,11 @@ enum StripeEndpoint: Hashable, Sendable {
     case fetchEvent(String)
     case fetchDispute(String)
     case updateDispute(String)
+    case listDisputes
+    case createSession
+    case listSessions
+    case fetchSession(String)
+    case expireSession(String)
 
     init(_ request: WebRequest) throws(StripeProblem) {
         let segments = request.path.split(separator: "/").map(String.init)
@@ -46,6 +51,12 @@ enum StripeEndpoint: Hashable, Sendable {
         case ("GET", "v1", "refunds", 3): self = .fetchRefund(id)
         case ("GET", "v1", "events", 2): self = .listEvents
         case ("GET", "v1", "events", 3): self = .fetchEvent(id)
+        case ("GET", "v1", "disputes", 2): self = .listDisputes
+        case ("POST", "v1", "checkout", 3) where id == "sessions": self = .createSession
+        case ("GET", "v1", "checkout", 3) where id == "sessions": self = .listSessions
+        case ("GET", "v1", "checkout", 4) where id == "sessions": self = .fetchSession(segments[3])
+        case ("POST", "v1", "checkout", 5) where id == "sessions" && segments[4] == "expire":
+            self = .expireSession(segments[3])
         default:
             throw StripeProblem(404, "There is no \(request.method) \(request.path).")
         }
@@ -70,6 +81,11 @@ enum StripeEndpoint: Hashable, Sendable {
         case .fetchEvent: "fetch event"
         case .fetchDispute: "fetch dispute"
         case .updateDispute: "update dispute"
+        case .listDisputes: "list disputes"
+        case .createSession: "create session"
+        case .listSessions: "list sessions"
+        case .fetchSession: "fetch session"
+        case .expireSession: "expire session"
         }
     }
 
@@ -79,7 +95,8 @@ enum StripeEndpoint: Hashable, Sendable {
         case .confirmIntent(let id), .cancelIntent(let id): id
         case .createIntent, .listIntents, .searchIntents, .fetchIntent, .createPaymentMethod,
             .createConfirmationToken, .fetchConfirmationToken, .createRefund, .listRefunds,
-            .fetchRefund, .listEvents, .fetchEvent, .fetchDispute, .updateDispute, .createTestToken:
+            .fetchRefund, .listEvents, .fetchEvent, .fetchDispute, .updateDispute, .createTestToken,
+            .listDisputes, .createSession, .listSessions, .fetchSession, .expireSession:
             nil
         }
     }

@@ -17,6 +17,10 @@ struct StripeEvent: Identifiable, Hashable, Sendable {
         case disputeCreated = "charge.dispute.created"
         case disputeClosed = "charge.dispute.closed"
         case disputeReinstated = "charge.dispute.funds_reinstated"
+        case sessionCompleted = "checkout.session.completed"
+        case sessionPaidLater = "checkout.session.async_payment_succeeded"
+        case sessionFailedLater = "checkout.session.async_payment_failed"
+        case sessionExpired = "checkout.session.expired"
 
         /// Whether the shop's endpoint subscribes to this kind of event.
         var isSubscribed: Bool {
@@ -24,7 +28,8 @@ struct StripeEvent: Identifiable, Hashable, Sendable {
             case .intentCreated: false
             case .intentSucceeded, .intentFailed, .intentCanceled, .intentProcessing,
                 .intentRequiresAction, .refundCreated, .refundUpdated, .refundFailed,
-                .disputeCreated, .disputeClosed, .disputeReinstated:
+                .disputeCreated, .disputeClosed, .disputeReinstated, .sessionCompleted,
+                .sessionPaidLater, .sessionFailedLater, .sessionExpired:
                 true
             }
         }

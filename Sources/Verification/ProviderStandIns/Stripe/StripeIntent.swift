@@ -13,7 +13,7 @@ struct StripeIntent: Identifiable, Hashable, Sendable {
         case requiresConfirmation(StripeTestMethod, authenticatedAt: WallTime?)
         /// → requiresConfirmation, succeeded, requiresPaymentMethod, canceled
         case requiresAction(StripeTestMethod, NextAction)
-        /// → succeeded
+        /// → succeeded, requiresPaymentMethod
         case processing(StripeTestMethod)
         /// Stripe holds the money until the shop captures it. → canceled
         case requiresCapture(StripeTestMethod)
@@ -50,6 +50,8 @@ struct StripeIntent: Identifiable, Hashable, Sendable {
     var charge: String?
     var chargeProblem: StripeProblem?
     var refunded: Int64 = 0
+    /// The Checkout Session that has made it, if any.
+    var sessionSlot: Int?
 
     var status: String {
         switch state {

@@ -58,7 +58,8 @@ extension StripeEndpoint {
         case .createTestToken: [.init(.text, "payment_method")]
         case .updateDispute:
             [.init(.boolean, "submit"), .init(.other, "evidence expand metadata")]
-        case .fetchRefund, .fetchEvent, .fetchConfirmationToken, .fetchDispute:
+        case .fetchRefund, .fetchEvent, .fetchConfirmationToken, .fetchDispute, .fetchSession,
+            .expireSession:
             [.init(.other, "expand")]
         case .searchIntents:
             [.init(.integer, "limit"), .init(.text, "page query"), .init(.other, "expand")]
@@ -72,6 +73,15 @@ extension StripeEndpoint {
                 .init(.integer, "limit"), .init(.other, "created expand"),
                 .init(.text, "charge ending_before payment_intent starting_after"),
             ]
+        case .createSession: Self.sessionParameters
+        case .listSessions:
+            [
+                .init(.integer, "limit"), .init(.other, "created"),
+                .init(.choice(["complete", "expired", "open"]), "status"),
+                .init(.text, "ending_before payment_intent starting_after"),
+            ]
+        case .listDisputes:
+            [.init(.integer, "limit"), .init(.text, "ending_before payment_intent starting_after")]
         case .listEvents:
             [
                 .init(.integer, "limit"), .init(.boolean, "delivery_success"),
@@ -88,12 +98,22 @@ extension StripeEndpoint {
         case .createConfirmationToken: ["key", "mode", "amount", "currency", "type"]
         case .createTestToken: ["payment_method"]
         case .searchIntents: ["query"]
+        case .createSession: ["mode", "line_items", "success_url"]
         case .confirmIntent, .cancelIntent, .createRefund, .fetchIntent, .fetchRefund, .fetchEvent,
             .fetchConfirmationToken, .fetchDispute, .updateDispute, .listIntents, .listRefunds,
-            .listEvents:
+            .listEvents, .listDisputes, .listSessions, .fetchSession, .expireSession:
             []
         }
     }
+
+    /// Stripe has more, such as taxes and discounts. Ignoring those would charge another amount.
+    private static let sessionParameters: [StripeParameterRule] = [
+        .init(.integer, "expires_at"), .init(.choice(["payment"]), "mode"),
+        .init(.choice(["hosted_page"]), "ui_mode"),
+        .init(
+            .text, "cancel_url client_reference_id customer_email locale submit_type success_url"),
+        .init(.other, "expand line_items metadata payment_intent_data payment_method_types"),
+    ]
 
     private static let captureMethods = StripeParameterKind.choice([
         "automatic", "automatic_async", "manual",

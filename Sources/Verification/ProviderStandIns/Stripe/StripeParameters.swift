@@ -69,8 +69,10 @@ struct StripeParameters: Hashable, Sendable {
     func flag(_ name: String) -> Bool? { text(name).map { $0 == "true" } }
 
     /// The members of `metadata`, in order.
-    func metadata() throws(StripeProblem) -> [Metadatum] {
-        guard let value = tree["metadata"], value != .string("") else { return [] }
+    /// - Parameter parent: the parameter that contains it, unless it is a parameter itself.
+    func metadata(in parent: String? = nil) throws(StripeProblem) -> [Metadatum] {
+        let owner = if let parent { tree[parent] } else { Optional(tree) }
+        guard let value = owner?["metadata"], value != .string("") else { return [] }
         guard case .object(let members) = value, members.count <= 50 else {
             throw .invalidParameter("metadata", "metadata must be an object with up to 50 members.")
         }

@@ -2,7 +2,7 @@ import HTTPProtocol
 import PaymentProviders
 package import Primitives
 
-/// A test double for the parts of Stripe that a PaymentIntents adapter needs. The name of the test
+/// A test double for the parts of Stripe that our adapter and the example shop need. The test
 /// card determines a payment's outcome (`StripeTestMethod`). A buyer authenticates at `GET
 /// /act/{intent}`.
 package typealias StripeStandIn = ProviderStandIn<StripeAccount>
@@ -77,6 +77,7 @@ struct StripePermissions: Sendable {
         "charges": "Charges and Refunds", "refunds": "Charges and Refunds",
         "confirmation_tokens": "Confirmation Tokens", "disputes": "Payment Disputes",
         "events": "Events", "test_helpers": "Client Confirmation Tokens",
+        "checkout": "Checkout Sessions",
     ]
 
     /// `POST /dashboard/permissions`, with a form such as `Events=Read&Payment+Intents=Write`.

@@ -10,6 +10,8 @@ struct StripeTestMethod: Hashable, Sendable {
         case authenticates(then: Decline?)
         /// Takes some seconds. Stripe's sandbox has no card like that.
         case isSlow
+        /// A direct debit, whose outcome is known after three days.
+        case debits(fails: Bool)
         /// Succeeds, but the cardholder disputes the payment a few seconds later.
         case isDisputed
     }
@@ -37,9 +39,9 @@ struct StripeTestMethod: Hashable, Sendable {
         guard let suffix = id.split(separator: "_").dropFirst().last,
             let behaviour = Self.behaviours[String(suffix)]
         else { return nil }
-        self.init(
-            id: id, behaviour,
-            type: Self.otherTypes.contains(String(suffix)) ? String(suffix) : "card")
+        var type = Self.otherTypes.contains(String(suffix)) ? String(suffix) : "card"
+        if case .debits = behaviour { type = "sepa_debit" }
+        self.init(id: id, behaviour, type: type)
     }
 
     init(id: String, _ behaviour: Behaviour, type: String = "card") {
@@ -81,6 +83,8 @@ struct StripeTestMethod: Hashable, Sendable {
         "pendingRefund": .pays(refunds: .arePending),
         "refundFail": .pays(refunds: .failLater),
         "slow": .isSlow,
+        "debit": .debits(fails: false),
+        "debitFail": .debits(fails: true),
         "createDispute": .isDisputed,
         // The buyer pays at their bank, and the shop sees this as an authentication.
         "ideal": .authenticates(then: nil),
