@@ -1,131 +1,79 @@
-"""All of the example shop's code that concerns money. Documentation/Guides/OwnShop.md quotes it."""
+"""The shop's money, with Stripe Checkout. Documentation/Guides/OwnShop.md explains each step."""
 
-import json
-import logging
-import sqlite3
-from collections.abc import Callable
-from contextlib import closing
-from pathlib import Path
-from uuid import NAMESPACE_URL, uuid5
+from typing import Literal
 
-from holdfast import Client, OutcomeUnknown, Unavailable
-from holdfast_till import Declined, Record, Refund, Sale, pay_refunds, take_payment
+import stripe
+from holdfast import Client, OwedRefund
 
-log = logging.getLogger("shop")
+PAYOUT_STATUS: dict[str | None, Literal["pending", "succeeded", "failed"]] = {
+    "succeeded": "succeeded", "failed": "failed", "canceled": "failed"}
+DISPUTE_STATUS: dict[str, Literal["open", "won", "lost"]] = {
+    "won": "won", "warning_closed": "won", "block": "won", "lost": "lost", "resolution": "lost"}
 
 
-class Provider:
-    """Stands in for your provider, who must keep each idempotency key with what it has made."""
-
-    def __init__(self) -> None:
-        self.refunds: dict[str, dict[str, int]] = {}
-
-    def charge(self, card: str, amount: int, currency: str, idempotency_key: str) -> str | None:
-        """Returns the charge's id, or None if the card is declined."""
-        log.info("Charging %d %s for %s", amount, currency, idempotency_key)
-        if card == "good":
-            self.refunds.setdefault(f"ch_{idempotency_key}", {})
-        return self.find_charge(idempotency_key)
-
-    def find_charge(self, idempotency_key: str) -> str | None:
-        return charge if (charge := f"ch_{idempotency_key}") in self.refunds else None
-
-    def refund(self, charge: str, amount: int, idempotency_key: str) -> None:
-        self.refunds.setdefault(charge, {}).setdefault(idempotency_key, amount)
-
-    def find_refunds(self, charge: str) -> dict[str, int]:
-        return dict(self.refunds.get(charge, {}))
+def open_page(cashier: Client, hold_id: str, amount: int | None, shop_url: str) -> str:
+    """Locks the seats, and returns where the buyer goes next. A repetition gets the same page."""
+    order = cashier.buy(hold_id, key=hold_id, paying={"seconds": 900}, expected_amount=amount)
+    order_url = f"{shop_url}/orders/{order['order_id']}"
+    if order["status"] != "pending":
+        return order_url
+    page = stripe.checkout.Session.create(
+        mode="payment", success_url=order_url, cancel_url=f"{shop_url}/holds/{hold_id}",
+        line_items=[{"quantity": 1, "price_data": {
+            "unit_amount": order["amount"], "currency": order["currency"].lower(),
+            "product_data": {"name": ", ".join(order["seat_ids"])}}}],
+        payment_intent_data={"metadata": {"payment_id": order["payment_id"]}},
+        client_reference_id=order["order_id"], idempotency_key=order["payment_id"])
+    return str(page.url)
 
 
-def sql(path: Path, query: str, *values: object) -> list[sqlite3.Row]:
-    with closing(sqlite3.connect(path, timeout=30)) as database, database:
-        database.row_factory = sqlite3.Row
-        return database.execute(query, values).fetchall()
+def close_if_abandoned(cashier: Client, page: stripe.checkout.Session) -> None:
+    """Stripe would keep the page open for a day, long after its seats were freed."""
+    order_id = page.client_reference_id or ""
+    if order_id.startswith("ord_") and cashier.order(order_id)["status"] != "pending":
+        page.expire()
 
 
-class Till:
-    def __init__(self, path: Path, provider: Provider) -> None:
-        self.path, self.provider = path, provider
-        sql(path, "CREATE TABLE IF NOT EXISTS till (key PRIMARY KEY, kind, revision, done, json)")
-        sql(path, "CREATE INDEX IF NOT EXISTS unfinished ON till (kind, done)")
-        sql(path, "CREATE TABLE IF NOT EXISTS hooks (id PRIMARY KEY, body)")
-        sql(path, "CREATE TABLE IF NOT EXISTS restores (id INTEGER PRIMARY KEY AUTOINCREMENT)")
-
-    def load(self, key: str) -> Record | None:
-        rows = sql(self.path, "SELECT json FROM till WHERE key = ?", key)
-        return json.loads(rows[0]["json"]) if rows else None
-
-    def save(self, record: Record) -> bool:
-        query = """INSERT INTO till VALUES (?, ?, ?, ?, ?) ON CONFLICT (key) DO UPDATE
-            SET revision = excluded.revision, done = excluded.done, json = excluded.json
-            WHERE till.revision < excluded.revision RETURNING key"""
-        columns = [record[name] for name in ("key", "kind", "revision", "done")]
-        return bool(sql(self.path, query, *columns, json.dumps(record)))
-
-    def unfinished(self, kind: str) -> list[Record]:
-        rows = sql(self.path, "SELECT json FROM till WHERE kind = ? AND done = FALSE", kind)
-        return [json.loads(row["json"]) for row in rows]
-
-    def charge(self, sale: Sale) -> str:
-        card = sale["details"]["card"]
-        if charge := self.provider.charge(card, sale["amount"], sale["currency"], sale["key"]):
-            return charge
-        raise Declined
-
-    def find_charge(self, sale: Sale) -> str | None:
-        return self.provider.find_charge(sale["key"])
-
-    def refund(self, refund: Refund) -> None:
-        self.provider.refund(refund["charge"], refund["amount"], refund["key"])
-
-    def find_refunds(self, charge: str) -> dict[str, int]:
-        return self.provider.find_refunds(charge)
+def report_charge(cashier: Client, intent_id: str) -> None:
+    """Reports the charge as it is now, so notices may come late, twice or out of order."""
+    intent = stripe.PaymentIntent.retrieve(intent_id)
+    if intent.status != "succeeded" or "payment_id" not in intent.metadata:
+        return
+    payment_id = intent.metadata["payment_id"]
+    cashier.report_payment(payment_id, "succeeded", intent_id, method="stripe",
+                           expected_amount=intent.amount_received, refund_if_unused=True)
+    for dispute in stripe.Dispute.list(payment_intent=intent_id).auto_paging_iter():
+        outcome = dispute.status
+        if outcome == "prevented":
+            outcome = dispute["payment_method_details"]["card"]["case_type"]
+        status = DISPUTE_STATUS.get(outcome, "open")
+        cashier.report_dispute(payment_id, status, dispute.id, dispute.amount, intent_id)
+    for refund in stripe.Refund.list(payment_intent=intent_id).auto_paging_iter():
+        if refund_id := getattr(refund.metadata, "refund_id", None):
+            cashier.report_payout(refund_id, PAYOUT_STATUS.get(refund.status, "pending"), refund_id)
 
 
-def pay(cashier: Client, till: Till, user_id: str, hold_id: str, form_key: str,
-        amount: int | None, card: str) -> Sale:
-    key = str(uuid5(NAMESPACE_URL, hold_id + form_key))
-    return take_payment(cashier, till, {
-        "key": key, "user_id": user_id, "hold_id": hold_id, "expected_amount": amount,
-        "details": {"card": card}})
-
-
-def finish(cashier: Client, till: Till) -> bool:
-    """Returns whether everything has worked. The next run repeats whatever hasn't."""
-    for restore in sql(till.path, "SELECT id FROM restores"):
-        if attempt(recheck_sales, cashier, till):
-            sql(till.path, "DELETE FROM restores WHERE id = ?", restore["id"])
-    results = [attempt(take_payment, cashier, till, sale) for sale in till.unfinished("sale")]
-    return attempt(pay_refunds, cashier, till) and all(results)
-
-
-def attempt(call: Callable[..., object], *arguments: object) -> bool:
-    try:
-        call(*arguments)
-    except Exception:
-        log.exception("%s has failed", call.__name__)
-        return False
-    return True
-
-
-def recheck_sales(cashier: Client, till: Till) -> None:
-    errors = []
-    for row in sql(till.path, "SELECT json FROM till WHERE kind = 'sale'"):
+def pay_refund(cashier: Client, owed: OwedRefund) -> None:
+    """Looks for the refund before making it, because Stripe forgets keys after a day."""
+    refund_id, intent_id = owed["refund_id"], owed.get("payment_reference") or ""
+    is_our_turn = owed["waits_for"] == "payout" or owed.get("payout_reference") == refund_id
+    if not is_our_turn or not intent_id.startswith("pi_"):
+        return
+    refunds = list(stripe.Refund.list(payment_intent=intent_id).auto_paging_iter())
+    payout = cashier.report_payout(refund_id, "pending", refund_id)
+    if payout["status"] != "pending":
+        return
+    own = [one for one in refunds if getattr(one.metadata, "refund_id", None) == refund_id]
+    refunded = sum(one.amount for one in refunds if PAYOUT_STATUS.get(one.status) != "failed")
+    if own:
+        status = own[0].status
+    elif refunded > payout["other_payouts"]:  # Somebody has refunded in Stripe's dashboard.
+        status = "failed"
+    else:
         try:
-            take_payment(cashier, till, json.loads(row["json"]), recheck=True)
-        except (Unavailable, OutcomeUnknown):
-            raise
-        except Exception as error:  # One sale that keeps failing must not block the others.
-            errors.append(error)
-    if errors:
-        raise errors[0]
-
-
-def store_webhook(till: Till, hook_id: str, body: bytes) -> None:
-    sql(till.path, "INSERT OR IGNORE INTO hooks VALUES (?, ?)", hook_id, body.decode())
-    if json.loads(body)["type"] == "cluster.restored":
-        sql(till.path, "INSERT INTO restores DEFAULT VALUES")
-
-
-def webhook_bodies(till: Till) -> list[str]:
-    return [row["body"] for row in sql(till.path, "SELECT body FROM hooks ORDER BY rowid")]
+            status = stripe.Refund.create(
+                payment_intent=intent_id, amount=payout["amount"],
+                metadata={"refund_id": refund_id}, idempotency_key=refund_id).status
+        except (stripe.InvalidRequestError, stripe.CardError):  # Other errors leave it pending.
+            status = "failed"
+    cashier.report_payout(refund_id, PAYOUT_STATUS.get(status, "pending"), refund_id)

@@ -2,26 +2,33 @@
 
 import os
 import secrets
+import sqlite3
 import threading
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from uuid import NAMESPACE_URL, uuid4, uuid5
 
 import holdfast
 import money
+import stripe
 from flask import Flask, abort, flash, redirect, render_template, request, session, wrappers
 from flask.typing import ResponseReturnValue as Response
 
 FOLDER = Path(os.environ["SHOP_FOLDER"])
 NODES = os.environ["SHOP_NODES"].split()
+SHOP_URL = os.environ["SHOP_URL"]
 SEATS_MAX = 6
+# Late money can still confirm an order that has failed.
+STATUSES = {"pending": "not confirmed", "failed": "not confirmed", "confirmed": "confirmed",
+            "cancelled": "cancelled"}
 REFUSALS = {
     "seats_unavailable": "Someone else has taken one of these seats. Please choose again.",
     "hold_expired": "Your time ran out. Please choose again.",
     "not_on_sale": "These seats aren't on sale right now.",
     "amount_changed": "Your seats or their price have changed. Please check, and pay again.",
-    "declined": "Your card was declined. Please try another one.",
-    "payment_pending": "A payment for these seats is under way. Please reload in a minute.",
+    "hold_released": "These seats are no longer reserved. Please choose again.",
+    "payment_declined": "This payment was stopped. Please give up the seats, and choose again.",
 }
 
 
@@ -29,46 +36,77 @@ def secret(name: str) -> str:
     return (FOLDER / name).read_text().strip()
 
 
-till = money.Till(FOLDER / "shop.db", money.Provider())
-money.sql(till.path, "CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY, user_id, number, status)")
-money.sql(till.path, "CREATE TABLE IF NOT EXISTS guests (id PRIMARY KEY, user_id)")
+def sql(query: str, *values: object) -> list[sqlite3.Row]:
+    with closing(sqlite3.connect(FOLDER / "shop.db", timeout=30)) as database, database:
+        database.row_factory = sqlite3.Row
+        return database.execute(query, values).fetchall()
+
+
+sql("CREATE TABLE IF NOT EXISTS hooks (id PRIMARY KEY, body)")
+sql("CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY, user_id, number, status)")
+sql("CREATE TABLE IF NOT EXISTS guests (id PRIMARY KEY, user_id)")
 client = holdfast.Client(NODES, secret("shop-key"), strict=True)
 cashier = holdfast.Client(NODES, secret("seller-key"), strict=True)
+stripe.api_key = secret("stripe-key")
+stripe.api_base = os.environ.get("SHOP_STRIPE_URL", stripe.api_base)
 if not (FOLDER / "cookie-secret").exists():
     (FOLDER / "cookie-secret").touch(0o600)
     (FOLDER / "cookie-secret").write_text(secrets.token_hex())
 app = Flask(__name__)
 app.config.update(SECRET_KEY=secret("cookie-secret"), SESSION_COOKIE_SAMESITE="Lax")
-app.jinja_env.globals.update(holdfast_url=NODES[0], seats_max=SEATS_MAX, new_key=uuid4)
+app.jinja_env.globals.update(
+    holdfast_url=NODES[0], seats_max=SEATS_MAX, new_key=uuid4, statuses=STATUSES)
 
 
-def keep_finishing() -> None:
+@contextmanager
+def logging_errors() -> Iterator[None]:
+    try:
+        yield
+    except Exception:
+        app.logger.exception("The job will try this again")
+
+
+def run_job() -> None:
+    """Any number of servers may run this at once."""
+    for owed in cashier.owed_refunds():
+        with logging_errors():
+            money.pay_refund(cashier, owed)
+    for page in stripe.checkout.Session.list(status="open").auto_paging_iter():
+        with logging_errors():
+            money.close_if_abandoned(cashier, page)
+
+
+def keep_working() -> None:
     while True:
         has_news.wait(60)
         has_news.clear()
-        money.finish(cashier, till)
+        with logging_errors():
+            run_job()
 
 
 has_news = threading.Event()
-threading.Thread(target=keep_finishing, daemon=True).start()
+threading.Thread(target=keep_working, daemon=True).start()
 
 
 @app.cli.command()
 def webhooks() -> None:
     """Prints the stored webhooks, for `holdfast order compare`."""
-    print(*money.webhook_bodies(till), sep="\n")
+    for hook in sql("SELECT body FROM hooks ORDER BY rowid"):
+        print(hook["body"])
 
 
 @app.cli.command()
-def recheck() -> None:
-    """Compares all sales with a cluster that was restored and repaired."""
-    money.recheck_sales(cashier, till)
+def missed() -> None:
+    """Relays the notices of the last 30 days that Stripe couldn't deliver."""
+    notices = stripe.Event.list(delivery_success=False).auto_paging_iter()
+    if left := [notice.id for notice in notices if not relay(notice)]:
+        raise SystemExit(f"Please run this again, for {', '.join(left)}")
 
 
 @app.before_request
 def require_login() -> Response | None:
-    is_allowed = "user_id" in session or request.endpoint in ("log_in", "receive_webhook")
-    return None if is_allowed else render_template("login.html")
+    is_public = request.endpoint in ("log_in", "receive_webhook", "receive_notice")
+    return None if is_public or "user_id" in session else render_template("login.html")
 
 
 @app.after_request
@@ -83,8 +121,7 @@ def log_in() -> Response:
     """Stands in for your login, and believes anybody."""
     user_id = request.form["customer"] or f"guest-{uuid4()}"
     if session.get("user_id", "").startswith("guest-") and request.form["customer"]:
-        money.sql(till.path, "INSERT OR IGNORE INTO guests VALUES (?, ?)",
-                  session["user_id"], user_id)
+        sql("INSERT OR IGNORE INTO guests VALUES (?, ?)", session["user_id"], user_id)
     session["user_id"] = user_id
     hold_id = request.form.get("hold")
     return redirect(f"/holds/{hold_id}" if hold_id else "/")
@@ -92,14 +129,14 @@ def log_in() -> Response:
 
 def own_ids() -> list[str]:
     """The customer's id, and the ids that they had as a guest."""
-    guests = money.sql(till.path, "SELECT id FROM guests WHERE user_id = ?", session["user_id"])
+    guests = sql("SELECT id FROM guests WHERE user_id = ?", session["user_id"])
     return [session["user_id"], *(guest["id"] for guest in guests)]
 
 
 @app.get("/")
 def show_home() -> Response:
     query = "SELECT id, number, status FROM orders WHERE user_id = ?"
-    orders = [order for user_id in own_ids() for order in money.sql(till.path, query, user_id)]
+    orders = [order for user_id in own_ids() for order in sql(query, user_id)]
     return render_template("home.html", events=client.read_all("/events"), orders=orders)
 
 
@@ -141,26 +178,58 @@ def require_owner(record: holdfast.Hold | holdfast.Order) -> None:
 @app.get("/holds/<hold_id>")
 def show_checkout(hold_id: str) -> Response:
     require_owner(hold := client.read_hold(hold_id))
+    if hold["status"] == "booked":
+        return redirect(f"/orders/{hold['order_id']}")
     return render_template("checkout.html", hold=hold)
 
 
 @app.post("/holds/<hold_id>")
 def pay(hold_id: str) -> Response:
-    require_owner(hold := client.read_hold(hold_id))
-    sale = money.pay(cashier, till, hold["user_id"], hold_id, request.form["key"],
-                     request.form.get("amount", type=int), request.form["card"])
-    # Another tab may have paid for the hold.
-    if sale["step"] == "sold" or sale["failure"] == "hold_committed":
-        order_id = sale["parts"][0].get("order_id") or client.read_hold(hold_id)["order_id"]
-        return redirect(f"/orders/{order_id}")
-    flash(REFUSALS.get(sale["failure"], "Sorry, that didn't work."))
-    return redirect(request.path)
+    require_owner(client.read_hold(hold_id))
+    amount = request.form.get("amount", type=int)
+    return redirect(money.open_page(cashier, hold_id, amount, SHOP_URL), 303)
+
+
+@app.post("/holds/<hold_id>/release")
+def give_up(hold_id: str) -> Response:
+    require_owner(hold := cashier.read_hold(hold_id))
+    if hold["status"] == "payment_pending":
+        cashier.report_payment(hold["payment_id"], "failed")
+        has_news.set()
+    if client.read_hold(hold_id)["status"] != "expired":
+        client.release(hold_id)
+    return redirect(f"/events/{hold['event_id']}")
 
 
 @app.get("/orders/<order_id>")
 def show_tickets(order_id: str) -> Response:
     require_owner(order := client.order(order_id))
+    # No webhook announces an order that waits for a debit.
+    sql("INSERT OR IGNORE INTO orders VALUES (?, ?, ?, ?)",
+        order_id, order["user_id"], order["number"], order["status"])
     return render_template("tickets.html", order=order)
+
+
+@app.post("/stripe")
+def receive_notice() -> Response:
+    signature = request.headers.get("Stripe-Signature", "")
+    try:
+        notice = stripe.Webhook.construct_event(request.data, signature, secret("stripe-secret"))
+    except (ValueError, stripe.SignatureVerificationError):
+        abort(400)
+    return "", 204 if relay(notice) else 503
+
+
+def relay(notice: stripe.Event) -> bool:
+    """Returns whether the notice is dealt with. If it isn't, Stripe must send it again."""
+    subject = notice.data.object.to_dict()
+    try:
+        if intent_id := subject.get("payment_intent"):
+            money.report_charge(cashier, intent_id)
+    except (holdfast.HoldfastError, stripe.StripeError) as error:
+        app.logger.error("Could not report %s: %s", intent_id, error)
+        return isinstance(error, holdfast.Problem) and error.status in (404, 409, 410)
+    return True
 
 
 @app.post("/hooks")
@@ -169,15 +238,15 @@ def receive_webhook() -> Response:
         hook = holdfast.verify_webhook(secret("hook-secret"), request.get_data(), request.headers)
     except holdfast.InvalidWebhook:
         abort(400)
-    money.store_webhook(till, hook["id"], request.get_data())
-    if hook["type"] in ("refund.due", "cluster.restored"):
+    sql("INSERT OR IGNORE INTO hooks VALUES (?, ?)", hook["id"], request.get_data(as_text=True))
+    if hook["type"] == "refund.due":
         has_news.set()
     if hook["type"].startswith("order."):
         # A webhook may be late or repeated, so the shop reads the order as it is now.
         with suppress(holdfast.Problem):
             order = client.order(hook["data"]["order"]["order_id"])
-            money.sql(till.path, "REPLACE INTO orders VALUES (?, ?, ?, ?)",
-                      order["order_id"], order["user_id"], order["number"], order["status"])
+            sql("REPLACE INTO orders VALUES (?, ?, ?, ?)",
+                order["order_id"], order["user_id"], order["number"], order["status"])
     return "", 204
 
 
@@ -186,13 +255,14 @@ def explain_refusal(problem: holdfast.Problem) -> Response:
     app.logger.warning("Holdfast refused: %s", problem)
     flash(REFUSALS.get(problem.code, "Sorry, that didn't work."))
     if request.method == "POST":
-        return redirect(request.path)
+        return redirect(request.path.removesuffix("/release"))
     return render_template("page.html"), problem.status
 
 
 @app.errorhandler(holdfast.HoldfastError)
-def ask_to_repeat(error: holdfast.HoldfastError) -> Response:
+@app.errorhandler(stripe.StripeError)
+def ask_to_repeat(error: Exception) -> Response:
     """A reload sends the same form with the same key, so nothing happens twice."""
-    app.logger.warning("Holdfast didn't answer: %s", error)
+    app.logger.warning("A call has failed: %s", error)
     flash("This is taking longer than usual. Please reload this page.")
     return render_template("page.html"), 503

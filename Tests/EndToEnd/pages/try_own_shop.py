@@ -11,6 +11,7 @@ import pytest
 from cluster import ROOT, wait_until
 from commands import PROGRAMS, require, run, running
 from embedding import HALL, hold, map_in, seats
+from example_site import stand_in
 from holdfast import HoldfastError
 from playwright.sync_api import expect
 from ports import free_port
@@ -18,7 +19,9 @@ from try_firefox import firefox
 from visit import visit
 
 GUIDE = (ROOT / "Sources/Documentation/Guides/OwnShop.md").read_text()
-DEV, SHOW, FLASK = re.findall(r"```sh\n([^`]+)", GUIDE)
+DEV, SHOW, STRIPE, FLASK, NIGHT = re.findall(r"```sh\n([^`]+)", GUIDE)
+CLOCKS = re.findall(
+    r"```sh\n([^`]+)", (ROOT / "Sources/Documentation/Guides/TestYourShop.md").read_text())[-1]
 NODE_COUNT = 3
 TO_ROW = [".list > summary", ".section > summary", ".section details > summary"]
 
@@ -29,7 +32,8 @@ def example(command, port, **options):
         with contextlib.suppress(OSError), urlopen(f"http://localhost:{port}", timeout=60) as got:
             return got.url
 
-    with running("bash", "-ec", command.replace("5000", str(port)), cwd=ROOT, **options):
+    with running("bash", "-ec", re.sub(r"\b5000\b", str(port), command),
+                 cwd=ROOT, **options):
         yield wait_until(address, "the shop")
 
 
@@ -51,7 +55,9 @@ def shop(cluster, tmp_path_factory):
     webhooks = [PROGRAMS / "holdfast", "webhooks", "--to", f"http://localhost:{port}/hooks",
                 "--secret-file", "hook-secret", "--key-file", "seller-key", "--cursor-file", "sent",
                 *(word for node in cluster.nodes for word in ("--url", node))]
-    with example(flask, port) as url, running(*webhooks, cwd=folder):
+    with (stand_in(folder, f"http://127.0.0.1:{port}/stripe") as stripe,
+          example(flask.replace("http://127.0.0.1:8901", stripe), port) as url,
+          running(*webhooks, cwd=folder)):
         yield url
 
 
@@ -85,6 +91,11 @@ def log_in(page, customer):
     page.get_by_text("Your orders").wait_for()
 
 
+def pay(page, method):
+    page.get_by_label("Payment method").select_option(label=method)
+    page.click("#submit")
+
+
 def await_text(page, url, text):
     wait_until(lambda: text in page.request.get(url).text(), text)
 
@@ -97,20 +108,35 @@ def test_the_guide_quotes_the_example():
 
 
 def test_the_guides_commands_start_a_shop_that_sells(browser, tmp_path):
-    port, options = free_port(), {"env": os.environ | {"PATH": f"{PROGRAMS}:{os.environ['PATH']}"}}
-    dev, show, flask = (one.replace(".holdfast-shop", str(tmp_path)) for one in (DEV, SHOW, FLASK))
-    dev = dev.replace("5000", str(port)).strip() + " --port 0"
-    with running("bash", "-ec", dev, stdout=subprocess.PIPE, **options) as node:
-        url = json.loads(node.stdout.readline())["url"]
-        show, flask = (one.replace("http://127.0.0.1:8101", url) for one in (show, flask))
+    own = {name: free_port() for name in ("5000", "8101", "8901")}
+    own |= {".holdfast-shop": tmp_path, ".build/release": PROGRAMS}
+    dev, show, stripe, flask, night, clocks = (
+        re.sub("|".join(map(re.escape, own)), lambda found: str(own[found[0]]), commands)
+        for commands in (f"{DEV.strip()} --port 8101", SHOW, STRIPE, FLASK, NIGHT, CLOCKS))
+    options = {"env": os.environ | {"PATH": f"{PROGRAMS}:{os.environ['PATH']}"}}
+    with contextlib.ExitStack() as stack:
+        for commands in (dev, stripe):
+            program = stack.enter_context(running(
+                "bash", "-ec", commands, stdout=subprocess.PIPE, **options,
+                stderr=subprocess.STDOUT if commands == stripe else None))
+            assert json.loads(program.stdout.readline())
         run("bash", "-ec", show, **options)
-        with example(flask, port) as shop, visit(browser, shop) as page:
-            log_in(page, "17")
-            select_seats(page, shop + page.get_by_text("Lear").get_attribute("href"), 1, 2)
-            page.click("#reserve")
-            page.get_by_text("Pay 90.00 EUR").click()
-            expect(page.locator("code")).to_have_count(2)
-            await_text(page, shop, "is confirmed")
+        shop = stack.enter_context(example(flask, own["5000"]))
+        page = stack.enter_context(visit(browser, shop))
+        log_in(page, "17")
+        select_seats(page, shop + page.get_by_text("Lear").get_attribute("href"), 1, 2)
+        page.click("#reserve")
+        page.click("#pay")
+        page.get_by_text("Back to the shop").click()
+        page.get_by_text("Pay 90.00 EUR").click()
+        pay(page, "Debit that takes three days")
+        page.get_by_text("waiting for your money").wait_for()
+        run("bash", "-ec", clocks)
+        page.get_by_text("is confirmed").wait_for()
+        expect(page.locator("code")).to_have_count(2)
+        await_text(page, shop, "is confirmed")
+        variables = flask.partition("flask run")[0]
+        assert run("bash", "-ec", variables + night, cwd=ROOT, **options) == ""
 
 
 def test_the_example_sells_in_chromium_while_the_leader_dies(browser, cluster, shop, event):
@@ -127,10 +153,11 @@ def test_the_example_sells_in_chromium_while_the_leader_dies(browser, cluster, s
             page.get_by_text("Move my seats").click()
             expect(page.locator("#gap")).to_be_hidden()
             page.click("#reserve")
-            page.get_by_label("Card").select_option("bad")
             page.click("#pay")
+            pay(page, "Card that is declined")
             expect(page.get_by_role("alert")).to_contain_text("declined")
-            page.get_by_text("Pay 90.00 EUR").click()
+            pay(page, "Card with 3-D Secure")
+            page.get_by_text("Authorize").click()
             expect(page.locator("code")).to_have_count(2)
             order = cluster.client().order(page.url.split("/")[-1])
             assert (order["user_id"], order["seat_ids"]) == ("17", seats(2, 3))
@@ -195,9 +222,8 @@ def test_the_example_repeats_nothing_and_refuses_strangers(browser, cluster, sho
         assert "You have already" in post(show, key="b", seat="STALLS-A-1").text()
         hold(cluster, event, seats(2))
         assert "Someone else" in post(show, key="b", seat="STALLS-A-2").text()
-        for _ in range(2):
-            assert "card was declined" in post(checkout, key="c", card="bad").text()
-        (tickets,) = {post(checkout, key=key, card="good").url for key in "dde"}
+        (stripes_page,) = {post(checkout).url for _ in range(2)}
+        (tickets,) = {post(stripes_page, payment_method="pm_card_visa").url for _ in range(2)}
         assert "/orders/" in tickets
         post(f"{shop}/login", customer="19")
         assert [page.request.get(url).status for url in (checkout, tickets)] == [404, 404]
@@ -228,6 +254,7 @@ def test_the_example_sells_in_firefox_while_the_leader_dies(cluster, shop, event
             find("#gap:not([hidden])")
             send("ElementClick", id=find("#reserve"))
             send("ElementClick", id=find("#pay"))
+            send("ElementClick", id=find("#submit"))
             code = send("GetElementText", id=find("code"))
             order = cluster.client().order(send("GetCurrentURL").split("/")[-1])
             assert order["tickets"] == [{"seat_id": "STALLS-A-3", "code": code}]

@@ -61,10 +61,11 @@ class Dev:
 
 
 @contextlib.contextmanager
-def dev_node(*words: object, before: tuple[object, ...] = (), **options: Any) -> Iterator[Dev]:
-    """Starts a node on a free port. `before` is a command that runs it."""
+def dev_node(*words: object, before: tuple[object, ...] = (), port: int = 0,
+             **options: Any) -> Iterator[Dev]:
+    """Starts a node, on a free port by default. `before` is a command that runs it."""
     options = {"stderr": subprocess.DEVNULL} | options
-    with running(*before, HOLDFAST, "dev", "--port", 0, *words, stdout=subprocess.PIPE,
+    with running(*before, HOLDFAST, "dev", "--port", port, *words, stdout=subprocess.PIPE,
                  **options) as process:
         try:
             yield Dev(process)

@@ -1,0 +1,301 @@
+"""Random sales through two servers of the example shop and the stand-in for Stripe.
+
+Servers die at random lines, notices are lost, late and repeated, debits take three days, refunds
+fail, and banks take money back. Even seeds add refunds from the dashboard and one restore. At the
+end, `holdfast reconcile` must name exactly the charges on which Stripe and the ledger disagree.
+
+HOLDFAST_SALES=FIRST-LAST chooses other seeds. A seed fixes the steps, but not who wins a race.
+"""
+
+import contextlib
+import hashlib
+import json
+import os
+import random
+import re
+import shutil
+from collections import Counter, defaultdict
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+
+import pytest
+from commands import run
+from dev import DAY, HOLDFAST
+from example_site import Site
+from holdfast import Problem
+
+FIRST_SEED, LAST_SEED = map(int, os.environ.get("HOLDFAST_SALES", "1-20").split("-"))
+PRICE, GOODWILL = 4500, 300
+METHODS = {"visa": 3, "debit": 3, "refundFail": 3, "createDispute": 3, "pendingRefund": 2,
+           "debitFail": 1, "chargeDeclined": 1}
+
+
+class Sale:
+    def __init__(self, site, seed):
+        self.site, self.random = site, random.Random(seed)
+        losses = random.Random(f"losses {seed}")
+        site.loses_notice = lambda: losses.random() < 0.15
+        self.event = site.node.event(starts_at=site.node.later(999 * DAY))
+        self.browsers = [site.log_in(f"customer-{number}") for number in range(4)]
+        self.open_pages, self.notices, self.delivered = [], [], []
+        self.seats = [f"S-A-{number}" for number in range(1, 41)]
+        self.wanted, self.counts = [], Counter()
+        # By charge: the value that the buyer has given back or was promised, and staff's transfers.
+        self.promised, self.transfers = Counter(), Counter()
+        # The charges that a dashboard refund or the restore has touched.
+        self.excused = set()
+
+    @property
+    def admin(self):
+        return self.site.node.admin
+
+    def on_servers(self, call, lines_max):
+        """Calls one server, or both at once. Each may die."""
+        servers = self.random.choice([[0], [1], [0, 1]])
+        deaths = [self.random.choice([0, self.random.randint(1, lines_max)]) for _ in servers]
+        with ThreadPoolExecutor() as pool:
+            answers = list(pool.map(lambda one, n: call(server=one, lines=n), servers, deaths))
+        for answer, lines in zip(answers, deaths, strict=True):
+            assert answer or lines, "the shop has failed; see shop.log"
+            self.counts["kills"] += not answer
+        return [answer for answer in answers if answer]
+
+    def some(self, things):
+        """A list with one of them, unless there are none."""
+        return self.random.sample(things, min(1, len(things)))
+
+    # Buyers
+
+    def check_out(self):
+        browser = self.random.choice(self.browsers)
+        seats = self.random.sample(self.seats, self.random.randint(1, 2))
+        if self.wanted and self.random.random() < 0.4:
+            seats = self.wanted.pop(0)
+        checkout = self.site.hold(browser, self.event, seats)
+        if not checkout.startswith("/holds/"):
+            return
+        post = partial(self.site.post, checkout, {"amount": PRICE * len(seats)}, browser)
+        answers = self.on_servers(post, 25) or [post()]
+        (page,) = {answer.headers["Location"] for answer in answers}
+        self.open_pages.append(page)
+        if self.random.random() < 0.15:
+            self.on_servers(partial(self.site.post, f"{checkout}/release", None, browser), 15)
+            self.wanted.append(seats)
+        if self.random.random() < 0.15 or self.pay() == "debit":
+            self.wanted.append(seats)
+
+    def pay(self):
+        (method,) = self.random.choices(list(METHODS), list(METHODS.values()))
+        if self.open_pages:
+            page = self.open_pages[-1] if method == "chargeDeclined" else self.open_pages.pop()
+            self.counts["debits"] += self.site.pay(page, method).is_redirect and method == "debit"
+        return method
+
+    # Stripe, the shop and time
+
+    def deliver_notices(self):
+        notices = self.notices + self.site.take_notices() + self.some(self.delivered)
+        self.notices = []
+        for notice in self.random.sample(notices, len(notices)):
+            if not notice["type"].startswith("payment_intent."):  # As the guide subscribes.
+                is_late = self.random.random() < 0.25
+                is_done = not is_late and self.on_servers(partial(self.site.deliver, notice), 30)
+                (self.delivered if is_done else self.notices).append(notice)
+
+    def run_job(self):
+        self.on_servers(partial(self.site.post, "/job"), 70)
+
+    def pass_minutes(self):
+        self.site.advance(self.random.choice([10, 1000]))
+
+    def pass_days(self):
+        self.site.advance(self.random.choice([1, 3]) * DAY + 1)
+        assert self.site.post("/commands/missed").ok
+
+    def decide_a_dispute(self):
+        for dispute in self.some(self.site.stripe_list("disputes")):
+            self.site.decide(dispute, self.random.choice(["winning_evidence", "losing_evidence"]))
+
+    # Staff
+
+    def orders(self):
+        return self.admin.event_orders(self.event, status="confirmed")
+
+    def give_back(self):
+        for order in self.some(self.orders()):
+            charge, seats = order["payment"]["reference"], order["seat_ids"]
+            if self.promised[charge] == 0 and self.random.random() < 0.4:
+                self.admin.refund(order["order_id"], key="goodwill", amount=GOODWILL)
+                self.promised[charge] += GOODWILL
+            else:
+                self.admin.cancel(order["order_id"], seats[:1] if seats[1:] else None)
+
+    def transfer(self, refunds=None):
+        """Staff pay by hand, and even try that while the shop's payout is pending."""
+        for owed in refunds or self.some(self.admin.owed_refunds()):
+            if owed["waits_for"] != "dispute":
+                try:
+                    self.admin.report_refund(owed["refund_id"], "bank", "transfer", owed["amount"])
+                    self.transfers[owed["payment_reference"]] += owed["amount"]
+                except Problem as problem:
+                    assert (problem.code, owed["waits_for"]) == ("refund_paid", "provider")
+
+    def refund_in_dashboard(self):
+        for charge in self.some(list(self.stripes_nets())):
+            if "id" in self.site.stripe("/v1/refunds", {"payment_intent": charge, "amount": 700}):
+                self.excused.add(charge)
+                self.counts["dashboard refunds"] += 1
+
+    # A disaster
+
+    def back_up(self):
+        folder = self.site.folder
+        run(HOLDFAST, "backup", self.site.node.url, "--to", folder / "backup",
+            "--key-file", folder / "admin-key")
+        self.saved = self.histories()
+        self.saved_change_count = len(self.changes())
+
+    def changes(self):
+        return self.site.node.ask("GET", "/changes?limit=1000")["data"]
+
+    def histories(self):
+        """What the cluster knows about each payment."""
+        return {order["payment"]["payment_id"]:
+                (self.admin.order(order["order_id"]),
+                 [row for row in ledger if row["payment_id"] == order["payment"]["payment_id"]])
+                for ledger in [self.admin.ledger()]
+                for order in self.admin.event_orders(self.event)}
+
+    def restore(self):
+        """Follows the runbook, with a shop that lacks the last changes."""
+        site, old, new = self.site, self.site.folder, self.site.folder / "restored"
+        self.lost_payments = {payment for payment, history in self.histories().items()
+                              if history != self.saved.get(payment)}
+        changes = self.changes()
+        stored = changes[:self.random.randint(self.saved_change_count, len(changes))]
+        (old / "changes.json").write_text(json.dumps(stored))
+        site.node.stop()
+        # `holdfast dev` derives its cluster's id from the admin's key.
+        key = "restored" * 6
+        (old / "restored.json").write_text(json.dumps({
+            "cluster_id": hashlib.sha256(f"cluster {key}".encode()).hexdigest()[:32],
+            "node_id": 1, "data_dir": str(new), "cluster_secret_file": "admin-key",
+            "http_listen": f"127.0.0.1:{site.port}", "http_url": site.node.url,
+            "raft_listen": "127.0.0.1:1", "payment_provider": {"kind": "own"},
+            "members": [{"node_id": 1, "raft_address": "127.0.0.1:1", "http_url": site.node.url}]}))
+        run(HOLDFAST, "restore", old / "backup", "--config", old / "restored.json",
+            "--repair", old / "repair-key")
+        for name in ("dev-clock", "seller-key", "shop-key"):
+            shutil.copy(old / name, new)
+        (new / "admin-key").write_text(key)
+        site.start_node(new)
+        repair = site.holdfast("order", "compare", "--changes", old / "changes.json", "--apply",
+                               "--unlock", key_file=old / "repair-key")
+        print(repair.stdout)
+        assert repair.returncode == 0
+
+    def play(self, step_count, has_disasters):
+        self.lost_payments = set()
+        steps = {self.check_out: 30, self.pay: 3, self.deliver_notices: 16, self.run_job: 14,
+                 self.give_back: 18, self.transfer: 3, self.pass_minutes: 6, self.pass_days: 4,
+                 self.decide_a_dispute: 4, self.refund_in_dashboard: 2 * has_disasters}
+        plan = self.random.choices(list(steps), list(steps.values()), k=step_count)
+        if has_disasters:
+            moment = self.random.randrange(step_count // 2, step_count)
+            plan[moment:moment] = [self.refund_in_dashboard, self.restore]
+            plan.insert(moment - self.random.randrange(step_count // 4), self.back_up)
+        for number, step in enumerate(plan):
+            print("step", number, step.__name__)
+            step()
+
+    def finish(self):
+        site = self.site
+        site.notices += self.notices
+        for _ in range(3):
+            site.advance(3 * DAY)
+            for dispute in site.stripe_list("disputes"):
+                site.decide(dispute, "losing_evidence")
+            assert site.post("/commands/missed").ok
+            site.settle()
+        owed = self.admin.owed_refunds()
+        assert [one for one in owed if one["waits_for"] == "payout" or one["waits_for"] != "review"
+                and one["payment_reference"] not in self.excuses()] == []
+        self.transfer(owed)
+
+    # The judges
+
+    def stripes_rows(self):
+        """Each movement as its id, its amount, and the charge that it takes money from."""
+        rows = [(one["id"], one["amount"], "") for one in self.site.stripe_list("payment_intents")
+                if one["status"] == "succeeded"]
+        return rows + [(one["id"], one["amount"], one["payment_intent"])
+                       for name in ("refunds", "disputes") for one in self.site.stripe_list(name)
+                       if one["status"] in ("succeeded", "lost")]
+
+    def stripes_nets(self):
+        nets = Counter()
+        for name, amount, charge in self.stripes_rows():
+            nets[charge or name] += -amount if charge else amount
+        return nets
+
+    def excuses(self):
+        return self.excused | {one["id"] for one in self.site.stripe_list("payment_intents")
+                               if one["metadata"]["payment_id"] in self.lost_payments}
+
+    def differences(self):
+        ledger, nets = self.admin.ledger(), self.stripes_nets()
+        charges = {one["payment_id"]: one["reference"] for one in ledger
+                   if one["type"] == "payment"}
+        for row in ledger:
+            if row["reference"] != "bank":
+                nets[charges[row["payment_id"]]] -= row["amount"]
+        return {charge for charge, rest in nets.items() if rest}
+
+    def check_buyers(self):
+        """Without reading the ledger: everybody has paid for exactly the seats that they have."""
+        seats = defaultdict(list)
+        for order in self.orders():
+            seats[order["payment"]["reference"]] += order["seat_ids"]
+        sold = sum(seats.values(), [])
+        assert len(sold) == len(set(sold))
+        assert self.admin.event_orders(self.event, status="pending") == []
+        nets = self.stripes_nets()
+        charged_back = {charge for name, _, charge in self.stripes_rows() if name[:3] == "dp_"}
+        assert seats.keys() <= nets.keys()
+        for charge in nets.keys() - self.excuses() - charged_back:
+            due = max(0, PRICE * len(seats[charge]) - self.promised[charge])
+            assert nets[charge] - self.transfers[charge] == due, charge
+
+    def check_reconcile(self, differences):
+        table = "".join(f"{name},{amount / 100:.2f},EUR,{charge}\n"
+                        for name, amount, charge in self.stripes_rows())
+        for export in ("reference,amount,currency,refund_of\n" + table,
+                       json.dumps(self.site.stripe("/charges"))):
+            (self.site.folder / "export").write_text(export)
+            done = self.site.holdfast("reconcile", self.site.folder / "export")
+            print(done.stdout)
+            assert set(re.findall(r"pi_\w+", done.stdout)) == differences
+            assert bool(done.returncode) == bool(done.stdout) == bool(differences)
+
+    def check(self):
+        differences = self.differences()
+        assert differences <= self.excuses()
+        self.check_buyers()
+        self.counts.update(row["type"] for row in self.admin.ledger())
+        self.counts.update({
+            "lost notices": sum(self.site.is_lost.values()), "differences": len(differences),
+            "too late": sum(order["payment"]["status"] == "succeeded"
+                            for order in self.admin.event_orders(self.event, status="failed"))})
+        print("summary", json.dumps(self.counts))
+        self.check_reconcile(differences)
+        assert self.counts["kills"] and self.counts["payment"]
+
+
+@pytest.mark.parametrize(("seed", "step_count"), [(1, 50), (2, 50)] + [
+    pytest.param(seed, 150, marks=pytest.mark.slow) for seed in range(FIRST_SEED, LAST_SEED + 1)])
+def test_each_charge_agrees_with_the_ledger_or_is_a_line_of_reconcile(tmp_path, seed, step_count):
+    with contextlib.ExitStack() as stack:
+        sale = Sale(Site(tmp_path, stack), seed)
+        sale.play(step_count, has_disasters=seed % 2 == 0)
+        sale.finish()
+        sale.check()
