@@ -26,8 +26,8 @@ from holdfast import Problem
 
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("HOLDFAST_SALES", "1-20").split("-"))
 PRICE, GOODWILL = 4500, 300
-METHODS = {"visa": 3, "debit": 3, "refundFail": 3, "createDispute": 3, "pendingRefund": 2,
-           "debitFail": 1, "chargeDeclined": 1}
+METHODS = ["visa", "debit", "debit", "refundFail", "refundFail", "createDispute", "pendingRefund",
+           "debitFail", "chargeDeclined"]
 
 
 class Sale:
@@ -39,11 +39,14 @@ class Sale:
         self.browsers = [site.log_in(f"customer-{number}") for number in range(4)]
         self.open_pages, self.notices, self.delivered = [], [], []
         self.seats = [f"S-A-{number}" for number in range(1, 41)]
-        self.wanted, self.counts = [], Counter()
-        # By charge: the value that the buyer has given back or was promised, and staff's transfers.
+        self.methods = []
+        self.counts = Counter()
+        # Seats whose money may come late, and which other buyers therefore try to take.
+        self.wanted = []
+        # By charge: the goodwill that was promised for each seat, and staff's transfers.
         self.promised, self.transfers = Counter(), Counter()
-        # The charges that a dashboard refund or the restore has touched.
-        self.excused = set()
+        # Only charges with a dashboard refund, and payments that the restore set back, may differ.
+        self.excused, self.lost_payments = set(), set()
 
     @property
     def admin(self):
@@ -85,7 +88,9 @@ class Sale:
             self.wanted.append(seats)
 
     def pay(self):
-        (method,) = self.random.choices(list(METHODS), list(METHODS.values()))
+        # Like cards from a deck, so that even a short sale has them all.
+        self.methods = self.methods or self.random.sample(METHODS, len(METHODS))
+        method = self.methods.pop()
         if self.open_pages:
             page = self.open_pages[-1] if method == "chargeDeclined" else self.open_pages.pop()
             self.counts["debits"] += self.site.pay(page, method).is_redirect and method == "debit"
@@ -126,7 +131,7 @@ class Sale:
             charge, seats = order["payment"]["reference"], order["seat_ids"]
             if self.promised[charge] == 0 and self.random.random() < 0.4:
                 self.admin.refund(order["order_id"], key="goodwill", amount=GOODWILL)
-                self.promised[charge] += GOODWILL
+                self.promised[charge] = GOODWILL // len(seats)
             else:
                 self.admin.cancel(order["order_id"], seats[:1] if seats[1:] else None)
 
@@ -160,11 +165,11 @@ class Sale:
 
     def histories(self):
         """What the cluster knows about each payment."""
-        return {order["payment"]["payment_id"]:
-                (self.admin.order(order["order_id"]),
-                 [row for row in ledger if row["payment_id"] == order["payment"]["payment_id"]])
-                for ledger in [self.admin.ledger()]
-                for order in self.admin.event_orders(self.event)}
+        histories = {order["payment"]["payment_id"]: [self.admin.order(order["order_id"])]
+                     for order in self.admin.event_orders(self.event)}
+        for row in self.admin.ledger():
+            histories[row["payment_id"]].append(row)
+        return histories
 
     def restore(self):
         """Follows the runbook, with a shop that lacks the last changes."""
@@ -195,7 +200,6 @@ class Sale:
         assert repair.returncode == 0
 
     def play(self, step_count, has_disasters):
-        self.lost_payments = set()
         steps = {self.check_out: 30, self.pay: 3, self.deliver_notices: 16, self.run_job: 14,
                  self.give_back: 18, self.transfer: 3, self.pass_minutes: 6, self.pass_days: 4,
                  self.decide_a_dispute: 4, self.refund_in_dashboard: 2 * has_disasters}
@@ -218,8 +222,11 @@ class Sale:
             assert site.post("/commands/missed").ok
             site.settle()
         owed = self.admin.owed_refunds()
-        assert [one for one in owed if one["waits_for"] == "payout" or one["waits_for"] != "review"
-                and one["payment_reference"] not in self.excuses()] == []
+        for refund in owed:
+            # After a restore, the end of a dispute may name a payment that the cluster has lost.
+            is_stuck = refund["waits_for"] == "dispute"
+            assert refund["waits_for"] == "review" or (
+                is_stuck and refund["payment_reference"] in self.excuses())
         self.transfer(owed)
 
     # The judges
@@ -263,7 +270,7 @@ class Sale:
         charged_back = {charge for name, _, charge in self.stripes_rows() if name[:3] == "dp_"}
         assert seats.keys() <= nets.keys()
         for charge in nets.keys() - self.excuses() - charged_back:
-            due = max(0, PRICE * len(seats[charge]) - self.promised[charge])
+            due = (PRICE - self.promised[charge]) * len(seats[charge])
             assert nets[charge] - self.transfers[charge] == due, charge
 
     def check_reconcile(self, differences):
@@ -284,6 +291,7 @@ class Sale:
         self.counts.update(row["type"] for row in self.admin.ledger())
         self.counts.update({
             "lost notices": sum(self.site.is_lost.values()), "differences": len(differences),
+            "excused": len(self.excuses()),
             "too late": sum(order["payment"]["status"] == "succeeded"
                             for order in self.admin.event_orders(self.event, status="failed"))})
         print("summary", json.dumps(self.counts))
