@@ -122,6 +122,15 @@ def test_a_late_debit_books_a_free_seat_or_goes_back(site, ann, is_taken):
     assert ("too late" in ann.order_page()) == is_taken
 
 
+def test_a_refund_has_an_idempotency_key_that_both_servers_would_choose(site, ann):
+    ann.buy()
+    ann.cancel()
+    (owed,) = ann.order()["open_refunds"]
+    site.settle()
+    events = site.stripe_list("events", "&type=refund.created")
+    assert owed["refund_id"] in [event["request"]["idempotency_key"] for event in events]
+
+
 def test_a_refund_that_fails_later_waits_for_staff(site, ann):
     ann.buy("refundFail")
     ann.cancel()
