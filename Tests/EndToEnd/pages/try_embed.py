@@ -50,7 +50,7 @@ def press(page, *keys):
 
 
 def test_a_keyboard_selects_seats_and_the_page_gets_the_guides_event(browser, cluster, site, event):
-    guide = (ROOT / "Sources/Documentation/Guides/OwnShop.md").read_text()
+    guide = (ROOT / "Sources/Documentation/Reference/MapElement.md").read_text()
     with site.showing(browser, cluster.url, element(event, 'max="2"')) as (page, frame):
         frame.locator("canvas.whole").wait_for()
         expect(page.locator("iframe")).to_have_attribute("title", re.compile("seats: Lear"))
