@@ -216,6 +216,9 @@ import TestSupport
             // They misjudged a late node's rows, a snapshot's term, a slow read, a pay-later order
             // in the entry of a cancellation, and two shards' replay windows in one entry.
             "60000529", "60004487", "60010035", "60012970", "60015977",
+            // A wrong clock barred the only node that knew of a new voter, and a late node
+            // acknowledged a compacted entry that the cluster had lost.
+            "81004508", "81004545",
         ])
         func formerFindingsPass(seed: String) throws {
             let result = try SimulationProcess.run(["run", seed])

@@ -247,13 +247,24 @@ extension Raft {
         // Find the elections that came after this log's last term, but whose winner's log ended
         // before this one. The missed entries begin after the last one that both logs can share.
         forcedElections.filter { log.last.term < $0.term && log.last > $0.lastKept }
-            .map { log.newest(atMost: $0.lastKept).index.next }.min()
+            .map { firstEntry(notIn: $0.lastKept) }.min()
+    }
+
+    /// The first entry that a log which ends at `end` is known to lack. It may be compacted.
+    private func firstEntry(notIn end: LogPosition) -> LogIndex {
+        log.base > end ? min(log.base.index, end.index.next) : log.newest(atMost: end).index.next
     }
 
     /// Whether the leader's message may make this node drop entries.
     package func mayDropEntries(for message: Message) -> Bool {
         if case .snapshotOffer(let offer) = message { return !log.matches(offer.base) }
         guard case .appendRequest(let request) = message else { return false }
+        // Compacted entries can't be compared, so this node would acknowledge them unseen.
+        if !forcedElections.isEmpty, let missed = firstEntryMissedByElection,
+            missed <= log.base.index
+        {
+            return true
+        }
         return request.entries.contains { $0.index <= log.last.index && !log.matches($0.position) }
     }
 }

@@ -149,10 +149,14 @@ extension NodeCore {
         return doubt.reports[member]??.claim.last.term ?? .zero
     }
 
-    /// Whether a voter in doubt is up. It may be waiting for this node to campaign, because it
-    /// can't do so itself, and votes for no older log.
+    /// Whether the others may be unable to elect anybody but this node. A voter in doubt votes for
+    /// no older log. And if only this node knows of a change of members, the others may need its
+    /// vote, which their older logs can't get.
     var isLogAwaited: Bool {
-        heardVoters.contains { doubt.reports[$0]??.claim.isInDoubt == true }
+        let claims = heardVoters.compactMap { doubt.reports[$0]??.claim }
+        if claims.contains(where: \.isInDoubt) { return true }
+        return raft.membershipIndex > raft.commitIndex && !claims.isEmpty
+            && claims.allSatisfy { $0.last < raft.lastPosition }
     }
 
     private var heardVoters: [NodeID] {

@@ -86,10 +86,8 @@ extension NodeCore {
         var mustStepDown = health.isLogStalled || health.isStateDisputed
         var knowsTime = clocks.mayBeginLeadership(at: now.monotonic)
         if case .disagreed = clocks.agreement {
-            // This node's clock is wrong, so it usually must not lead. The exception is that a
-            // member may have lost entries, and will vote only for this node's log
-            // (`LogDoubt.swift`). This node then leads by the majority's time, until that member
-            // has the entries.
+            // This node's clock is wrong, so it usually must not lead. If nobody else can be
+            // elected, it leads by the majority's time, until the others have its entries.
             knowsTime = isLogAwaited
             // A planted bug, which only the simulator can switch on.
             plant(.wrongClockBarsOnlyCopy) { knowsTime = false }
