@@ -156,6 +156,13 @@ def test_money_for_a_taken_seat_is_owed_unless_it_was_refused_before(own):
     assert sale.ledger() == [("payment", 1000)]
 
 
+def test_money_for_a_cancelled_show_books_no_seats(own):
+    sale = Sale(own)
+    own.client("admin").call("PATCH", f"/events/{sale.event}", {"status": "cancelled"})
+    assert sale.charge("pi_1")["status"] == "failed"
+    assert sale.owed() == [("payout", 1000)]
+
+
 def test_a_second_charge_is_owed_once_and_has_its_own_chargeback(own):
     sale = Sale(own)
     for reference in ("pi_1", "pi_2", "pi_2", "pi_1"):

@@ -130,11 +130,14 @@ extension EventShard {
             }
             return decideRefusal(ofSecondTill: command, index)
         }
-        let cancellation = refusal(toCollect: index)
-        if let cancellation, !refundsIfUnused { return decideRefusal(cancellation, of: index) }
+        if !refundsIfUnused, let refusal = refusal(toCollect: index) {
+            return decideRefusal(refusal, of: index)
+        }
         switch plan {
         case .book:
-            return .perform(cancellation == nil ? .book(index) : .giveBack(index, .seatsTaken))
+            // The answer must not promise seats that a cancelled show would take back at once.
+            let isUnused = refundsIfUnused && events[orders[order].row.eventIndex].isCancelled
+            return .perform(isUnused ? .giveBack(index, .seatsTaken) : .book(index))
         case .giveBack(_, let reason)
         where refundsIfUnused || payment.status.isOpen && level.owesSellersMoney:
             return .perform(.giveBack(index, reason))
