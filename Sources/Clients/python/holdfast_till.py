@@ -6,6 +6,7 @@ Reference/MoneySteps.md explains the steps.
 
 import contextlib
 import copy
+import time
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, Literal, NotRequired, Protocol, TypedDict, cast
 
@@ -28,6 +29,9 @@ __all__ = ["Declined", "Purchase", "Record", "Refund", "Sale", "Till", "pay_refu
 
 # JSON, with at least a `key`, a `kind`, a `revision` and `done`.
 Record = dict[str, Any]
+
+# How long `pay_refunds` looks for the charge of a sale that has ended. A debit can take two weeks.
+_LATE_CHARGE_SECONDS = 14 * 24 * 3600
 
 
 class Purchase(TypedDict):
@@ -137,8 +141,21 @@ def pay_refunds(client: Client, till: Till) -> None:
                    if row["waits_for"] != "payout"}
         for_each([one for one in unfinished if one["refund_id"] not in waiting], payer.finish)
     for_each(client.owed_refunds(), payer.begin)
+    for_each(till.unfinished("payment"), lambda search: _return_late_charge(client, till, search))
     if errors:
         raise errors[0]
+
+
+def _return_late_charge(client: Client, till: Till, search: Record) -> None:
+    """Gives back money that has arrived after its sale ended."""
+    sale = cast("Sale | None", till.load(search["sale"]) if "sale" in search else None)
+    if not sale or "charge" in sale or time.time() > search["until"]:
+        _save(till, {**search, "done": True})
+    elif sale["done"] and (charge := till.find_charge(copy.deepcopy(sale))):
+        with contextlib.suppress(_OutdatedError):
+            cashier = _Cashier(client, till, copy.deepcopy(sale))
+            cashier.keep_late_charge(charge)
+            cashier.complete(give_up=False)
 
 
 def _as_basket(purchase: Mapping[str, Any]) -> Basket:
@@ -242,10 +259,21 @@ class _Cashier(baskets._Seller):
             if charge := self.shop.find_charge(copy.deepcopy(self.sale)):
                 self.sale["charge"] = charge
                 return "booking"
-            self.require_shows()
-            for number, order in enumerate(orders):
-                self.require_lock(order, number)
+            try:
+                self.require_shows()
+                for number, order in enumerate(orders):
+                    self.require_lock(order, number)
+            except _Failure:
+                self.keep_searching()
+                raise
         return super().charge()
+
+    def keep_searching(self) -> None:
+        """A till for 0.5.0 finds no charge while one is pending, so money may still come."""
+        if not self.sale.get("lock_seconds"):
+            key, until = self.sale["key"], int(time.time()) + _LATE_CHARGE_SECONDS
+            _save(self.shop, {"key": f"late:{key}", "kind": "payment", "revision": 0,
+                              "done": False, "sale": key, "until": until})
 
     def require_lock(self, order: Order | None, number: int) -> None:
         """Ends the sale unless the order still waits for this part's payment."""

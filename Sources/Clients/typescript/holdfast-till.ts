@@ -130,7 +130,34 @@ export async function payRefunds(client: Client, till: Till): Promise<void> {
     if (!waiting.has(saved.refund_id)) await payer.finish(saved).catch(keep);
   }
   for (const owed of await client.owedRefunds()) await payer.begin(owed).catch(keep);
+  for (const search of await till.unfinished("payment")) {
+    await returnLateCharge(client, till, search as ChargeSearch).catch(keep);
+  }
   if (errors.length > 0) throw errors[0];
+}
+
+/** The search for the charge of a sale that has ended, `until` a time in seconds since 1970. */
+type ChargeSearch = TillRecord & { sale?: string; until: number };
+
+/** A debit can take two weeks. */
+const lateChargeSeconds = 14 * 24 * 3600;
+
+/** Gives back money that has arrived after its sale ended. */
+async function returnLateCharge(client: Client, till: Till, search: ChargeSearch): Promise<void> {
+  const sale = search.sale && await till.load(search.sale) as Sale | null | undefined;
+  if (!sale || sale.charge || Date.now() / 1000 > search.until) {
+    await save(till, { ...search, done: true });
+    return;
+  }
+  const charge = sale.done && await till.findCharge(structuredClone(sale));
+  if (!charge) return;
+  const cashier = new Cashier(client, till, structuredClone(sale));
+  try {
+    await cashier.keepLateCharge(charge);
+    await cashier.complete(false);
+  } catch (error) {
+    if (!(error instanceof OutdatedError)) throw error;
+  }
 }
 
 function asBasket(purchase: Purchase | Basket): Basket {
@@ -233,9 +260,22 @@ class Cashier extends Seller<Sale> {
       this.sale.charge = charge;
       return "booking";
     }
-    await this.requireShows();
-    for (const [number, part] of parts.entries()) this.requireLock(orders[number], number, part);
+    try {
+      await this.requireShows();
+      for (const [number, part] of parts.entries()) this.requireLock(orders[number], number, part);
+    } catch (error) {
+      if (error instanceof Failure) await this.keepSearching();
+      throw error;
+    }
     return super.charge();
+  }
+
+  /** A till for 0.5.0 finds no charge while one is pending, so money may still come. */
+  async keepSearching(): Promise<void> {
+    if (this.sale.lock_seconds) return;
+    const { key } = this.sale, until = Math.floor(Date.now() / 1000) + lateChargeSeconds;
+    await save<ChargeSearch>(this.shop, {
+      key: `late:${key}`, kind: "payment", revision: 0, done: false, sale: key, until });
   }
 
   /** Ends the sale unless the order still waits for this part's payment. */

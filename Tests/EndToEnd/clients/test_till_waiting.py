@@ -96,6 +96,22 @@ def test_a_charge_goes_back_if_another_process_ends_its_sale_meanwhile(shop, end
         assert (shop.provider.money(), shop.orders()[0]["status"]) == ([[TOTAL], [TOTAL]], status)
 
 
+@pytest.mark.slow_except("python-failed", "typescript-cash")
+@pytest.mark.parametrize("ending", ENDINGS)
+def test_late_money_goes_back_if_the_till_finds_nothing_while_a_payment_is_pending(shop, ending):
+    """A till that was written for 0.5.0 does so."""
+    end, _, status = ENDINGS[ending]
+    stop_before(shop, "/till/charge", shop.pay)
+    end(shop)
+    expect(shop.pay()["result"], step="undone")
+    shop.pay_refunds()
+    shop.provider.charge("good", TOTAL, "EUR", shop.purchase["key"])
+    for _ in range(2):
+        shop.pay_refunds()
+        assert (shop.provider.money(), shop.orders()[0]["status"]) == ([[TOTAL], [TOTAL]], status)
+    assert not shop.unfinished("sale") + shop.unfinished("payment")
+
+
 @pytest.mark.slow_except("python-paid")
 @pytest.mark.parametrize("is_paid", [True, False], ids=["paid", "abandoned"])
 def test_a_pending_payment_outlasts_its_lock_and_is_not_begun_again(shop, is_paid):

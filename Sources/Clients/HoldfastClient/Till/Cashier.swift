@@ -1,3 +1,4 @@
+import Foundation
 import Primitives
 
 extension HoldfastClient {
@@ -37,6 +38,29 @@ extension HoldfastClient {
             }
         }
     }
+
+    /// Gives back money that has arrived after its sale ended.
+    func returnLateCharge(_ record: TillRecord, till: some Till) async throws {
+        guard let search: ChargeSearch = try? record.value(ofKind: "payment") else { return }
+        guard let saved = try await till.load(search.sale), let sale = try saved.sale,
+            sale.charge == nil, Date.now.timeIntervalSince1970 <= search.until
+        else {
+            _ = try await till.save(
+                search, as: "payment", key: record.key, after: record.revision, isDone: true)
+            return
+        }
+        guard saved.isDone, let charge = try await till.findCharge(sale) else { return }
+        var cashier = Cashier(
+            client: lenient, till: till, sale: sale, revision: saved.revision, mayHaveCharged: true)
+        do { try await cashier.returnLateCharge(charge) } catch is OutdatedError {}
+    }
+}
+
+/// The search for the charge of a sale that has ended.
+private struct ChargeSearch: Codable {
+    let sale: String
+    /// In seconds since 1970. A debit can take two weeks.
+    var until = Date.now.timeIntervalSince1970.rounded() + 14 * 24 * 3_600
 }
 
 /// Another process has saved the sale, so this one must load it again.
@@ -205,7 +229,15 @@ private struct Cashier {
             // then.
             let order: Order? = try await client.findOrder(sale.orderID)
             sale.charge = try await till.findCharge(sale)
-            if sale.charge == nil { try await requireLock(order) }
+            do {
+                if sale.charge == nil { try await requireLock(order) }
+            } catch let failure as Failure where sale.purchase.lockSeconds == nil {
+                // A till for 0.5.0 finds no charge while one is pending, so money may still come.
+                let search = ChargeSearch(sale: sale.purchase.key)
+                _ = try await till.save(
+                    search, as: "payment", key: "late:\(search.sale)", after: 0, isDone: false)
+                throw failure
+            }
         }
         do {
             if sale.charge == nil { sale.charge = try await till.charge(sale) }

@@ -31,6 +31,9 @@ extension HoldfastClient {
             }
         }
         for owed in try await owedRefunds() { try await attempt { try await payer.begin(owed) } }
+        for search in try await till.unfinished("payment") {
+            try await attempt { try await returnLateCharge(search, till: till) }
+        }
         if let firstError { throw firstError }
     }
 }
