@@ -54,8 +54,8 @@ const creditorOf = (refund) =>
 function reasonOf({ waits_for: wait, provider, payout_reference: pending, row }) {
   if (pending) return `The payout “${pending}” is pending, so don’t pay this in another way.`;
   if (wait === "review" && row?.status === "failed") {
-    return `The payout ${row.reference ? `“${row.reference}” ` : ""}has failed, so the buyer `
-      + "doesn’t have this money.";
+    return `The payout ${row.reference ? `“${row.reference}” ` : ""}has failed. Look the charge `
+      + "up before you pay, because somebody may have refunded it at the provider.";
   }
   if (provider !== "external" || wait === "dispute") return reasons[wait];
   if (wait !== "review") return "";
@@ -207,7 +207,7 @@ const changedNews = "Pay nothing. This refund was paid out or has changed in the
  */
 async function record(payout, isRecorded = false) {
   const { id, reference, method, what, amount, currency } = payout;
-  let news = `Recorded. Now pay ${what} (${ways.get(method)}).`;
+  let news = `Recorded. Now pay ${what} (${ways.get(method) ?? method}).`;
   /**
    * A cluster that is being upgraded records what is owed by now.
    * @param {object} body
@@ -216,7 +216,7 @@ async function record(payout, isRecorded = false) {
     const { body: answer } = await ask("POST", `/payments/${id}/refunded`, { body });
     if (!currency || (answer.amount ?? amount) === amount) return;
     news = `Recorded, but the amount has changed. Pay ${money(answer.amount, currency)} `
-      + `instead of ${what} (${ways.get(method)}).`;
+      + `instead of ${what} (${ways.get(method) ?? method}).`;
   }
   keep("payouts", [...besides(payout), payout]);
   try {
@@ -267,7 +267,10 @@ export const unfinishedPayouts = () => unanswered().map((payout) => card("Unfini
  */
 function askToPay(refund) {
   const { refund_id: id, order_id: order, amount, currency, method } = refund;
-  const way = select([...ways], method && ways.has(method) ? method : "transfer");
+  // A review may find that the money has gone back at the shop's own provider.
+  const choices = new Map(ways);
+  if (method && !ways.has(method) && refund.waits_for === "review") choices.set(method, method);
+  const way = select([...choices], method && ways.has(method) ? method : "transfer");
   const name = refund.holder?.name || refund.holder?.email;
   const what = `${money(amount, currency)} to ${
     name || (refund.former_holder ? "the former holder" : "the buyer")}`;

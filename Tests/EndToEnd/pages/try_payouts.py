@@ -39,7 +39,7 @@ def test_a_stuck_payout_is_failed_and_then_paid_by_hand_twice(page, sale):
     for _ in range(2):
         press(page, "Mark as failed")
         press(page, "It has failed")
-        see(page, "has failed, so the buyer doesn’t have this money")
+        see(page, "has failed. Look the charge up before you pay")
         lacks(page, "Refunded")
         press(page, "Pay out")
         press(page, "Record the payout")
