@@ -112,7 +112,8 @@ def test_reconcile_prints_each_difference_and_nothing_else(shop: Checkout) -> No
     shop.dispute(shop.charge("ch_4"), 4000)
     shop.staff.sell("cash", shop.staff.shows[1], SEATS[:1])
     disputed = ["ch_4,40,EUR,", "dp_1,40,EUR,ch_4"]
-    for pending in ("", "re_2,2,EUR,ch_2"):
+    # The last one is a second export that overlaps the first.
+    for pending in ("", "re_2,2,EUR,ch_2", "re_2,-2,EUR,ch_2", f"\ufeff{sample}"):
         shop.export(sample, "ch_2,40,EUR,", "ch_3,40,EUR,", *disputed, pending)
         assert shop.type(command) == shop.type("holdfast reconcile payments.csv") == (0, "")
 
@@ -125,6 +126,10 @@ def test_reconcile_prints_each_difference_and_nothing_else(shop: Checkout) -> No
         assert (code, text.count("\n")) == (3, count)
     assert json.loads(shop.type(f"{command} --json")[1])["data"][3]["kind"] == "missing"
     assert "named shopp" in shop.type(command + "p")[1]
+    shop.export(f"{HEADER},status", "ch_1,80,EUR,,paid", "re_1,40,EUR,ch_1,failed")
+    assert "provider 80.00 EUR, ledger 40.00" in shop.type(command)[1]
+    shop.export("id,Amount,Amount Refunded,Currency,Status", "ch_1,80,40,eur,Disputed")
+    assert "Dispute Status; export all" in shop.type(f"{command} --from 2999-01-01T00:00Z")[1]
     shop.export()
     assert shop.type(command)[0] == 1
 
@@ -139,6 +144,15 @@ def second_charges(shop: Checkout) -> Iterator[None]:
     shop.staff.act(order, "cancel")
     yield
     shop.payout(shop.refund_of("ch_third"), "re_third", "pending", "succeeded")
+
+
+def money_that_staff_have_reported(shop: Checkout) -> Iterator[None]:
+    order = shop.begin()
+    yield
+    shop.cluster.ask("POST", f"/payments/{order['payment']['payment_id']}",
+                     {"status": "succeeded", "reference": "desk", "method": "card"})
+    yield
+    shop.charge("ch_same", order)
 
 
 def bounced_payouts(shop: Checkout) -> Iterator[None]:
@@ -177,7 +191,8 @@ def chargebacks(shop: Checkout) -> Iterator[None]:
 ])
 def test_the_repair_repeats_a_sellers_lost_reports(
         shop: Checkout, moment: int, is_read_late: bool) -> None:
-    stories = [story(shop) for story in (second_charges, bounced_payouts, chargebacks)]
+    stories = [story(shop) for story in (
+        second_charges, money_that_staff_have_reported, bounced_payouts, chargebacks)]
     for step in range(3):
         if step == moment:
             shop.staff.back_up()

@@ -103,7 +103,7 @@ struct ChargeFileTests {
             (#"{"data":[{"payment_id":"a","amount":1,"amount_refunded":"1"}]}"#, "an amount"),
             (#"{"data":[],"has_more":true}"#, "first page"),
             (ownHead + "re_1,1.00,EUR,ch_1", "not that charge"),
-            (ownHead + "ch_1,1.00,EUR,\nch_1,1.00,EUR,", "twice"),
+            (ownHead + "ch_1,1.00,EUR,\nch_1,2.00,EUR,", "twice"),
             (ownHead + "ch_1,1,50,EUR,", "line 2"), (ownHead + "ch_1,1 50,EUR,", "1 50 is not"),
         ])
     func missingColumnOrValueIsAnError(_ text: String, _ reason: String) {

@@ -75,6 +75,8 @@ struct ChargeFile {
     private(set) var isBlank = false
     /// The columns that the provider can export, and without which charges may seem to differ.
     private(set) var missingColumns: [String] = []
+    /// Whether a charge is disputed, and the file doesn't say how that has ended.
+    private(set) var hasUnknownOutcome = false
 
     init(_ path: String, for purpose: Purpose = .repair) throws {
         self.purpose = purpose
@@ -125,6 +127,7 @@ struct ChargeFile {
         missingColumns = columns.missing
         try table.forEachRow(of: path) { row in
             guard let charge = try columns.charge(row) else { return }
+            if row.status == "disputed", row["dispute_status"] == nil { hasUnknownOutcome = true }
             if purpose == .repair, columns.identifiesForeignCharges, !charge.isOurs {
                 foreignCount += 1
             } else {
@@ -156,7 +159,14 @@ struct ChargeFile {
 
     private mutating func readShopsList(_ table: ChargeTable, _ path: String) throws(CommandError) {
         var rows: [ShopRow] = []
-        try table.forEachRow(of: path) { rows.append(try ShopRow($0)) }
+        var listed: Set<[String?]> = []
+        try table.forEachRow(of: path) { [purpose] line in
+            let row = try ShopRow(line)
+            // Exports that were joined may overlap.
+            let cells = [row.reference, row.refundOf, row.currency.code, "\(row.amount)"]
+            let counts = !ChargeColumns.hasFailed(line) && listed.insert(cells).inserted
+            if counts || purpose == .repair { rows.append(row) }
+        }
         var refunds: [String: [ShopRow]] = [:]
         for row in rows {
             if let charge = row.refundOf { refunds[charge, default: []].append(row) }
@@ -207,6 +217,10 @@ private struct ChargeColumns {
         case failed, canceled, cancelled, blocked, created, authorized, uncaptured
 
         var hasTakenMoney: Bool { [.paid, .succeeded, .captured, .refunded].contains(self) }
+    }
+
+    static func hasFailed(_ row: ChargeTable.Row) -> Bool {
+        [.failed, .canceled, .cancelled].contains(Status(rawValue: row.status))
     }
 
     static func error(missing column: String, _ path: String) -> CommandError {

@@ -21,10 +21,13 @@ struct ChargeTable {
         }
 
         var currency: Currency { Currency(self["currency"] ?? "") }
+        var status: String { self["status"]?.lowercased() ?? "" }
 
         /// Nil if the cell is blank.
         func money(_ name: String) throws(CommandError) -> Int64? {
-            guard let text = self[name] else { return nil }
+            guard var text = self[name] else { return nil }
+            // Many providers export a refund as a negative amount.
+            if self["refund_of"] != nil, text.first == "-" { text.removeFirst() }
             let currency = currency
             do {
                 return try currency.minorUnits(inTable: text)
@@ -76,9 +79,9 @@ struct ChargeTable {
             let cells = record.cells
             do {
                 guard !record.hasUnclosedQuote else { throw CommandError("unclosed quote") }
-                guard cells != header, cells.contains(where: { !$0.trimmed.isEmpty }) else {
-                    continue
-                }
+                // A further header's first cell may begin with a byte order mark.
+                let isHeader = cells.count > 1 && cells.dropFirst() == header.dropFirst()
+                guard !isHeader, cells.contains(where: { !$0.trimmed.isEmpty }) else { continue }
                 try take(Row(cells: cells, columns: columns, isTooLong: cells.count > names.count))
             } catch {
                 throw CommandError("\(path), line \(record.line): \(error)")

@@ -44,6 +44,7 @@ struct OrderState {
         let creditor: Holder
         /// Whether staff have to pay it out, because the provider won't.
         let isPayout: Bool
+        let needsReview: Bool
         /// The reference of its pending payout.
         let pendingAs: String?
     }
@@ -120,7 +121,7 @@ struct OrderState {
                 id: $0["refund_id"]?.text ?? "", amount: $0.money("amount") ?? 0,
                 creditor: Holder($0),
                 isPayout: wait == .payout || wait == .review || wait == .dispute && $0.isExternal,
-                pendingAs: $0["payout_reference"]?.text)
+                needsReview: wait == .review, pendingAs: $0["payout_reference"]?.text)
         }
         let confirmedAt = order["confirmed_at"]?.text.map(RecordedTime.init)
         createdAt = confirmedAt ?? payments.first?.createdAt ?? .unknown

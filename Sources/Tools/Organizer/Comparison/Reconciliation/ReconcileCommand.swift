@@ -52,7 +52,7 @@ package enum ReconcileCommand {
         } else {
             writeToStandardOutput(found.map { $0.line.lineForTerminal + "\n" }.joined())
         }
-        if !found.isEmpty, !file.missingColumns.isEmpty {
+        if !found.isEmpty || file.hasUnknownOutcome, !file.missingColumns.isEmpty {
             warn("\(path) lacks \(file.missingColumns.joined(separator: ", ")); export all columns")
         }
         return found.isEmpty ? ExitCode.success : differenceExitCode

@@ -37,7 +37,12 @@ extension Comparison {
                 own.first { $0.id == unused.id && $0.hasFailed }
                 ?? own.first { !$0.hasFailed && $0.reference != nil }
             guard let target, target.amount == unused.amount else { continue }
-            let step = Step.recordUnusedMoney(payment: target.id, unused, seller(of: target))
+            // In the seller's own name, a second charge would be refunded without its review.
+            let refunds = history.record.refunds.filter { $0.payment == unused.id }.map(\.id)
+            let needsReview = history.record.snapshots.flatMap(\.order.openRefunds)
+                .contains { $0.needsReview && refunds.contains($0.id) }
+            let step = Step.recordUnusedMoney(
+                payment: target.id, unused, needsReview ? nil : seller(of: target))
             return add(blocking: Line(id: unused.id, order: order, step: step))
         }
     }
