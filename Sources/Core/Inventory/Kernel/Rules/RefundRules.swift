@@ -166,6 +166,7 @@ extension EventShard {
         }
         if let method = command.method { updateRefund(index) { $0.payoutMethod = method } }
         if isSettled, let money { confirmRenewals(of: row, upTo: -money.amount, at: now) }
+        if command.status == .failed { confirmIfPaidOtherwise(row, at: now) }
         confirmChargedBack(ofPayment: row.paymentIndex, at: now)
         return outcome(of: command, row, .first)
     }
@@ -186,6 +187,22 @@ extension EventShard {
             left -= renewal.netAmount
             post(nil, to: row.paymentIndex) { $0.settle(refund: index, row.reference, at: now) }
         }
+    }
+
+    /// Confirms a renewal that has failed, if the buyer had got its money twice. For example, the
+    /// provider makes the renewal, a till pays out the original, and then the renewal bounces.
+    mutating func confirmIfPaidOtherwise(_ renewal: RefundRow, at now: WallTime) {
+        guard level.countsDoublePayouts, let original = renewal.original else { return }
+        let payment = payments[renewal.paymentIndex]
+        let movements = movements(ofPayment: renewal.paymentIndex)
+        func excess(_ rows: [RefundRow]) -> Int64 {
+            rows.reduce(0) { $0 - movements.total(of: $1) - ($1.status == .due ? 0 : $1.netAmount) }
+        }
+        let all = payment.refunds.map { refunds[$0].row }
+        let sameDebt = all.filter { $0.original ?? $0.number == original }
+        // The payment's other refunds may have used the excess up.
+        let paid = min(excess(sameDebt), excess(all) + payment.row.lostAmount)
+        if paid > 0, let first = sameDebt.first { confirmRenewals(of: first, upTo: paid, at: now) }
     }
 
     /// The *movement*, or item in the ledger, for the money that moves with this report. Nil if

@@ -192,6 +192,7 @@ extension EventShard {
         if payout.status == .succeeded, row.status == .confirmed {
             confirmRenewals(of: row, upTo: payout.amount, at: now)
         }
+        if payout.status == .failed { confirmIfPaidOtherwise(row, at: now) }
         if payout.status != .pending { renewShortfall(ofPayment: row.paymentIndex, at: now) }
         confirmChargedBack(ofPayment: row.paymentIndex, at: now)
         return outcome(of: report, payout, index, .first)
