@@ -13,6 +13,12 @@ extension WorstCalls {
         func order(_ repetition: Int) -> String {
             "/orders/\(Fixture.order(2 * repetition + 1, of: plain).text)"
         }
+        let payment = PaymentID(beside: plain, bits: 1).text
+        let refund = RefundID(beside: plain, bits: 1).text
+        func report(_ path: String, _ fields: String) -> [Call] {
+            let body = Self.unknownFields(behind: fields)
+            return [Call(endpoint, "unknown fields", "/payments/" + path, body)]
+        }
         return switch endpoint {
         case .readHold: [Call(endpoint, "100 seats", hold)]
         case .releaseHold: [Call(endpoint, "100 seats", hold)]
@@ -47,34 +53,11 @@ extension WorstCalls {
                 Call(endpoint, "a full page", path(.sold, "/payments")),
                 Call(endpoint, "a table", path(.sold, "/payments"), headers: table),
             ]
-        case .settlePayment:
-            [
-                Call(
-                    endpoint, "unknown fields",
-                    "/payments/\(PaymentID(beside: plain, bits: 1).text)",
-                    Self.unknownFields(behind: #""status":"failed""#))
-            ]
-        case .reportPayout:
-            [
-                Call(
-                    endpoint, "unknown fields",
-                    "/payments/\(RefundID(beside: plain, bits: 1).text)/payout",
-                    Self.unknownFields(behind: #""status":"pending","reference":"r""#))
-            ]
+        case .settlePayment: report(payment, #""status":"failed""#)
+        case .payOutRefund: report("\(refund)/refunded", #""reference":"r""#)
+        case .reportPayout: report("\(refund)/payout", #""status":"pending","reference":"r""#)
         case .reportDispute:
-            [
-                Call(
-                    endpoint, "unknown fields",
-                    "/payments/\(PaymentID(beside: plain, bits: 1).text)/disputes",
-                    Self.unknownFields(behind: #""status":"open","reference":"r","amount":1"#))
-            ]
-        case .payOutRefund:
-            [
-                Call(
-                    endpoint, "unknown fields",
-                    "/payments/\(RefundID(beside: plain, bits: 1).text)/refunded",
-                    Self.unknownFields(behind: #""reference":"r""#))
-            ]
+            report("\(payment)/disputes", #""status":"open","reference":"r","amount":1"#)
         case .listChanges: [Call(endpoint, "a full page", "/changes?limit=1000")]
         case .webhook:
             [

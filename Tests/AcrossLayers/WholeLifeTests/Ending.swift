@@ -30,8 +30,9 @@ extension Sale {
         pass(.seconds(100_000))
         expire()
         for refund in inventory.dueRefunds() {
-            apply(
-                .observeRefund(ObserveRefund(refund: refund.id, reference: "r", status: .paidOut)))
+            let reference = inventory.openRefund(refund.id)?.payoutReference ?? "r"
+            let report = ObserveRefund(refund: refund.id, reference: reference, status: .paidOut)
+            apply(.observeRefund(report))
         }
         for event in events { forget(event) }
         pass(.seconds(1))
