@@ -219,6 +219,8 @@ import TestSupport
             // A wrong clock barred the only node that knew of a new voter, and a late node
             // acknowledged a compacted entry that the cluster had lost.
             "81004508", "81004545",
+            // The simulator destroyed two disks of three.
+            "81007079",
         ])
         func formerFindingsPass(seed: String) throws {
             let result = try SimulationProcess.run(["run", seed])

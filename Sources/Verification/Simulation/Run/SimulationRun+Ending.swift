@@ -21,11 +21,20 @@ extension SimulationRun {
         if cluster.safety.violations.isEmpty { loseMachines() }
         if cluster.safety.violations.isEmpty { replaceLeader() }
         if cluster.safety.violations.isEmpty { heal() }
+        guard !hasLostMostDisks else { return }
         if cluster.safety.violations.isEmpty { awaitBackgroundWork() }
         if cluster.safety.violations.isEmpty { runFinalChecks() }
         guard cluster.safety.violations.isEmpty else { return }
         if scenario.hasUnevenBoots { cluster.bootWithWrongClocks(&random) }
         if scenario.tearsLog { Outage.play(&cluster, &random) }
+    }
+
+    /// Plans destroy only a minority of the disks. But the operator also wipes a late node, and a
+    /// damaged log may show before that node has rejoined. Only a restore helps such a cluster.
+    private var hasLostMostDisks: Bool {
+        let lost = cluster.machines.filter { $0.isLogDamaged || $0.lostLog != nil }
+        return lost.count * 2 > scenario.nodes && lost.contains(where: \.isLogDamaged)
+            && !scenario.plan.damagedNodes.isEmpty && !cluster.canElect
     }
 
     /// Injects one last fault: machines are lost for good, possibly during a membership change or
@@ -204,7 +213,7 @@ extension SimulationRun {
                 break
             }
         }
-        guard cluster.safety.violations.isEmpty else { return }
+        guard cluster.safety.violations.isEmpty, !hasLostMostDisks else { return }
         guard cluster.hasConverged else {
             if let refund = cluster.safety.sale.bouncedRefunds.first {
                 return cluster.safety.violate(.debtsListed, "\(refund.text) counts as done")
