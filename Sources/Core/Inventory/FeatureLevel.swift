@@ -168,7 +168,7 @@ extension FeatureLevel {
     /// Whether a chargeback keeps its time in the ledger if its payment succeeds afterwards.
     var keepsEarlyChargebacks: Bool { self >= .v14 }
     /// Whether a renewed refund that fails stays settled if its original was paid, too.
-    var countsDoublePayouts: Bool { self >= .v14 }
+    var countsExcessPayouts: Bool { self >= .v14 }
     /// Whether sellers can report unused money, the status of a payout, and disputes.
     package var relaysProviders: Bool { self >= .v14 }
 }

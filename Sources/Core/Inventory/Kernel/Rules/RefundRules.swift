@@ -192,7 +192,7 @@ extension EventShard {
     /// Confirms a renewal that has failed, if the buyer had got its money twice. For example, the
     /// provider makes the renewal, a till pays out the original, and then the renewal bounces.
     mutating func confirmIfPaidOtherwise(_ renewal: RefundRow, at now: WallTime) {
-        guard level.countsDoublePayouts, let original = renewal.original else { return }
+        guard level.countsExcessPayouts, let original = renewal.original else { return }
         let payment = payments[renewal.paymentIndex]
         let movements = movements(ofPayment: renewal.paymentIndex)
         func excess(_ rows: [RefundRow]) -> Int64 {
