@@ -20,7 +20,7 @@ extension String {
     }
 
     /// The id in a cell. Whole numbers that a program wrote as `12.0` become `12` again.
-    var idText: String {
+    package var idText: String {
         guard let point = firstIndex(of: "."), point > startIndex, self[..<point].isDigits,
             index(after: point) < endIndex, self[point...].dropFirst().allSatisfy({ $0 == "0" })
         else { return self }
@@ -33,7 +33,7 @@ extension String {
 
     /// The text's words in lower case and without accents: `freiePlätze 2` has `freie` and
     /// `platze`. Only the beginning of a very long text is read.
-    var plainWords: [String] {
+    package var plainWords: [String] {
         var spaced = ""
         for letter in excerpt {
             if letter.isUppercase, spaced.last?.isLowercase == true { spaced.append(" ") }
@@ -60,7 +60,7 @@ extension String {
 
     /// Whether the text is how a database or a program exports a missing value. MySQL and
     /// PostgreSQL write `\N`, and R writes `NA`.
-    var isMissingValue: Bool {
+    package var isMissingValue: Bool {
         guard 1...12 ~= utf8.count else { return false }
         let lowered = lowercased().filter { !"()<>[]#".contains($0) }
         return wordsForNothing.contains(lowered)
@@ -71,13 +71,13 @@ extension String {
     var isOmission: Bool { omissions.contains(lowercased()) }
 
     /// Whether the text begins a line of totals.
-    var isTotalLabel: Bool {
+    package var isTotalLabel: Bool {
         sums.contains(lowercased().filter { !":=".contains($0) }.normalized)
     }
 
     /// Whether a spreadsheet has probably turned a text such as `1-12` into a date: 12-Jan, 01.
     /// Dez, Jan-12, 01.12., 2026-12-01, 1/12/2026, or the number of days since 1900.
-    var looksLikeDate: Bool {
+    package var looksLikeDate: Bool {
         // These day numbers are the years 2000 to 2049.
         if let days = Int(self), 36_526...54_789 ~= days { return true }
         let parts = lowercased().split { " .-/".contains($0) }

@@ -44,6 +44,31 @@ package struct ColumnOverride: Sendable {
         let looseName = name.looseForm
         return exact.isEmpty ? cells.indices.filter { cells[$0].looseForm == looseName } : exact
     }
+
+    /// The index of the header's one cell that the name means.
+    /// - Parameter taken: the columns that other overrides have named.
+    func column(in cells: [String], besides taken: [Int], at location: PlanError.Location)
+        throws(PlanErrors) -> Int
+    {
+        let indexes = matches(in: cells)
+        func makeError(_ message: String) -> PlanErrors {
+            PlanErrors(message, value: name, at: location)
+        }
+        guard let index = indexes.first else {
+            let names = cells.filter { !$0.isEmpty }.joined(separator: ", ").excerpt
+            throw makeError(
+                "is not a column; use a number from 1 to \(cells.count)"
+                    + (names.isEmpty ? "" : ", or one of \(names)"))
+        }
+        guard indexes.count == 1 else {
+            throw makeError(
+                "may be column \(index + 1) or \(indexes[1] + 1); use the column's number")
+        }
+        guard !taken.contains(index) else {
+            throw makeError("is given two roles; keep one of them")
+        }
+        return index
+    }
 }
 
 /// How one column of a table was read.

@@ -92,21 +92,8 @@ struct HeaderLine {
     }
 
     private mutating func apply(_ override: ColumnOverride) throws(PlanErrors) {
-        let indexes = override.matches(in: cells)
-        func makeError(_ message: String) -> PlanErrors {
-            PlanErrors(message, value: override.name, at: location)
-        }
-        guard let index = indexes.first else {
-            let names = cells.filter { !$0.isEmpty }.joined(separator: ", ").excerpt
-            throw makeError(
-                "is not a column; use a number from 1 to \(cells.count)"
-                    + (names.isEmpty ? "" : ", or one of \(names)"))
-        }
-        guard indexes.count == 1 else {
-            throw makeError(
-                "may be column \(index + 1) or \(indexes[1] + 1); use the column's number")
-        }
-        guard !isOverridden(index) else { throw makeError("is given two roles; keep one of them") }
+        let taken = Array(ignored) + chosen.values
+        let index = try override.column(in: cells, besides: taken, at: location)
         if let column = override.column { chosen[column] = index } else { ignored.insert(index) }
     }
 

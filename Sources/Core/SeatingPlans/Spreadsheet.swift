@@ -9,6 +9,8 @@ package struct Spreadsheet<Role: Hashable> {
         package let number: Int
         /// The cells by their column's role. Empty cells have no entry.
         package let cells: [Role: String]
+        /// A cell for each of the header's, also if it has no role. Empty cells are nil.
+        package let allCells: [String?]
         /// Whether its first cell is a word such as "Total".
         package let beginsLikeTotal: Bool
     }
@@ -18,17 +20,24 @@ package struct Spreadsheet<Role: Hashable> {
 
     package let header: [String]
     package private(set) var columns: [Role: Int] = [:]
+    /// The column that each of the user's choices names.
+    package private(set) var chosenColumns: [Int] = []
     package private(set) var lines: [Line] = []
     /// An error for each line that is left out of `lines`, because its cells don't fit the header.
     package private(set) var errors: [PlanError] = []
     package let encodingNote: String?
 
-    /// - Parameter meaning: gets a header's cell as lower-case letters, and as it is written.
+    /// - Parameters:
+    ///   - choices: the roles that the user gives to columns, by their names or their numbers from
+    ///     1. They beat any meaning. A column with the role nil isn't read.
+    ///   - meaning: gets a header's cell as lower-case letters, and as it is written.
     package init(
-        _ file: [UInt8], meaning: (_ letters: String, _ cell: String) -> Meaning?
+        _ file: [UInt8], choices: [(name: String, role: Role?)] = [],
+        meaning: (_ letters: String, _ cell: String) -> Meaning?
     ) throws(PlanErrors) {
         let text = try FileText(file)
         encodingNote = text.note
+        let overrides = choices.map { ColumnOverride(name: $0.name.cellText, column: nil) }
         // The header is the line, among the first 100 and with any separator, with the most roles.
         var best = (
             meanings: [Meaning?](), count: 0, cells: [String](), line: 0, separator: UInt8(0)
@@ -40,11 +49,18 @@ package struct Spreadsheet<Role: Hashable> {
                 let meanings = cells.map {
                     meaning(Column.letters(of: String($0.prefix { $0 != "(" })), $0)
                 }
-                let count = Set(meanings.compactMap { $0?.role }).count
+                let chosen = overrides.count { $0.matches(in: cells).contains { cells[$0] != "" } }
+                let count = Set(meanings.compactMap { $0?.role }).count + chosen
                 if count > best.count { best = (meanings, count, cells, record.line, separator) }
             }
         }
         header = best.cells
+        let location = PlanError.Location(line: max(1, best.line), field: "header")
+        for (position, override) in overrides.enumerated() {
+            let index = try override.column(in: header, besides: chosenColumns, at: location)
+            chosenColumns.append(index)
+            best.meanings[index] = choices[position].role.map { ($0, position - choices.count) }
+        }
         // Give each role to the cell with the lowest rank. A tie is an error.
         for (index, meaning) in best.meanings.enumerated() {
             guard let (role, rank) = meaning,
@@ -52,8 +68,8 @@ package struct Spreadsheet<Role: Hashable> {
             else { continue }
             guard let other = columns.updateValue(index, forKey: role) else { continue }
             throw PlanErrors(
-                "means the same as \"\(header[other])\"; rename or remove one of them",
-                value: header[index], at: .init(line: best.line, field: "header"))
+                "means the same as \"\(header[other])\"; add `--column \(index + 1)=ignore` or "
+                    + "`--column \(other + 1)=ignore`", value: header[index], at: location)
         }
         var records = DelimitedText(text.bytes, separator: best.separator)
         while best.count > 0, let record = records.next() {
@@ -78,12 +94,13 @@ package struct Spreadsheet<Role: Hashable> {
             let advice = "put quotes around a cell that contains the separator"
             errors.append(PlanError(line: record.line, "has more cells than the header; \(advice)"))
         } else {
-            let named = columns.compactMapValues { index -> String? in
-                guard index < cells.count, !cells[index].isBlankCell else { return nil }
-                return cells[index]
+            let all = header.indices.map { index -> String? in
+                index < cells.count && !cells[index].isBlankCell ? cells[index] : nil
             }
             lines.append(
-                Line(number: record.line, cells: named, beginsLikeTotal: first.isTotalLabel))
+                Line(
+                    number: record.line, cells: columns.compactMapValues { all[$0] }, allCells: all,
+                    beginsLikeTotal: first.isTotalLabel))
         }
     }
 
@@ -93,6 +110,12 @@ package struct Spreadsheet<Role: Hashable> {
     package func makeError(_ line: Line, _ role: Role, _ message: String) -> PlanError {
         let location = PlanError.Location(line: line.number, field: name(of: role))
         return PlanError(location: location, value: line.cells[role], message: message)
+    }
+
+    package func makeError(_ line: Line, at index: Int, _ message: String) -> PlanError {
+        let name = header[index].isEmpty ? "column \(index + 1)" : header[index]
+        let location = PlanError.Location(line: line.number, field: name)
+        return PlanError(location: location, value: line.allCells[index], message: message)
     }
 
     /// A cell with an id. Throws if a spreadsheet has damaged it, as in `1.2E+11`.
