@@ -117,7 +117,7 @@ extension OrderView {
     fileprivate var isReplaced: Bool { successor != nil && status == .cancelled && seats.isEmpty }
 
     /// The payment that paid for the order, or otherwise the open or the last one.
-    fileprivate var decidingPayment: PaymentView? {
+    var decidingPayment: PaymentView? {
         // A surplus payment succeeded but didn't buy the order, for example because the order was
         // already paid. It is refunded.
         let paid = { (payment: PaymentView) in payment.status == .succeeded && !payment.isSurplus }

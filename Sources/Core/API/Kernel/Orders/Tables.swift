@@ -68,7 +68,7 @@ extension OrderMoney {
     fileprivate static let seatColumns = [
         "order_id", "status", "user_id", "seat_id", "section", "row", "seat", "price", "currency",
         "confirmed_at", "refunded", "reference", "ticket_type", "holder_name", "holder_email",
-        "metadata",
+        "metadata", "payment_id",
     ]
 
     /// The order's lines of CSV, one for each seat, with cells in the order of `seatColumns`.
@@ -82,6 +82,7 @@ extension OrderMoney {
         let annotations = order.terms?.annotations ?? Annotations()
         let holder = [annotations.holder?.name ?? "", annotations.holder?.email ?? ""]
         let metadata = annotations.metadataText
+        let payment = order.decidingPayment.flatMap { $0.involvesMoney ? $0.id.text : nil } ?? ""
         // An order whose seats were all exchanged gets one line without a seat, because the list of
         // payments still refers to it.
         if seats.isEmpty {
@@ -89,7 +90,7 @@ extension OrderMoney {
                 [order.id.text, order.status.apiName, order.user, "", "", "", "", "0"] + [
                     event.event.currency, order.confirmedAt?.text ?? "", "0",
                     annotations.reference ?? "", "",
-                ] + holder + [metadata]
+                ] + holder + [metadata, payment]
             ]
         }
         return wanted.map { seat in
@@ -103,7 +104,7 @@ extension OrderMoney {
                 seat.refunded.map { "\($0)" } ?? "",
                 annotations.reference ?? "",
                 order.terms?.fares.first { $0.seat == seat.index }?.type ?? "",
-            ] + holder + [metadata]
+            ] + holder + [metadata, payment]
         }
     }
 }
