@@ -203,6 +203,29 @@ final class SharedHealth: Sendable {
     func use<Value: Sendable>(_ body: (inout HealthBoard) -> Value) -> Value {
         board.withLock { body(&$0) }
     }
+
+    /// Shows the daemons that may run on each machine. Their names aren't known at startup, so they
+    /// aren't among the `NodeMetrics`.
+    func prometheusText(at now: MonotonicTime) -> [UInt8] {
+        var labels: [[MetricLabelPair]] = []
+        var seconds: [Int64] = []
+        for program in [WatchedProgram.backup, .offsite, .webhooks] {
+            let ages = use { $0.reportAges(of: program, at: now) }
+            for (name, age) in ages.sorted(by: { $0.key < $1.key }) {
+                labels.append([
+                    MetricLabelPair("program", program.rawValue), MetricLabelPair("name", name),
+                ])
+                seconds.append(age.rawValue / 1_000)
+            }
+        }
+        var registry = MetricsRegistry()
+        let gauges = registry.gauges(
+            "program_report_age_seconds",
+            "Time since each backup, off-site program and webhook standby last reported.",
+            labels: labels)
+        for (gauge, age) in zip(gauges, seconds) { gauge.set(age) }
+        return registry.prometheusText()
+    }
 }
 
 /// Describes files that a running node has lost, and that its next startup needs.

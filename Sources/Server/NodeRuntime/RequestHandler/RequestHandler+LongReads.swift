@@ -124,7 +124,8 @@ extension RequestHandler {
         if incoming.endpoint == .metrics { metrics.process.measure() }
         let response =
             incoming.endpoint == .metrics
-            ? incoming.metrics(metrics.prometheusText()) : incoming.lastDay(metrics.lastDay.json())
+            ? incoming.metrics(metrics.prometheusText() + health.prometheusText(at: loop.now))
+            : incoming.lastDay(metrics.lastDay.json())
         finish(response, incoming, request.origin, since: request.startedAt)
     }
 }

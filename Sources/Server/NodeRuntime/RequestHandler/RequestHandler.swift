@@ -35,7 +35,7 @@ package final class RequestHandler {
     /// Nil if there are no limits.
     let limiter: CallLimiter?
     let memory: MemoryBudget
-    private let health: SharedHealth
+    let health: SharedHealth
     private let logger: Logger?
     /// Nil if no request is logged.
     let requestLog: RequestLog?

@@ -95,6 +95,24 @@ package struct HealthBoard: Sendable {
         entries.compactMap { StandbyReport($0.report.source, age: $0.age(at: now), for: caller) }
     }
 
+    /// The age of the last report from each copy of a daemon, by the copy's name. For webhooks,
+    /// these are the standbys that haven't exited.
+    package func reportAges(of program: WatchedProgram, at now: MonotonicTime)
+        -> [String: Milliseconds]
+    {
+        var ages: [String: Milliseconds] = [:]
+        for entry in entries where entry.identity.organization == nil {
+            let source = entry.report.source
+            if program == .webhooks {
+                guard let name = StandbyReport.runningName(in: source) else { continue }
+                ages[name] = entry.age(at: now)
+            } else if source.program == program.rawValue {
+                ages[source.name] = entry.age(at: now)
+            }
+        }
+        return ages
+    }
+
     /// All current incidents, the oldest first. One that several nodes have found is listed once.
     package func incidents(at now: MonotonicTime) -> [Incident] {
         let reported = entries.filter { $0.isCurrent(at: now) }.flatMap(\.report.incidents)

@@ -61,6 +61,13 @@ extension StandbyReport {
         self.age = age
     }
 
+    /// The standby's name. Nil if it has exited, and for other programs' reports.
+    static func runningName(in source: HealthReport.Source) -> String? {
+        let lines = Self.lines(of: source)
+        guard lines.count >= 6, let state = State(rawValue: lines[3]) else { return nil }
+        return state == .stopped || state == .left ? nil : lines[1]
+    }
+
     /// The part of a source that is the same in all of its reports: the key's digest and the name.
     static func identity(of source: HealthReport.Source) -> HealthReport.Source {
         guard source.program == program else { return source }
