@@ -114,6 +114,8 @@ def test_an_error_about_columns_suggests_the_flag(table):
     "Tier,section_code,Row,Seat¶Gold,MAIN,K,1-6¶Silver,,K,5-9",
     "Level,block_id,Row,Seat¶Gold,3,K,1-6¶Silver,3,K,5-9",
     "Zone,section_id,Row,Seat¶Gold,3,K,1-6¶Silver,3,K,5-9",
+    *(f'Category,section_id,Row,Seat¶Adult,1,K,1-6¶Child,"{key}",K,5-9'
+      for key in ["1.0", "1,00", "01", "1E+00"]),
     "Kategorie,Reihe,Platz¶PK 1,K,1-6¶PK 2,K,5-9",
     "Section,Row,Seat¶Stalls,K,1-6¶Stalls (child),K,5-9",
 ])

@@ -49,7 +49,10 @@ struct SharedSeats {
         guard !locations.isEmpty else { return }
         for (slot, index) in locationIndexes.enumerated() where index < line.cells.count {
             let cell = line.cells[index]
-            if !cell.isEmpty, !cell.isMissingValue { locations[slot] = cell.excerpt.looseForm }
+            guard !cell.isEmpty, !cell.isMissingValue else { continue }
+            // A spreadsheet may have turned the key `1` into `1.0`, `1,00` or `1E+00`.
+            let number = DecimalNumber(String(cell.excerpt.map { $0 == "," ? "." : $0 }))
+            locations[slot] = number?.wholeNumber.map { "\($0)" } ?? cell.excerpt.looseForm
         }
         for row in rows { locationsOfRows[[section, row]] = locations }
     }
