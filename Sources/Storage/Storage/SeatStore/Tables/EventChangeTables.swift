@@ -65,7 +65,11 @@ enum EventChangeTables: TableGroup {
         guard matchingRows == 0 else { return }
         try EventTable.saveContent(of: row, transaction)
         try transaction.save(row, in: eventTerms)
-        for former in terms.formerPrices {
+        // Former lists never change, and each may have thousands of prices.
+        let newest = try transaction.statements.prepared(
+            "SELECT coalesce(max(last_hold_no), 0) FROM former_prices WHERE event_no = ?")
+        let lastStored: UInt64 = try newest.firstValue(for: row.number) ?? 0
+        for former in terms.formerPrices where former.lastHold > lastStored {
             for (index, price) in former.prices.enumerated() {
                 try transaction.save((row.number, former.lastHold, index, price), in: formerPrices)
             }
