@@ -401,8 +401,8 @@ class Event(TypedDict):
     on_sale_at: str | None
     # The ISO 4217 code of the currency, such as `EUR`.
     currency: str
-    # A seat's price in minor units, by section id or by row, such as `STALLS-A`. `*` covers all
-    # other sections.
+    # A seat's price in minor units, by section id, by row (`STALLS-A`), by a run of seats in it
+    # (`STALLS-A-5..12`) or by seat id. The most specific key applies, and `*` covers the rest.
     prices: dict[str, int]
     # The `min`, `default` and `max` duration of a hold, in seconds.
     hold_ttl_seconds: dict[str, int]

@@ -405,8 +405,8 @@ export interface Event {
   /** The ISO 4217 code of the currency, such as `EUR`. */
   currency: string;
   /**
-   * A seat's price in minor units, by section id or by row, such as `STALLS-A`. `*` covers all
-   * other sections.
+   * A seat's price in minor units, by section id, by row (`STALLS-A`), by a run of seats in it
+   * (`STALLS-A-5..12`) or by seat id. The most specific key applies, and `*` covers the rest.
    */
   prices: Record<string, number>;
   /** The `min`, `default` and `max` duration of a hold, in seconds. */

@@ -169,6 +169,8 @@ extension FeatureLevel {
     var keepsEarlyChargebacks: Bool { self >= .v14 }
     /// Whether a renewed refund that fails stays settled if its original was paid, too.
     var countsExcessPayouts: Bool { self >= .v14 }
+    /// Whether a price list may name single seats and runs.
+    var pricesSeats: Bool { self >= .v14 }
     /// Whether sellers can report unused money, the status of a payout, and disputes.
     package var relaysProviders: Bool { self >= .v14 }
 }

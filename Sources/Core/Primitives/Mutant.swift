@@ -128,6 +128,10 @@
     case cancelledEventKept = "cancelled-event-kept"
     /// A hold that loses seats gets the current price instead of its own.
     case newPriceForOldHold = "new-price-for-old-hold"
+    /// A seat with its own price is sold at the price of its run or row.
+    case seatAtRowPrice = "seat-at-row-price"
+    /// After a change of prices, a pick's limit is still compared with the former prices.
+    case pickedByFormerPrices = "picked-by-former-prices"
 
     /// The cluster chooses seats for a buyer that are already taken.
     case takenSeatChosen = "taken-seat-chosen"

@@ -62,8 +62,8 @@ enum SeatTrait: CaseIterable {
         case .availability: "all seats go on sale; remove the others, or block them in the event"
         case .aisle: "all seats of a row are neighbours; write aisle between seats that aren't"
         case .price:
-            "the whole row has one price; for several prices, give each part its own section, "
-                + "such as Stalls 1 and Stalls 2"
+            "the whole row has one price; give its seats their own prices in the event, "
+                + "such as Stalls-C-5..12"
         }
     }
 }

@@ -10,7 +10,8 @@ package enum EventCommand {
         "--starts TIME", "start of the event, such as 2027-01-16T19:30+01:00")
     private static let price = Parameter.option(
         "--price SECTION=AMOUNT",
-        "a section's price, such as STALLS=45.00; STALLS-A=60 for a row, '*=30' for the rest.",
+        "a section's price, such as STALLS=45.00; STALLS-A=60 for a row, STALLS-A-5=20 for a seat, "
+            + "STALLS-A-5..12=70 for a run of seats, '*=30' for the rest.",
         "Repeat for each"
     ).repeatable
     private static let settings: [Parameter] = [

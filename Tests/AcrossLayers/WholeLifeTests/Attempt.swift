@@ -133,6 +133,9 @@ extension Attempt {
         change("opening") { change, sale in change.onSaleAt = .some(sale.now + .seconds(60)) },
         change("closing") { change, sale in change.offSaleAt = .some(sale.now + .seconds(60)) },
         change("prices") { change, _ in change.prices = [SectionPrice(section: "*", amount: 900)] },
+        change("prices of seats") { change, _ in
+            change.prices = zip(["*", "S-3-1..2", "S-3-2"], [900, 300, 0]).map(SectionPrice.init)
+        },
         change("limit") { change, _ in change.maxSeatsPerUser = .some(1) },
         change("listing") { change, _ in change.isListed = false },
         change("description") { change, _ in change.description = "A play." },

@@ -122,6 +122,21 @@ import Testing
         #expect(cluster.answer(to: .amendEvent(change)).summary == "membersAreOlder")
     }
 
+    @Test func pricesOfSeatsWaitForOlderMembers() {
+        var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .v13 }
+        var change = AmendEvent(event: cluster.openSale().event)
+        let prices = ["*", "A-2..5"].map { SectionPrice(section: $0, amount: 1) }
+        change.prices = prices
+        #expect(cluster.answer(to: .amendEvent(change)).summary == "membersAreOlder")
+        change.prices = [prices[0]]
+        #expect(cluster.answer(to: .amendEvent(change)).summary == "event")
+        let other = NodeSale(shardCount: 1, key: "other").event
+        let creation = NodeSale.newEvent(other, ttlSeconds: 60) {
+            $0.ticketTypes = [TicketType(id: "adult", name: "Adult", prices: prices)]
+        }
+        #expect(cluster.answer(to: creation).summary == "membersAreOlder")
+    }
+
     /// A member that is not updated yet could not read these commands.
     @Test func picksWaitForOlderMembers() {
         var cluster = NodeCluster(nodes: 3) { $0.featureLevel = .v7 }

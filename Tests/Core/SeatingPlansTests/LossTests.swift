@@ -37,8 +37,9 @@ struct LossTests {
 
     @Test(
         arguments: [
-            ("Category", "2", "1", "its own section"), ("Preis", "9.50", "12", "its own section"),
-            ("Seat type", "", "VIP", "its own section"), ("Aisle", "no", "yes", "write aisle"),
+            ("Category", "2", "1", "its seats their own"),
+            ("Preis", "9.50", "12", "its seats their own"),
+            ("Seat type", "", "VIP", "its seats their own"), ("Aisle", "no", "yes", "write aisle"),
             ("Status", "available", "blocked", "block them"), ("For sale", "", "no", "block them"),
             ("Note", "", "Restricted view", "the view"), ("Type", "", "Companion", "block them"),
             ("Remark", "", "wheelchair", "named Accessible"), ("VIP", "no", "yes", "a section"),

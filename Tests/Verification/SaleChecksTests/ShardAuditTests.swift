@@ -35,6 +35,9 @@ private struct AuditedShard {
             digest: 0, checksum: 0, changes: changes)
         var facts = EntryFacts()
         facts.observed = observed
+        let row = LayoutRow(id: "A", seats: .range(first: 1, last: 100))
+        let section = LayoutSection(id: "", name: "", color: nil, rows: [row])
+        facts.layout = { _ in Layout(sections: [section], hash: 0) }
         facts.asked = Set(changes.holds.map(\.id))
         return Set(audit.take(delta, facts).map(\.rule))
     }

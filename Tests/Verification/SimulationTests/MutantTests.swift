@@ -82,6 +82,8 @@ import TestSupport
             Regression(mutant: .closedEventSold, seed: 7),
             Regression(mutant: .cancelledEventKept, seed: 45),
             Regression(mutant: .newPriceForOldHold, seed: 18),
+            Regression(mutant: .seatAtRowPrice, seed: 1825),
+            Regression(mutant: .pickedByFormerPrices, seed: 1825),
             Regression(mutant: .takenSeatChosen, seed: 5),
             Regression(mutant: .codeNotCompared, seed: 69),
             Regression(mutant: .exchangedTwice, seed: 5),

@@ -1,8 +1,8 @@
 """A ballot's rules as the manual states them, for ordinary seats and parties that sit together."""
 
-from collections.abc import Iterator
 from dataclasses import dataclass
 from hashlib import sha256
+from itertools import chain
 
 
 def lot(key: bytes, count: int) -> list[int]:
@@ -35,14 +35,23 @@ class Wish:
 
 
 class Section:
-    def __init__(self, price: int, rows: list[range]) -> None:
-        self.price = price
+    """Free seats that a wish accepts."""
+
+    def __init__(self, rows: list[range]) -> None:
         # Each row, and its runs of free seats.
         self.rows = [(row, [row]) for row in rows]
         self.lengths = {len(row) for row in rows}
 
-    def take(self, count: int, lengths: set[int]) -> range:
-        """Takes seats from the first row that has a run of such a length, near its middle."""
+    def remove(self, seats: range) -> None:
+        for row, runs in self.rows:
+            if seats.start in row:
+                before = [range(run.start, min(run.stop, seats.start)) for run in runs]
+                after = [range(max(run.start, seats.stop), run.stop) for run in runs]
+                runs[:] = [run for run in before + after if run]
+        self.lengths = {len(run) for _, runs in self.rows for run in runs}
+
+    def choose(self, count: int, lengths: set[int]) -> range:
+        """Seats in the first row that has a run of such a length, near its middle."""
         row, runs = next(row for row in self.rows if any(len(run) in lengths for run in row[1]))
         middle = row.start + row.stop
 
@@ -59,29 +68,31 @@ class Section:
             (run for run in runs if len(run) in lengths),
             key=lambda run: abs(2 * best_start(run) + count - middle),
         )
-        seats = range(best_start(run), best_start(run) + count)
-        rest = [range(run.start, seats.start), range(seats.stop, run.stop)]
-        place = runs.index(run)
-        runs[place : place + 1] = [part for part in rest if part]
-        self.lengths = {len(run) for _, runs in self.rows for run in runs}
-        return seats
+        return range(best_start(run), best_start(run) + count)
 
 
 class Hall:
-    def __init__(self, sections: list[Section]) -> None:
-        self.sections = sections
+    def __init__(self, sections: list[list[range]], prices: list[int]) -> None:
+        """Takes each section's rows, and each seat's price."""
+        # For each price, the sections without the seats that cost more.
+        self.within = {limit: [Section(rows) for rows in sections] for limit in {-1, *prices}}
+        for limit, accepted in self.within.items():
+            for section, rows in zip(accepted, sections, strict=True):
+                for seat in chain(*rows):
+                    if prices[seat] > limit:
+                        section.remove(range(seat, seat + 1))
         self.singles_left = 0
 
     def serve(self, wish: Wish) -> range:
         """Leaves a single seat only if no row that the wish accepts can avoid that."""
+        limit = max(one for one in self.within if wish.price_max is None or one <= wish.price_max)
+        accepted = self.within[limit]
         for lengths in ({wish.quantity, *range(wish.quantity + 2, 100)}, {wish.quantity + 1}):
-            for section in self.accepted(wish):
-                if not lengths.isdisjoint(section.lengths):
+            for number in wish.sections or range(len(accepted)):
+                if not lengths.isdisjoint(accepted[number].lengths):
                     self.singles_left += len(lengths) == 1
-                    return section.take(wish.quantity, lengths)
+                    seats = accepted[number].choose(wish.quantity, lengths)
+                    for sections in self.within.values():
+                        sections[number].remove(seats)
+                    return seats
         return range(0)
-
-    def accepted(self, wish: Wish) -> Iterator[Section]:
-        for number in wish.sections or range(len(self.sections)):
-            if wish.price_max is None or self.sections[number].price <= wish.price_max:
-                yield self.sections[number]

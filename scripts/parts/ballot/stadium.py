@@ -14,7 +14,7 @@ from hashlib import sha256
 
 from calls import Json, expect, in_days, read
 from cluster import Cluster, wait_until
-from recompute import Hall, Section, Wish, lot
+from recompute import Hall, Wish, lot
 
 SEATS_IN_ROW = 55
 PRICES = [15_000, 9_000, 6_000, 4_500, 3_000]
@@ -39,7 +39,10 @@ class Stadium:
         seats = [{"id": f"{n}", "seats": {"from": 1, "to": SEATS_IN_ROW}} for n in range(rows)]
         layout = [{"id": name, "name": name, "rows": seats} for name in self.prices]
         venue = self.create("/venues", {"sections": layout})["venue_id"]
-        terms = {"venue_id": venue, "currency": "EUR", "prices": self.prices}
+        # The centres of the first rows cost most, except for a seat behind a pillar.
+        centres = {f"{name}-0-20..36": PRICES[0] for name in self.prices}
+        pillars = {f"{name}-0-25": PRICES[-1] for name in self.prices}
+        terms = {"venue_id": venue, "currency": "EUR", "prices": self.prices | centres | pillars}
         times = {"on_sale_at": in_days(1), "starts_at": in_days(30)}
         self.event = self.create("/events", terms | times)["event_id"]
         self.path = f"/events/{self.event}/wishes"
@@ -123,12 +126,13 @@ class Stadium:
         record, size = json.loads(self.public("/hall")), self.rows * SEATS_IN_ROW
         expect(int(record["free"], 16).bit_count(), size * len(self.prices))
         rows = [range(n, n + SEATS_IN_ROW) for n in range(0, size * len(self.prices), SEATS_IN_ROW)]
-        hall = Hall(
-            [
-                Section(record["prices"][name], rows[n * self.rows : (n + 1) * self.rows])
-                for n, name in enumerate(self.prices)
-            ]
-        )
+        prices = []
+        for name in self.prices:
+            keys = [name] * size
+            keys[19:36] = [f"{name}-0-20..36"] * 17
+            keys[24] = f"{name}-0-25"
+            prices += [record["prices"][key] for key in keys]
+        hall = Hall([rows[n : n + self.rows] for n in range(0, len(rows), self.rows)], prices)
         key = sha256(
             bytes.fromhex(draw["secret"] + draw["entries_digest"] + draw["beacon"]["value"])
         )

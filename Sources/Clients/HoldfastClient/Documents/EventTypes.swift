@@ -18,8 +18,8 @@ public struct Event: Decodable, Hashable, Sendable {
     public let onSaleAt: Date?
     /// The ISO 4217 code of the currency, such as `EUR`.
     public let currency: String
-    /// A seat's price in minor units, by section id or by row, such as `STALLS-A`. `*` covers all
-    /// other sections.
+    /// A seat's price in minor units, by section id, by row (`STALLS-A`), by a run of seats in it
+    /// (`STALLS-A-5..12`) or by seat id. The most specific key applies, and `*` covers the rest.
     public let prices: [String: Int64]
     /// The `min`, `default` and `max` duration of a hold, in seconds.
     public let holdSeconds: [String: Int]?

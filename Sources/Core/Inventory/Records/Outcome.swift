@@ -85,13 +85,19 @@ package enum Refusal: Error, Hashable, Sendable {
     case orderReplaced(by: OrderID)
 }
 
-/// An error in an event's prices. Each case names the section or row.
+/// An error in an event's prices. Each case names a key, or what has no price.
 package enum PriceError: Hashable, Sendable {
     /// The section has no price of its own, there is none for `*`, and not all of its rows have
     /// one.
     case missing(section: String)
-    /// The venue has no such section or row.
+    /// The same for a seat, if the list has prices for seats.
+    case missingSeat(String)
+    /// The venue has no such section, row, seat or run.
     case unknownSection(String)
+    /// Standing places are interchangeable, so they all cost the same.
+    case standingPlace(String)
+    case backwardRun(String)
+    case overlappingRun(String, with: String)
     case repeated(section: String)
     /// Not within 0…`SectionPrice.amountMax`.
     case outOfRange(section: String)

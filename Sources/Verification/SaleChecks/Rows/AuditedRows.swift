@@ -11,13 +11,37 @@ extension EventRow {
         return terms.status != .onSale || !toSellers && terms.offSaleAt.map { $0 <= time } ?? false
     }
 
-    /// Returns the seat price that applied when the hold was made. Nil if sections differ in price.
-    func onlyPrice(ofHold number: UInt64) -> SectionPrice? {
-        // Each former price list names the last hold that was made while it applied. The section
-        // `*` means all sections.
-        let former = terms?.formerPrices.first { number <= $0.lastHold }
-        let prices = former?.prices ?? content.prices
-        return prices.count == 1 && prices[0].section == "*" ? prices[0] : nil
+    /// The event's price list from when the hold was made.
+    func prices(ofHold number: UInt64) -> [SectionPrice] {
+        // Each former list names the last hold that was made while it applied.
+        terms?.formerPrices.first { number <= $0.lastHold }?.prices ?? content.prices
+    }
+}
+
+extension CreateEvent {
+    /// A seat's price with a ticket type, by the present lists.
+    func listedPrice(of seat: SeatIndex, as type: TicketType?, in layout: Layout) -> Int64? {
+        type?.prices.listedPrice(of: seat, in: layout) ?? prices.listedPrice(of: seat, in: layout)
+    }
+}
+
+extension [SectionPrice] {
+    /// The seat's own price, or else that of its run, its row, its section or `*`.
+    func listedPrice(of seat: SeatIndex, in layout: Layout) -> Int64? {
+        if count == 1, self[0].section == "*" { return self[0].amount }
+        let (section, row, label) = layout.location(of: seat)
+        let rowID = [section.id, row.id].filter { !$0.isEmpty }.joined(separator: "-")
+        func price(_ id: String) -> Int64? { first { $0.section == id }?.amount }
+        // The audited halls have no dots in their ids.
+        let run = first { price in
+            guard price.section.hasPrefix(rowID + "-") else { return false }
+            let ends = price.section.dropFirst(rowID.count + 1).split(separator: ".")
+            guard ends.count == 2 else { return false }
+            let labels = (0..<row.seats.count).map(row.label)
+            return labels.drop { $0 != ends[0] }.drop { $0 != label }.contains { $0 == ends[1] }
+        }
+        let own = price("\(rowID)-\(label)") ?? run?.amount
+        return own ?? price(rowID) ?? price(section.id) ?? price("*")
     }
 }
 

@@ -57,6 +57,8 @@ struct EntryFacts {
     /// The ages at which commands archive events.
     var archiveAges: [EventID: Milliseconds] = [:]
     var wishing = WishFacts()
+    /// Nil if the venue isn't known.
+    var layout: (VenueID) -> Layout? = { _ in nil }
 
     /// Whether the hold is an offer to a waiting buyer: it is new, although no command asked for
     /// it.
@@ -73,6 +75,7 @@ struct EntryFacts {
 extension EntryFacts {
     init(_ commands: [Command], _ inventory: Inventory, by level: FeatureLevel) {
         wishing = WishFacts(commands, inventory)
+        layout = { inventory.venue($0)?.layout }
         hasFeed = level >= .v5
         retainsFeedReferences = level >= .v9
         keepsHolders = level >= .v9

@@ -1,16 +1,20 @@
 import Inventory
 import Primitives
 
-/// Checks that a hold costs what its seats do, less the worth of the seats that it replaces. It
-/// doesn't know the venue's sections, so it skips events whose sections have different prices.
+/// Checks that a hold costs what its seats do, less the worth of the seats that it replaces.
 ///
 /// For example, a hold of two seats at 25 EUR must cost 50 EUR. If it is an exchange that gives
 /// back one seat at 20 EUR, it must cost 30 EUR.
 struct PriceAudit {
     /// The prices that sellers have set themselves, by hold number.
     private var sellersPrices: [UInt64: HoldPricesRow] = [:]
+    /// By event number.
+    private var layouts: [UInt32: Layout] = [:]
 
-    mutating func record(_ changes: RowChanges) {
+    mutating func record(_ changes: RowChanges, _ facts: EntryFacts) {
+        for row in changes.events where layouts[row.number] == nil {
+            layouts[row.number] = facts.layout(row.content.venue)
+        }
         for row in changes.holdPrices { sellersPrices[row.holdNumber] = row }
     }
 
@@ -26,8 +30,7 @@ struct PriceAudit {
             }
             let fares =
                 terms.holds[hold].flatMap { $0.fares.isEmpty ? nil : $0.fares } ?? sellersFares
-            let listed = event?.onlyPrice(ofHold: hold).map { Int64(seats.count) * $0.amount }
-            return (fares?.price(of: seats) ?? listed).map {
+            return (fares?.price(of: seats) ?? listedPrice(of: seats, hold, at: event)).map {
                 ($0, terms.holds[hold]?.rebates.price(of: seats) ?? 0)
             }
         }
@@ -54,5 +57,11 @@ struct PriceAudit {
         return [
             Violation(.termsOfSale, "\(row) costs \(row.amount), not \(price) less \(exchanged)")
         ]
+    }
+
+    private func listedPrice(of seats: [SeatIndex], _ hold: UInt64, at event: EventRow?) -> Int64? {
+        guard let event, let layout = layouts[event.number] else { return nil }
+        let list = event.prices(ofHold: hold)
+        return seats.reduce(0) { $0 + (list.listedPrice(of: $1, in: layout) ?? 0) }
     }
 }

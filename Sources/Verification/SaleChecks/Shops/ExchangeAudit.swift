@@ -43,9 +43,12 @@ struct ExchangeAudit {
             guard let event = events[rowKey], event.content == before[rowKey]?.content,
                 event.terms?.revision == before[rowKey]?.terms?.revision
             else { continue }
-            violations += fareFlaws(of: hold, event.content, facts).map {
-                Violation(.termsOfSale, "\(hold): \($0)")
+            var flaws = fareFlaws(of: hold, event.content, facts)
+            // A repeated request may share an entry with the end of its hold.
+            if hold.status == .held {
+                flaws += seatsAboveLimit(of: hold, event.content, facts).map { "\($0) is too dear" }
             }
+            violations += flaws.map { Violation(.termsOfSale, "\(hold): \($0)") }
         }
         return violations
     }
@@ -109,10 +112,23 @@ struct ExchangeAudit {
             ? nil : Violation(.bookedOnce, "\(order) is paid for with seats of \(former)")
     }
 
+    /// The seats of a new hold that cost more than its pick allows.
+    private func seatsAboveLimit(
+        of hold: HoldRow, _ event: CreateEvent, _ facts: EntryFacts
+    ) -> [SeatIndex] {
+        guard let limit = facts.options[hold.id]?.pick?.priceMax,
+            let layout = facts.layout(event.venue)
+        else { return [] }
+        return hold.firstSeats.filter {
+            event.listedPrice(of: $0, as: event.ticketTypes.first, in: layout) ?? 0 > limit
+        }
+    }
+
     /// Checks the ticket type and the price of each seat in a new hold.
     private func fareFlaws(of hold: HoldRow, _ event: CreateEvent, _ facts: EntryFacts) -> [String]
     {
-        guard let own = terms[RowKey(shard: hold.id.shard, number: hold.number)], !own.isReissue
+        guard let own = terms[RowKey(shard: hold.id.shard, number: hold.number)], !own.isReissue,
+            let layout = facts.layout(event.venue)
         else { return [] }
         let choices = facts.options[hold.id]?.fares ?? []
         var flaws: [String] = []
@@ -121,11 +137,9 @@ struct ExchangeAudit {
             if asked != nil, asked != fare.type { flaws.append("\(fare) isn't \(asked ?? "")") }
             if own.exchangedSeats.contains(fare.seat) { continue }
             let type = event.ticketTypes.first { $0.id == fare.type }
-            // The audit doesn't know sections, so it only checks a single price for all (`*`).
-            let prices = type?.prices.isEmpty == false ? type?.prices ?? [] : event.prices
-            if !fare.isSetBySeller, prices.map(\.section) == ["*"], fare.amount != prices[0].amount
-            {
-                flaws.append("\(fare) doesn't cost \(prices[0].amount)")
+            let listed = event.listedPrice(of: fare.seat, as: type, in: layout)
+            if !fare.isSetBySeller, fare.amount != listed {
+                flaws.append("\(fare) doesn't cost \(listed as Any)")
             }
         }
         // If the buyer chose no types, the new seats must get the types of the old ones.

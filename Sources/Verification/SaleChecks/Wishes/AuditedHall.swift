@@ -11,28 +11,36 @@ struct AuditedHall {
         var block: Int
         var isStanding: Bool
         var isAccessible: Bool
-        /// The ids under which a price list may have the seat, the most specific first.
-        var priceIDs: [String]
+        var price: Int64 = 0
     }
 
     private var seats: [Seat] = []
     private let hasSeating: Bool
+    private let layout: Layout
     /// The price lists in order of priority: the default ticket type's, and then the event's.
-    var prices: [[SectionPrice]] = []
+    var prices: [[SectionPrice]] = [] {
+        didSet {
+            guard prices != oldValue else { return }
+            for number in seats.indices {
+                let seat = SeatIndex(UInt32(number))
+                let listed = prices.compactMap { $0.listedPrice(of: seat, in: layout) }
+                seats[number].price = listed.first ?? 0
+            }
+        }
+    }
 
     init(_ layout: Layout) {
+        self.layout = layout
         var block = 0
         for (number, section) in layout.sections.enumerated() {
             for row in section.rows {
-                let name = [section.id, row.id].filter { !$0.isEmpty }.joined(separator: "-")
                 for position in 0..<row.seats.count {
                     let marks = row.marks.isEmpty ? [] : row.marks[position]
                     if position == 0 || marks.contains(.aisleBefore) { block += 1 }
                     seats.append(
                         Seat(
                             section: UInt32(number), block: block, isStanding: row.isStanding,
-                            isAccessible: marks.contains(.accessible),
-                            priceIDs: [name, section.id, "*"]))
+                            isAccessible: marks.contains(.accessible)))
                 }
             }
         }
@@ -71,16 +79,7 @@ struct AuditedHall {
         let isInSection =
             pick.sections.isEmpty
             ? !seat.isStanding || !hasSeating : pick.sections.contains(seat.section)
-        return isInSection && pick.priceMax.map { price(of: seat) <= $0 } ?? true
-    }
-
-    private func price(of seat: Seat) -> Int64 {
-        for list in prices {
-            for id in seat.priceIDs {
-                if let price = list.first(where: { $0.section == id }) { return price.amount }
-            }
-        }
-        return 0
+        return isInSection && pick.priceMax.map { seat.price <= $0 } ?? true
     }
 
     /// A pick may name an exact number of accessible seats. Otherwise, the party gets at least one

@@ -21,7 +21,7 @@ package enum Variant: String, CaseIterable, Sendable {
     case twoDevices, providerChanges, postponements, tills, variedTills, exchangeChains
     case upgradeFromLevel11, lostPaymentProgram, providerWindow, restoredCluster
     case wishes, wishesWithBoxOffice, wishesWithCrowds, wishesBeyondQuota, ownCheckout
-    case hostedCheckout
+    case hostedCheckout, seatPrices
     case tornLog, monotonicJumps, unevenBoots, calls, disconnections, contractOnly
     case troubledProvider, immediateConfirmation, bank
 
@@ -50,6 +50,8 @@ package enum Variant: String, CaseIterable, Sendable {
         case .wishesBeyondQuota: [Remainders([55], modulo: 64)]
         case .ownCheckout: [Remainders([3, 10], modulo: 32)]
         case .hostedCheckout: [Remainders([66, 106], modulo: 128)]
+        case .seatPrices:
+            [Remainders(1_824...1_951, modulo: 2_048), Remainders(1...3, modulo: 4)]
         case .tornLog: [Remainders([1], modulo: 16)]
         case .monotonicJumps: [Remainders([2], modulo: 32)]
         case .unevenBoots: [Remainders([12], modulo: 16)]
@@ -133,6 +135,7 @@ extension Scenario {
         case .hostedCheckout:
             if !clientLoad.hasTills { addTills() }
             clientLoad.hasHostedCheckout = true
+        case .seatPrices: clientLoad.pricesSeats = true
         case .tornLog: tearsLog = true
         case .monotonicJumps:
             hasWrongClockAtLosses = nodes > 1

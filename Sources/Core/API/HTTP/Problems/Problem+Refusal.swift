@@ -291,7 +291,16 @@ extension PriceError {
         case .missing(let section):
             .unprocessable(field, "has no price for section \(section)")
         case .unknownSection(let section):
-            .unprocessable("\(field).\(section)", "is not a section or row of the venue")
+            .unprocessable(
+                "\(field).\(section)",
+                "is not a section, row or seat of the venue, or a run such as STALLS-C-5..12")
+        case .missingSeat(let seat): .unprocessable(field, "has no price for seat \(seat)")
+        case .standingPlace(let key):
+            .unprocessable("\(field).\(key)", "names standing places; price their whole section")
+        case .backwardRun(let key):
+            .unprocessable("\(field).\(key)", "goes against the row's order; swap its two labels")
+        case .overlappingRun(let key, let other):
+            .unprocessable("\(field).\(key)", "shares a seat with the run \(other)")
         case .repeated(let section):
             .invalid("\(field).\(section)", "is given twice")
         case .outOfRange(let section):

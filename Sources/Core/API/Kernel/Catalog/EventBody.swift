@@ -202,7 +202,7 @@ extension FieldKind where Self == NameKind {
     static var name: Self { NameKind() }
 }
 
-/// Prices by section or row.
+/// Prices by section, row, run or seat.
 struct PricesKind: FieldKind {
     var mayBeEmpty = false
     var schema: Schema {

@@ -60,7 +60,7 @@ struct WishMatcher {
     /// The sections with free seats, as a mask like `WishSummary.sections`. Until `measure` has
     /// run, this and `cheapest` rule out no wish.
     private var openSections = UInt64.max
-    /// For each length of a run, the lowest price at which such a run is free. Index 0 is for
+    /// For each length of a run, a price below which no such run is free. Index 0 is for
     /// accessible seats.
     private var cheapest = [UInt32](repeating: 0, count: Vacancies.runMax + 1)
     /// The longest run in each section that has one. Nil until it is measured.
@@ -128,6 +128,11 @@ struct WishMatcher {
         budget.pay(.choice)
         budget.pay(.section, pick.sections.isEmpty ? layout.sections.count : pick.sections.count)
         if content.hasRowPrices { budget.pay(.seatRow, layout.rows.count) }
+        // A price limit needs up to two indexes. With many prices, they may have to be built anew.
+        let priceCount = pick.priceMax == nil ? 0 : content.pricesBySeat?.amounts.count ?? 0
+        if 2 * priceCount > EventState.limitedVacanciesMax {
+            budget.pay(.seatRow, layout.seatCount / 4)
+        }
         if pick.needsAccessible { budget.pay(.seatRow, layout.seatCountOfAccessibleRows) }
         // If the seats aren't side by side, the search may have looked at every free seat.
         if !pick.isTogether, !isHopeless, seats?.areNeighbours(in: layout) != true {
@@ -141,7 +146,7 @@ struct WishMatcher {
     private mutating func measure(_ event: inout EventState, _ budget: inout WishBudget) {
         guard let content = event.content else { return }
         // Pool 0 has the public's seats, and ticket type 0 is the default.
-        let (layout, index) = (content.layout, event.indexOfVacancies(for: 0))
+        let (layout, index) = (content.layout, event.indexOfVacancies(for: 0, below: nil))
         var runs: [UInt32: Int] = [:]
         (openSections, cheapest) = (0, cheapest.map { _ in .max })
         for section in sections.isEmpty ? layout.sections.indices.map({ UInt32($0) }) : sections {
@@ -149,7 +154,7 @@ struct WishMatcher {
             for row in layout.rows(ofSection: Int(section)) {
                 let run = event.vacancies[index].longestRun(inRow: row)
                 guard run > 0 else { continue }
-                let price = content.price(of: SeatIndex(layout.rows[row].start), asType: 0)
+                let price = event.lowestFreePrice(inRow: row, ofVacancies: index, content)
                 cheapest[run] = min(cheapest[run], WishSummary.clampedPrice(price))
                 longest = max(longest, run)
             }
@@ -167,12 +172,14 @@ struct WishMatcher {
         for run in (1..<Vacancies.runMax).reversed() {
             cheapest[run] = min(cheapest[run], cheapest[run + 1])
         }
-        let accessible = event.freeAccessibleSeats(in: [layout.rows.indices], for: 0, layout)
+        let accessible = event.freeAccessibleSeats(
+            in: [layout.rows.indices], for: 0, below: nil, layout)
         for seat in accessible {
             cheapest[0] = min(
                 cheapest[0], WishSummary.clampedPrice(content.price(of: seat, asType: 0)))
         }
         budget.pay(.seatRow, layout.seatCountOfAccessibleRows)
+        budget.pay(.seatRow, content.pricesBySeat?.spans.count ?? 0)
         (self.runs, isMeasured) = (runs, true)
     }
 }
@@ -181,8 +188,19 @@ extension EventState {
     /// Whether these rows have fewer free seats than a pick of ordinary seats wants.
     fileprivate mutating func hasTooFew(for pick: SeatPick, in rows: [Range<Int>]) -> Bool {
         guard !pick.needsAccessible else { return false }
-        let index = indexOfVacancies(for: 0)
+        let index = indexOfVacancies(for: 0, below: content?.tooDear(for: pick))
         return vacancies[index].freeCount(in: rows) < pick.quantity
+    }
+
+    /// The price of the cheapest free seat in a row that has one.
+    fileprivate func lowestFreePrice(
+        inRow row: Int, ofVacancies index: Int, _ content: EventContent
+    ) -> Int64 {
+        guard let spans = content.pricesBySeat?.spans.within(content.layout.seats(ofRow: row))
+        else { return content.price(of: SeatIndex(content.layout.rows[row].start), asType: 0) }
+        return spans.reduce(.max) { lowest, span in
+            vacancies[index].freeCount(of: span.seats) > 0 ? min(lowest, span.amount) : lowest
+        }
     }
 }
 

@@ -34,11 +34,13 @@ extension EventShard {
         if let seats = events[index].seats(for: pick, in: rows, pool: pool, level) {
             return .seats(seats)
         }
+        let tooDear = content.tooDear(for: pick)
         if pick.needsAccessible {
-            let free = events[index].freeAccessibleSeats(in: rows, for: pool, content.layout)
+            let free = events[index].freeAccessibleSeats(
+                in: rows, for: pool, below: tooDear, content.layout)
             return .tooFew(available: free.reduce(0) { count, _ in count + 1 })
         }
-        let vacancyIndex = events[index].indexOfVacancies(for: pool)
+        let vacancyIndex = events[index].indexOfVacancies(for: pool, below: tooDear)
         return .tooFew(available: events[index].vacancies[vacancyIndex].freeCount(in: rows))
     }
 
@@ -82,27 +84,38 @@ extension EventState {
     ) -> [SeatIndex]? {
         guard let layout = content?.layout else { return nil }
         if pick.needsAccessible { return accessibleSeats(pick, in: rows, for: pool, layout) }
+        let tooDear = content?.tooDear(for: pick)
         // First tries without the seats beside free accessible ones, which companions may need.
         if !layout.accessibleRows.isEmpty, level.sparesCompanionSeats {
-            let index = indexOfVacancies(for: pool, sparingCompanions: true)
+            let index = indexOfVacancies(for: pool, below: tooDear, sparingCompanions: true)
             if let seats = vacancies[index].seats(for: pick, in: rows) { return seats }
         }
-        let index = indexOfVacancies(for: pool)
+        let index = indexOfVacancies(for: pool, below: tooDear)
         return vacancies[index].seats(for: pick, in: rows)
     }
 
+    /// The most indexes with a price limit that an event keeps. Every change of a seat updates them
+    /// all, and an event may have thousands of prices.
+    static let limitedVacanciesMax = 32
+
     /// The position in `vacancies` of the pool's `Vacancies`, which is built at its first use.
-    mutating func indexOfVacancies(for pool: UInt8, sparingCompanions: Bool = false) -> Int {
+    mutating func indexOfVacancies(
+        for pool: UInt8, below tooDear: Int64?, sparingCompanions: Bool = false
+    ) -> Int {
         let index = vacancies.firstIndex {
-            $0.pool == pool && $0.sparesCompanions == sparingCompanions
+            $0.pool == pool && $0.tooDear == tooDear && $0.sparesCompanions == sparingCompanions
         }
         if let index { return index }
-        guard let layout = content?.layout else {
+        guard let content else {
             invariantFailure("INV-42: seats of event \(row.number) are chosen without its layout")
         }
+        let limited = vacancies.indices.filter { vacancies[$0].tooDear != nil }
+        if tooDear != nil, limited.count == Self.limitedVacanciesMax {
+            vacancies.remove(at: limited[0])
+        }
         vacancies.append(
-            Vacancies(of: layout, for: pool, states, pools: pools.numbers))
-        if sparingCompanions { spareCompanions(inVacancies: vacancies.count - 1, layout) }
+            Vacancies(of: content, for: pool, below: tooDear, states, pools: pools.numbers))
+        if sparingCompanions { spareCompanions(inVacancies: vacancies.count - 1, content.layout) }
         return vacancies.count - 1
     }
 
@@ -130,11 +143,19 @@ extension EventContent {
     /// Whether `rows(for:)` has to look at each row's price.
     var hasRowPrices: Bool { prices.areByRow || ownPrices(ofType: 0)?.areByRow == true }
 
+    /// The lowest price above the pick's limit, so that all limits between two prices share one
+    /// index. Nil if there is none, or if prices go by rows, which `rows(for:)` then leaves out.
+    func tooDear(for pick: SeatPick) -> Int64? {
+        guard let limit = pick.priceMax, let amounts = pricesBySeat?.amounts else { return nil }
+        return amounts[amounts.partitionIndex { $0 > limit }...].first
+    }
+
     /// The rows whose seats the buyer would accept, in the layout's order. If the buyer names no
     /// section, only seated sections count, provided the venue has any.
     func rows(for pick: SeatPick) -> [Range<Int>] {
+        let priceMax = pricesBySeat == nil ? pick.priceMax : nil
         let isAnySeat =
-            pick.sections.isEmpty && pick.priceMax == nil
+            pick.sections.isEmpty && priceMax == nil
             && layout.seatedSections.count == layout.sections.count
         guard !isAnySeat else { return [0..<layout.rows.count] }
         let sections =
@@ -146,7 +167,7 @@ extension EventContent {
         var ranges: [Range<Int>] = []
         for section in sections {
             let affordable = prices.rows(
-                ofSection: section, upTo: pick.priceMax ?? .max, under: defaultType, in: layout)
+                ofSection: section, upTo: priceMax ?? .max, under: defaultType, in: layout)
             for range in affordable {
                 if let last = ranges.last, last.upperBound == range.lowerBound {
                     ranges[ranges.count - 1] = last.lowerBound..<range.upperBound

@@ -21,13 +21,15 @@ struct Vacancies: Sendable {
     let pool: UInt8
     /// Whether seats beside a free accessible seat count as taken.
     var sparesCompanions = false
+    /// Seats with this price or a higher one count as taken. Nil if prices don't matter.
+    let tooDear: Int64?
     private let layout: Layout
     /// A bit for each seat, set if the seat can be chosen, which this file calls *free*. Seat `n`
     /// is bit `n & 63` of word `n >> 6`.
     private var free: [UInt64]
-    /// A bit for each seat, set if the seat is only for buyers who ask for accessible seats. Empty
-    /// if there are no such seats.
-    private var accessible: [UInt64]
+    /// A bit for each seat, set if the seat is too dear, or only for buyers who ask for accessible
+    /// seats. Empty if there are no such seats.
+    private var excluded: [UInt64]
     private var rows: [Row]
     /// A binary tree in an array. Node 1 is the root, node `n` is the union of its children `2n`
     /// and `2n + 1`, and the leaf of row `r` is node `leafCount + r`.
@@ -39,14 +41,18 @@ struct Vacancies: Sendable {
     private var cachedTightestGroup: (count: Int, ranges: [Range<Int>], seats: [SeatIndex]?)?
 
     /// - Parameter pools: each seat's pool number. Empty if all seats are for everybody.
-    init(of layout: Layout, for pool: UInt8, _ states: [SeatState], pools: [UInt8]) {
+    init(
+        of content: EventContent, for pool: UInt8, below tooDear: Int64?, _ states: [SeatState],
+        pools: [UInt8]
+    ) {
         self.pool = pool
-        self.layout = layout
+        self.tooDear = tooDear
+        layout = content.layout
         // A pool's unsold seats have the state `blocked`, which keeps the public from them.
         free = Self.bits(
             ofSeats: states, in: pool == 0 ? .available : .blocked, pool, pools)
-        accessible =
-            layout.accessibleRows.isEmpty ? [] : Array(repeating: 0, count: free.count)
+        let offersAll = tooDear == nil && content.layout.accessibleRows.isEmpty
+        excluded = offersAll ? [] : Array(repeating: 0, count: free.count)
         rows = layout.rows.map { Row(first: $0.start) }
         changedRows = Array(rows.indices)
         var leafCount = 1
@@ -55,10 +61,15 @@ struct Vacancies: Sendable {
         capacities = Array(repeating: SeatCapacity(), count: 2 * leafCount)
         for row in layout.accessibleRows {
             for seat in layout.seats(ofRow: row) where layout.isAccessible(seat, inRow: row) {
-                accessible[seat >> 6] |= 1 << UInt64(seat & 63)
+                excluded[seat >> 6] |= 1 << UInt64(seat & 63)
             }
         }
-        for word in accessible.indices { free[word] &= ~accessible[word] }
+        if let tooDear {
+            for span in content.pricesBySeat?.spans ?? [] where span.amount >= tooDear {
+                for seat in span.seats { excluded[seat >> 6] |= 1 << UInt64(seat & 63) }
+            }
+        }
+        for word in excluded.indices { free[word] &= ~excluded[word] }
         for row in rows.indices {
             rows[row].freeCount = UInt32(freeCount(of: layout.seats(ofRow: row)))
         }
@@ -82,7 +93,8 @@ struct Vacancies: Sendable {
         return words
     }
 
-    private func freeCount(of seats: Range<Int>) -> Int {
+    /// How many of these seats can be chosen.
+    func freeCount(of seats: Range<Int>) -> Int {
         var count = 0
         var seat = seats.lowerBound
         while seat < seats.upperBound {
@@ -99,9 +111,8 @@ struct Vacancies: Sendable {
     /// Records that the seat was taken or is free again.
     mutating func set(_ seat: SeatIndex, isFree: Bool) {
         let (word, bit) = (Int(seat.rawValue >> 6), 1 << UInt64(seat.rawValue & 63) as UInt64)
-        // Does nothing for an accessible seat, which this index never offers, or if the seat's bit
-        // is already right.
-        guard accessible.isEmpty || accessible[word] & bit == 0, (free[word] & bit != 0) != isFree
+        // Does nothing for a seat that this index never offers, or if its bit is already right.
+        guard excluded.isEmpty || excluded[word] & bit == 0, (free[word] & bit != 0) != isFree
         else { return }
         cachedTightestGroup = nil
         free[word] ^= bit

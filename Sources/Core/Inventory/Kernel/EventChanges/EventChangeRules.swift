@@ -43,13 +43,13 @@ extension EventShard {
             return .refuse(.eventInvalid(.final(.ended)))
         }
         if let error = row.cancellationError(at: now) ?? command.timeError(in: row, level)
-            ?? command.ticketTypes?.firstError(in: view.content.layout)
+            ?? command.ticketTypes?.firstError(in: view.content.layout, by: level)
             ?? row.content.defaultTypeError
         {
             return .refuse(.eventInvalid(error))
         }
         if command.prices != nil,
-            let error = row.content.prices.firstError(in: view.content.layout, by: .v7)
+            let error = row.content.prices.firstError(in: view.content.layout, by: max(level, .v7))
         {
             return .refuse(.pricesInvalid(error))
         }

@@ -59,7 +59,7 @@ extension CreateEvent {
     func termsError(in layout: Layout, _ level: FeatureLevel) -> EventChangeError? {
         if endsTooEarly { return .endBeforeStart }
         return terms.offSaleAt.flatMap { timeError(endingAt: $0, level) }
-            ?? ticketTypes.firstError(in: layout) ?? defaultTypeError
+            ?? ticketTypes.firstError(in: layout, by: level) ?? defaultTypeError
     }
 
     var defaultTypeError: EventChangeError? {

@@ -30,9 +30,10 @@ extension TicketType: FieldValue {
 
 extension [TicketType] {
     /// The first price that applies to no seat, or is invalid otherwise.
-    func firstError(in layout: Layout) -> EventChangeError? {
+    func firstError(in layout: Layout, by level: FeatureLevel) -> EventChangeError? {
+        let level = Swift.max(level, .v9)
         for (index, type) in enumerated() {
-            if let error = type.prices.firstError(in: layout, by: .v9, mayBePartial: true) {
+            if let error = type.prices.firstError(in: layout, by: level, mayBePartial: true) {
                 return .pricesOfType(UInt8(clamping: index), error)
             }
         }

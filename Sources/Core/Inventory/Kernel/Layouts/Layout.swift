@@ -50,7 +50,7 @@ package struct LayoutRow: Hashable, Sendable {
     }
 }
 
-/// A part of the venue with one price. If the id is empty, the seats' names leave it out.
+/// A part of the venue. If the id is empty, the seats' names leave it out.
 package struct LayoutSection: Hashable, Sendable {
     package var id: String
     package var name: String

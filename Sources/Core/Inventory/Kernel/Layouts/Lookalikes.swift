@@ -102,8 +102,8 @@ extension Layout {
         }
     }
 
-    /// The id of the one section, or otherwise the one row, that looks like this id. Nil if the id
-    /// already has the right spelling, or if there is no match.
+    /// The id of the one section, or otherwise the one row, seat or run, that looks like this id.
+    /// Nil if the id already has the right spelling, or if there is no match.
     fileprivate func spelling(ofPriced id: String) -> String? {
         let bytes = Array(id.utf8)
         guard !isPriced(asSection: bytes), rows(withPrefix: bytes).isEmpty else { return nil }
@@ -119,7 +119,20 @@ extension Layout {
             sections.isEmpty
             ? rows(lookingLike: appearance).map { String(decoding: rows[$0].prefix, as: UTF8.self) }
             : sections
+        if alike.isEmpty, seatKey(bytes) == nil { return spelling(ofSeats: id) }
         return alike.count == 1 ? alike[0] : nil
+    }
+
+    private func spelling(ofSeats id: String) -> String? {
+        if let seat = seat(lookingLike: id) { return seatName(seat) }
+        let bytes = Array(id.utf8)
+        guard let dots = bytes.positionsOfTwoDots.first,
+            let first = seat(lookingLike: String(decoding: bytes[..<dots], as: UTF8.self))
+        else { return nil }
+        let label = String(decoding: bytes[(dots + 2)...], as: UTF8.self).appearance
+        let positions = positions(lookingLike: label, inRow: row(of: first))
+        guard positions.count == 1 else { return nil }
+        return "\(seatName(first))..\(location(of: first).row.label(positions[0]))"
     }
 }
 
@@ -150,8 +163,7 @@ extension TicketType {
 }
 
 extension [SectionPrice] {
-    /// The same prices, with the venue's spelling of section and row ids. An id only changes if
-    /// exactly one section, or otherwise exactly one row, looks like it.
+    /// The same prices, with the venue's spelling of their ids.
     fileprivate func spelled(as layout: Layout) -> [SectionPrice] {
         map { price in
             layout.spelling(ofPriced: price.section).map {

@@ -15,6 +15,8 @@ package final class EventContent: Sendable {
     /// The event's revision when this part was last changed.
     package let changedAt: Revision
     let prices: SeatPrices
+    /// Nil if all seats of each row cost the same with the default ticket type.
+    let pricesBySeat: DefaultPrices?
     private let typePrices: [TypePrices]
     /// Former prices, which apply to holds up to a number. Oldest first.
     private let formerPrices: [(lastHold: UInt64, prices: SeatPrices)]
@@ -46,6 +48,9 @@ package final class EventContent: Sendable {
             return (type.id, prices.isEmpty ? nil : SeatPrices(prices, in: layout, isPartial: true))
         }
         typePrices = event.ticketTypes.map(own)
+        let ofDefaultType = typePrices.first?.prices
+        let areBySeat = prices.areBySeat || ofDefaultType?.areBySeat == true
+        pricesBySeat = areBySeat ? DefaultPrices(prices, under: ofDefaultType, in: layout) : nil
         formerTypePrices = formerTypes.map { row in
             before?.formerTypePrices.first { $0.lastHold == row.lastHold }
                 ?? (row.lastHold, row.types.map(own))

@@ -78,6 +78,8 @@ struct EventState: Sendable {
             event: row.content, layout: layout, createdAt: row.createdAt, terms: row.terms,
             cancelAt: row.scheduledCancellation?.at, formerTypes: row.formerTypes, before: before)
         if stock != nil { repriceStock(after: before) }
+        if Mutant.pickedByFormerPrices.isPlanted { return }
+        vacancies.removeAll { $0.tooDear != nil }
     }
 
     /// Called when the organizer has changed the event.

@@ -25,10 +25,11 @@ extension HoldTTL: FieldValue {
     }
 }
 
-/// The price of a seat in a section or row, in minor units.
+/// One entry of a price list: what each of some seats costs, in minor units.
 package struct SectionPrice: Hashable, Sendable {
     /// A section's id, a row's id, or `*` for every section without a price of its own. A row's id
     /// is the common beginning of its seats' names, such as `S-A`, and its price takes precedence.
+    /// It may also be a `SeatKey`.
     package var section: String
     package var amount: Int64
     /// The highest price of a seat. It prevents overflow of a hold's amount.

@@ -38,16 +38,11 @@ extension NodeCore {
             requiringLevel(.propose(.system(.amendVenue(change))), change.featureLevel)
         case .setShop(let shop): plan(shop)
         case .setDrawing(let drawing): plan(drawing)
-        case .createEvent(let event):
-            proposal(
-                .createEvent(
-                    inventory.venue(event.venue).map { event.spelled(as: $0.layout) } ?? event),
-                of: event.event, .event)
+        case .createEvent(let event): planCreation(of: event)
         // The organizer saw the event in another history, for example before a restore.
         case .amendEvent(_, let seen) where !isOurs(seen):
             .refuse(.eventInvalid(.otherHistory))
-        case .amendEvent(let change, _):
-            proposal(.amendEvent(resolve(change)), of: change.event, .event)
+        case .amendEvent(let change, _): planChange(resolve(change))
         case .setBlocked(let event, let seats, let target, let allotment):
             plan(event, seats) {
                 .setBlocked(
@@ -98,6 +93,22 @@ extension NodeCore {
         case .keys(let command): plan(command)
         case .by(let requester, let operation): plan(operation, by: requester)
         }
+    }
+
+    private mutating func planCreation(of event: CreateEvent) -> Plan {
+        guard let layout = inventory.venue(event.venue)?.layout else {
+            return proposal(.createEvent(event), of: event.event, .event)
+        }
+        let event = event.spelled(as: layout)
+        let plan = proposal(.createEvent(event), of: event.event, .event)
+        return requiringLevel(plan, FeatureLevel(of: event.prices, event.ticketTypes, in: layout))
+    }
+
+    private mutating func planChange(_ change: AmendEvent) -> Plan {
+        let plan = proposal(.amendEvent(change), of: change.event, .event)
+        guard let layout = inventory.event(change.event)?.content.layout else { return plan }
+        let level = FeatureLevel(of: change.prices ?? [], change.ticketTypes ?? [], in: layout)
+        return requiringLevel(plan, level)
     }
 
     private mutating func plan(_ command: Shop) -> Plan {

@@ -18,36 +18,28 @@ package struct PriceCount: Hashable, Sendable {
 struct PriceStock: Sendable {
     /// Cheapest first.
     private(set) var prices: [PriceCount] = []
-    /// For each row, its price's position in `prices`. All seats of a row cost the same.
-    private var positions: [Int] = []
+    private var spans: [PriceSpan] = []
 
     /// An empty stock, which is used until the event's layout is known.
     init() {}
 
     init(_ content: EventContent, _ states: [SeatState]) {
-        let layout = content.layout
-        // The prices of the default ticket type, which win over the event's.
-        let own = content.ownPrices(ofType: 0)
-        var amounts: [Int64] = []
-        for section in layout.sections.indices {
-            for row in layout.rows(ofSection: section) {
-                amounts.append(
-                    own?.price(ofRow: row, in: section)
-                        ?? content.prices.price(ofRow: row, in: section) ?? 0)
-            }
-        }
-        positions = Array(repeating: 0, count: amounts.count)
-        for row in amounts.indices.sorted(by: { amounts[$0] < amounts[$1] }) {
-            if prices.last?.amount != amounts[row] {
-                prices.append(PriceCount(amount: amounts[row], remaining: 0))
-            }
-            positions[row] = prices.count - 1
-            prices[prices.count - 1].remaining +=
-                states[layout.seats(ofRow: row)].count { $0 == .available }
-        }
+        let all =
+            content.pricesBySeat
+            ?? DefaultPrices(
+                content.prices, under: content.ownPrices(ofType: 0), in: content.layout)
+        spans = all.spans
+        prices = all.amounts.map { PriceCount(amount: $0, remaining: 0) }
+        for span in spans { add(states[span.seats].count { $0 == .available }, at: span.amount) }
     }
 
-    mutating func add(_ count: Int, inRow row: Int) { prices[positions[row]].remaining += count }
+    mutating func add(_ count: Int, for seat: SeatIndex) {
+        if let index = spans.index(of: seat) { add(count, at: spans[index].amount) }
+    }
+
+    private mutating func add(_ count: Int, at amount: Int64) {
+        prices[prices.partitionIndex { $0.amount >= amount }].remaining += count
+    }
 }
 
 extension EventState {
@@ -67,9 +59,7 @@ extension EventState {
     }
 
     mutating func updateStock(of seat: SeatIndex, from former: SeatState, to state: SeatState) {
-        guard (former == .available) != (state == .available),
-            let row = content?.layout.row(of: seat)
-        else { return }
-        stock?.add(state == .available ? 1 : -1, inRow: row)
+        guard (former == .available) != (state == .available) else { return }
+        stock?.add(state == .available ? 1 : -1, for: seat)
     }
 }

@@ -1,7 +1,7 @@
 import Primitives
 
 // Turns an event's price list into a price for each seat, and checks such lists. A price names a
-// row, a section, or `*` for all sections, and the most specific one applies.
+// seat, a run of seats, a row, a section, or `*` for all sections. The most specific one applies.
 
 /// The price of each seat of an event, or the prices that a ticket type has of its own.
 struct SeatPrices: Sendable {
@@ -12,17 +12,32 @@ struct SeatPrices: Sendable {
     private let sections: [Int64]
     /// The price of each row. Empty if no row has a price of its own.
     private let rows: [Int64]
+    /// The prices of single seats, and then those of runs, each in the layout's order. Empty if the
+    /// list has neither.
+    let layers: [[PriceSpan]]
 
     init(_ prices: [SectionPrice], in layout: Layout, isPartial: Bool = false) {
         var list = PriceList(capacity: 0)
         var rowPrices: [(id: [UInt8], amount: Int64)] = []
+        var seats: [PriceSpan] = []
+        var runs: [PriceSpan] = []
         for price in prices {
-            let id = [UInt8](price.section.utf8)
-            if layout.isPriced(asSection: id) {
-                _ = list.insert(id, price.amount)
-            } else {
-                rowPrices.append((id, price.amount))
+            func span(_ first: SeatIndex, _ last: SeatIndex) -> PriceSpan {
+                // `holdfast ballot` reads lists that no rule has checked.
+                let end = Int(max(first.rawValue, last.rawValue)) + 1
+                return PriceSpan(seats: Int(first.rawValue)..<end, amount: price.amount)
             }
+            let id = [UInt8](price.section.utf8)
+            switch layout.seatKey(id) {
+            case .seat(let seat)?: seats.append(span(seat, seat))
+            case .run(let first, let last)?: runs.append(span(first, last))
+            case nil where layout.isPriced(asSection: id): _ = list.insert(id, price.amount)
+            case nil: rowPrices.append((id, price.amount))
+            }
+        }
+        plant(.seatAtRowPrice) { seats = [] }
+        layers = [seats, runs].filter { !$0.isEmpty }.map { spans in
+            spans.sorted { $0.seats.lowerBound < $1.seats.lowerBound }
         }
         sections = layout.sections.map { list[$0.id] ?? (isPartial ? Self.absent : 0) }
         guard !rowPrices.isEmpty else {
@@ -40,8 +55,9 @@ struct SeatPrices: Sendable {
     }
 
     var areByRow: Bool { !rows.isEmpty }
+    var areBySeat: Bool { !layers.isEmpty }
 
-    /// The rows of a section whose seats cost at most this much.
+    /// The rows of a section whose price is at most this much. It ignores the prices of seats.
     /// - Parameter own: a ticket type's prices, which win over these.
     func rows(
         ofSection section: Int, upTo amount: Int64, under own: SeatPrices?, in layout: Layout
@@ -51,7 +67,7 @@ struct SeatPrices: Sendable {
             return (rowPrice ?? 0) <= amount
         }
         let all = layout.rows(ofSection: section)
-        if rows.isEmpty, own?.rows.isEmpty ?? true {
+        if amount == .max || rows.isEmpty && own?.rows.isEmpty ?? true {
             return isAffordable(all.lowerBound) ? [all] : []
         }
         return all.filter(isAffordable).map { $0..<$0 + 1 }
@@ -59,30 +75,26 @@ struct SeatPrices: Sendable {
 
     /// Nil if the prices are partial, and have none for this seat.
     func price(of seat: SeatIndex, in layout: Layout) -> Int64? {
-        let price = rows.isEmpty ? sections[layout.section(of: seat)] : rows[layout.row(of: seat)]
+        let price = price(ofOne: seat, in: layout)
         return price == Self.absent ? nil : price
     }
 
-    func price(ofRow row: Int, in section: Int) -> Int64? {
+    private func price(ofRow row: Int, in section: Int) -> Int64? {
         let price = rows.isEmpty ? sections[section] : rows[row]
         return price == Self.absent ? nil : price
     }
 
     /// The seat's price in a complete list.
     func price(ofOne seat: SeatIndex, in layout: Layout) -> Int64 {
-        rows.isEmpty ? sections[layout.section(of: seat)] : rows[layout.row(of: seat)]
-    }
-}
-
-extension Layout {
-    /// Whether a price with this id is for a section, or for all sections, and not for a row.
-    func isPriced(asSection id: [UInt8]) -> Bool {
-        id == PriceList.all || sectionsByID[SeatPrefix(bytes: id)] != nil
+        for spans in layers {
+            if let index = spans.index(of: seat) { return spans[index].amount }
+        }
+        return rows.isEmpty ? sections[layout.section(of: seat)] : rows[layout.row(of: seat)]
     }
 }
 
 extension [SectionPrice] {
-    /// Whether any row has a price of its own. The list must be valid.
+    /// Whether any row or seat has a price of its own. The list must be valid.
     func haveRows(of layout: Layout) -> Bool {
         contains { !layout.isPriced(asSection: [UInt8]($0.section.utf8)) }
     }
@@ -93,6 +105,7 @@ extension [SectionPrice] {
         in layout: Layout, by level: FeatureLevel, mayBePartial: Bool = false
     ) -> PriceError? {
         var list = PriceList(capacity: count)
+        var seatKeys: [(id: String, key: SeatKey)] = []
         for price in self {
             guard 0...SectionPrice.amountMax ~= price.amount else {
                 return .outOfRange(section: price.section)
@@ -102,9 +115,17 @@ extension [SectionPrice] {
             let isKnown =
                 layout.isPriced(asSection: id)
                 || level.pricesRows && !layout.rows(withPrefix: id).isEmpty
-            guard isKnown else { return .unknownSection(price.section) }
+            if isKnown { continue }
+            guard level.pricesSeats, let key = layout.seatKey(id) else {
+                return .unknownSection(price.section)
+            }
+            seatKeys.append((price.section, key))
         }
+        if let error = layout.firstError(in: seatKeys) { return error }
         if mayBePartial { return nil }
+        guard seatKeys.isEmpty else {
+            return firstSeatWithoutPrice(in: layout).map { .missingSeat(layout.seatName($0)) }
+        }
         for (index, section) in layout.sections.enumerated() where list[section.id] == nil {
             let hasPrices = layout.rows(ofSection: index).allSatisfy { row in
                 let id = layout.rows[row].prefix
@@ -114,9 +135,15 @@ extension [SectionPrice] {
         }
         return nil
     }
+
+    private func firstSeatWithoutPrice(in layout: Layout) -> SeatIndex? {
+        let prices = SeatPrices(self, in: layout, isPartial: true)
+        return layout.startsOfSpans(of: [prices]).lazy.map { SeatIndex(UInt32($0)) }
+            .first { prices.price(of: $0, in: layout) == nil }
+    }
 }
 
-/// An event's prices by the id of their section or row. There may be thousands. Ids are compared as
+/// An event's prices by their ids, such as a section's. There may be thousands. Ids are compared as
 /// bytes, because the result of `==` for texts depends on the version of the standard library, and
 /// nodes may run different ones. No outcome depends on the dictionary's order.
 struct PriceList {
@@ -126,7 +153,7 @@ struct PriceList {
 
     init(capacity: Int) { amounts.reserveCapacity(capacity) }
 
-    /// - Returns: false if the section or row already has a price. Nothing was changed.
+    /// - Returns: false if the id already has a price. Nothing was changed.
     mutating func insert(_ id: [UInt8], _ amount: Int64) -> Bool {
         guard amounts[id] == nil else { return false }
         amounts[id] = amount
