@@ -34,7 +34,7 @@ extension SimulationRun {
     private var hasLostMostDisks: Bool {
         let lost = cluster.machines.filter { $0.isLogDamaged || $0.lostLog != nil }
         return lost.count * 2 > scenario.nodes && lost.contains(where: \.isLogDamaged)
-            && !scenario.plan.damagedNodes.isEmpty && !cluster.canElect
+            && hasWipedLateNode && !scenario.plan.damagedNodes.isEmpty && !cluster.canElect
     }
 
     /// Injects one last fault: machines are lost for good, possibly during a membership change or

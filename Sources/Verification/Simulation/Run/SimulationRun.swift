@@ -15,6 +15,7 @@ package struct SimulationRun {
     /// The simulated users other than the plain buyers in `clients`.
     private var participants: [any Participant]
     var bank: Bank?
+    private(set) var hasWipedLateNode = false
     var sales: [NodeSale] = []
     var random: PRNG
     /// All timers so far. The cluster knows a timer only by its index here.
@@ -162,7 +163,9 @@ package struct SimulationRun {
                 .equalDigests, "node \(node) ended: \(cluster[node].halted as Any)")
         // The node has entries that the cluster lacks, so the operator wipes it. If any of them
         // were committed, other checks notice the loss.
-        case .entriesMissingInCluster? where cluster.canSpare(node): cluster.wipe(node)
+        case .entriesMissingInCluster? where cluster.canSpare(node):
+            cluster.wipe(node)
+            hasWipedLateNode = true
         case .snapshotArrived?, .entriesMissingInCluster?, nil: break
         }
         faults.awaitRestart(of: node)
