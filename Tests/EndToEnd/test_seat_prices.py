@@ -7,6 +7,7 @@ import uuid
 import pytest
 from cluster import ROOT
 from commands import PROGRAMS, attempt
+from holdfast import Problem
 
 ROWS = [{"id": row, "seats": {"from": 1, "to": 16}} for row in "BC"]
 HALL = [
@@ -59,3 +60,20 @@ def test_invalid_key_of_seats_is_refused_with_its_reason(cluster, key, reason):
     event = cluster.make_event("Refusals", HALL, {"*": 100, "STALLS-C-5..12": 200})
     done = set_prices(cluster, event, f"{key}=5")
     assert done.returncode and key in done.stdout and reason in done.stdout
+
+
+def test_long_price_lists_shorten_the_feeds_pages_until_no_log_entry_holds_them(cluster):
+    cluster.reconfigure('"data_dir"', '"body_bytes_max": 1000000, "data_dir"')
+    rows = [{"id": f"{row}", "seats": {"from": 1, "to": 100}} for row in range(200)]
+    event = cluster.make_event("Long", [{"id": "S", "name": "S", "rows": rows}], {"*": 1})
+
+    def set_type(count):
+        prices = {f"S-{seat // 100}-{seat % 100 + 1}": 2 for seat in range(count)}
+        types = [{"id": "a", "name": "A", "prices": prices}]
+        cluster.ask("PATCH", f"/events/{event}", {"ticket_types": types})
+
+    for count in [*range(30), 7_000]:
+        set_type(count)
+    assert len(cluster.ask("GET", "/changes?limit=1000")["data"]) < 30
+    with pytest.raises(Problem, match="too many keys"):
+        set_type(20_000)

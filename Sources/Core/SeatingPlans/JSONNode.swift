@@ -110,7 +110,7 @@ extension SeatTrait {
         switch self {
         case .wheelchair: "it marks no wheelchair place; mark those in the hall editor"
         case .aisle: "it separates no neighbours; add aisles in the hall editor"
-        case .price: "it sets no price; an event has prices for whole sections and rows"
+        case .price: "it sets no price; give the seats their prices in the event"
         case .companion, .view, .availability: loss
         }
     }

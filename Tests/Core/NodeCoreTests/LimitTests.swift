@@ -194,8 +194,8 @@ import Testing
             return
         }
         event.event = NodeSale(shardCount: 2, key: "huge").event
-        event.name = String(repeating: "x", count: 300_000)
-        #expect(cluster.answer(to: .createEvent(event)).summary == "overloaded")
+        event.ticketTypes = [TicketType(id: "a", name: String(repeating: "x", count: 300_000))]
+        #expect(cluster.answer(to: .createEvent(event)).summary == "prices invalid")
         #expect(cluster.answer(to: sale.hold([0], key: "k", number: 1)).summary == "held")
     }
 

@@ -85,7 +85,7 @@ package enum Refusal: Error, Hashable, Sendable {
     case orderReplaced(by: OrderID)
 }
 
-/// An error in an event's prices. Each case names a key, or what has no price.
+/// An error in an event's prices. A text is a key, or names what has no price.
 package enum PriceError: Hashable, Sendable {
     /// The section has no price of its own, there is none for `*`, and not all of its rows have
     /// one.
@@ -98,6 +98,8 @@ package enum PriceError: Hashable, Sendable {
     case standingPlace(String)
     case backwardRun(String)
     case overlappingRun(String, with: String)
+    /// The command wouldn't fit into a log entry.
+    case tooMany
     case repeated(section: String)
     /// Not within 0…`SectionPrice.amountMax`.
     case outOfRange(section: String)

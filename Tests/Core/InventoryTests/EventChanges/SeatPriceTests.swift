@@ -72,6 +72,16 @@ private func list(_ prices: KeyValuePairs<String, Int64>) -> [SectionPrice] {
         #expect(try world.stateNames(wishes, event).suffix(2) == ["waiting 3", "offered [3, 4]"])
     }
 
+    @Test mutating func oneCheapSeatDoesNotMakeItsRunACandidateForCheapWishes() throws {
+        set(["*": 500, "S-A-2": 100])
+        let (shard, index) = try #require(world.inventory.locate(event))
+        var state = world.inventory.eventShards[shard].events[index]
+        var (matcher, budget) = (WishMatcher(sections: [], .current), WishBudget.ofEntry)
+        // The matcher measures the free seats after a wish has failed.
+        for _ in 0..<2 { _ = matcher.seats(for: SeatPick(quantity: 6), in: &state, &budget) }
+        #expect(matcher.cheapest[1...6] == [100, 500, 500, 500, 500, .max])
+    }
+
     @Test mutating func releasedLevelRefusesASeatsPrice() {
         (world, _) = World.withEvent(level: .v13)
         let outcome = world.change(event) { $0.prices = list(["*": 1, "S-A-1": 2]) }
@@ -149,7 +159,8 @@ func pickWithALimitChoosesAsIfDearerSeatsWereTaken(seed: UInt64) {
     let layout = Layout(sections: [.init(id: "", name: "", color: nil, rows: rows)], hash: 1)
     let prices = marks.indices.map {
         SectionPrice(
-            section: layout.seatName(SeatIndex(UInt32($0))), amount: Int64(random.next(in: 0...60)))
+            section: layout.seatName(SeatIndex(UInt32($0))), amount: Int64(random.next(in: 0...200))
+        )
     }
     func ballot(of seats: some Sequence<Int>, _ prices: [SectionPrice]) -> Ballot {
         var free = [UInt8](repeating: 0, count: 20)
@@ -159,7 +170,7 @@ func pickWithALimitChoosesAsIfDearerSeatsWereTaken(seed: UInt64) {
     var free = Set(marks.indices)
     var priced = ballot(of: free, prices)
     for _ in 0..<80 {
-        let limit = Int64(random.next(in: 0...65))
+        let limit = Int64(random.next(in: 0...210))
         let pick = SeatPick(
             quantity: UInt32(random.next(in: 1...3)), priceMax: limit,
             isTogether: random.next(below: 2) == 0,

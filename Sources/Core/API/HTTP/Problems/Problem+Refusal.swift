@@ -301,6 +301,8 @@ extension PriceError {
             .unprocessable("\(field).\(key)", "goes against the row's order; swap its two labels")
         case .overlappingRun(let key, let other):
             .unprocessable("\(field).\(key)", "shares a seat with the run \(other)")
+        case .tooMany:
+            .unprocessable(field, "and ticket_types have too many keys; join seats into runs")
         case .repeated(let section):
             .invalid("\(field).\(section)", "is given twice")
         case .outOfRange(let section):

@@ -60,9 +60,9 @@ struct WishMatcher {
     /// The sections with free seats, as a mask like `WishSummary.sections`. Until `measure` has
     /// run, this and `cheapest` rule out no wish.
     private var openSections = UInt64.max
-    /// For each length of a run, a price below which no such run is free. Index 0 is for
+    /// For each length of a run, the lowest price at which such a run is free. Index 0 is for
     /// accessible seats.
-    private var cheapest = [UInt32](repeating: 0, count: Vacancies.runMax + 1)
+    private(set) var cheapest = [UInt32](repeating: 0, count: Vacancies.runMax + 1)
     /// The longest run in each section that has one. Nil until it is measured.
     private var runs: [UInt32: Int]?
     private var isMeasured = false
@@ -154,9 +154,13 @@ struct WishMatcher {
             for row in layout.rows(ofSection: Int(section)) {
                 let run = event.vacancies[index].longestRun(inRow: row)
                 guard run > 0 else { continue }
-                let price = event.lowestFreePrice(inRow: row, ofVacancies: index, content)
-                cheapest[run] = min(cheapest[run], WishSummary.clampedPrice(price))
                 longest = max(longest, run)
+                if let spans = content.pricesBySeat?.spans, !layout.isStanding(row) {
+                    event.vacancies[index].forEachRun(inRow: row) { measure($0, spans, &budget) }
+                    continue
+                }
+                let price = content.price(of: SeatIndex(layout.rows[row].start), asType: 0)
+                cheapest[run] = min(cheapest[run], WishSummary.clampedPrice(price))
             }
             budget.pay(.seatRow, 1 + layout.rows(ofSection: Int(section)).count)
             guard longest > 0 else { continue }
@@ -179,8 +183,24 @@ struct WishMatcher {
                 cheapest[0], WishSummary.clampedPrice(content.price(of: seat, asType: 0)))
         }
         budget.pay(.seatRow, layout.seatCountOfAccessibleRows)
-        budget.pay(.seatRow, content.pricesBySeat?.spans.count ?? 0)
         (self.runs, isMeasured) = (runs, true)
+    }
+
+    /// Lowers `cheapest` for each part of a run whose seats may differ in price. A part costs as
+    /// much as its dearest seat.
+    private mutating func measure(
+        _ run: Range<Int>, _ all: [PriceSpan], _ budget: inout WishBudget
+    ) {
+        let spans = all.overlapping(run)
+        for first in spans.indices {
+            var (length, price) = (0, UInt32(0))
+            for span in spans[first...].prefix(Vacancies.runMax) {
+                length = min(length + span.seats.clamped(to: run).count, Vacancies.runMax)
+                price = max(price, WishSummary.clampedPrice(span.amount))
+                cheapest[length] = min(cheapest[length], price)
+                budget.pay(.seatRow)
+            }
+        }
     }
 }
 
@@ -190,17 +210,6 @@ extension EventState {
         guard !pick.needsAccessible else { return false }
         let index = indexOfVacancies(for: 0, below: content?.tooDear(for: pick))
         return vacancies[index].freeCount(in: rows) < pick.quantity
-    }
-
-    /// The price of the cheapest free seat in a row that has one.
-    fileprivate func lowestFreePrice(
-        inRow row: Int, ofVacancies index: Int, _ content: EventContent
-    ) -> Int64 {
-        guard let spans = content.pricesBySeat?.spans.within(content.layout.seats(ofRow: row))
-        else { return content.price(of: SeatIndex(content.layout.rows[row].start), asType: 0) }
-        return spans.reduce(.max) { lowest, span in
-            vacancies[index].freeCount(of: span.seats) > 0 ? min(lowest, span.amount) : lowest
-        }
     }
 }
 

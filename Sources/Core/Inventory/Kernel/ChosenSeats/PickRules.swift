@@ -96,7 +96,7 @@ extension EventState {
 
     /// The most indexes with a price limit that an event keeps. Every change of a seat updates them
     /// all, and an event may have thousands of prices.
-    static let limitedVacanciesMax = 32
+    static let limitedVacanciesMax = 64
 
     /// The position in `vacancies` of the pool's `Vacancies`, which is built at its first use.
     mutating func indexOfVacancies(

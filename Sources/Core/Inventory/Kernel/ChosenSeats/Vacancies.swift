@@ -93,8 +93,7 @@ struct Vacancies: Sendable {
         return words
     }
 
-    /// How many of these seats can be chosen.
-    func freeCount(of seats: Range<Int>) -> Int {
+    private func freeCount(of seats: Range<Int>) -> Int {
         var count = 0
         var seat = seats.lowerBound
         while seat < seats.upperBound {
@@ -246,7 +245,7 @@ struct Vacancies: Sendable {
     }
 
     /// Calls `body` with each maximal run of adjacent free seats.
-    private func forEachRun(inRow row: Int, _ body: (Range<Int>) -> Void) {
+    func forEachRun(inRow row: Int, _ body: (Range<Int>) -> Void) {
         let end = layout.seats(ofRow: row).upperBound
         var first = firstSeat(isFree: true, from: layout.seats(ofRow: row).lowerBound, to: end)
         while first < end {

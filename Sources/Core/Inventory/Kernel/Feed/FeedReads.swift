@@ -24,7 +24,7 @@ extension Inventory {
                 change.creditor = creditor(ofRefund: refund, in: at.shard)
             }
             changes.append(change)
-            return kept.row.seats.count + (change.event?.content.event.prices.count ?? 0)
+            return kept.row.seats.count + (change.event?.content.partCount ?? 0)
         }
         return end.map { (changes, $0.last, $0.isCut) }
     }

@@ -14,9 +14,9 @@ extension [PriceSpan] {
         return index < count && self[index].seats.lowerBound <= seat.rawValue ? index : nil
     }
 
-    /// The spans that begin among these seats.
-    func within(_ seats: Range<Int>) -> ArraySlice<PriceSpan> {
-        self[partitionIndex { $0.seats.lowerBound >= seats.lowerBound }...]
+    /// The spans that have any of these seats.
+    func overlapping(_ seats: Range<Int>) -> ArraySlice<PriceSpan> {
+        self[partitionIndex { $0.seats.upperBound > seats.lowerBound }...]
             .prefix { $0.seats.lowerBound < seats.upperBound }
     }
 }

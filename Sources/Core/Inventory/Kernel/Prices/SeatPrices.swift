@@ -123,15 +123,14 @@ extension [SectionPrice] {
         }
         if let error = layout.firstError(in: seatKeys) { return error }
         if mayBePartial { return nil }
-        guard seatKeys.isEmpty else {
-            return firstSeatWithoutPrice(in: layout).map { .missingSeat(layout.seatName($0)) }
-        }
         for (index, section) in layout.sections.enumerated() where list[section.id] == nil {
             let hasPrices = layout.rows(ofSection: index).allSatisfy { row in
                 let id = layout.rows[row].prefix
                 return level.pricesRows && !layout.isPriced(asSection: id) && list.own(id) != nil
             }
-            guard hasPrices else { return .missing(section: section.id) }
+            if hasPrices { continue }
+            if seatKeys.isEmpty { return .missing(section: section.id) }
+            return firstSeatWithoutPrice(in: layout).map { .missingSeat(layout.seatName($0)) }
         }
         return nil
     }

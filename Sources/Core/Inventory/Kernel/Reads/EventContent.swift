@@ -66,6 +66,11 @@ package final class EventContent: Sendable {
     /// Empty if the event has none. The first one is the default.
     package var ticketTypes: [TicketType] { event.ticketTypes }
 
+    /// How many prices and ticket types an answer with the event lists.
+    package var partCount: Int {
+        ticketTypes.reduce(event.prices.count) { $0 + 1 + $1.prices.count }
+    }
+
     /// A seat's price according to the event's lists. All other prices begin here.
     /// - Parameter typeIndex: an index in `ticketTypes`. If there is no such type, the event's
     ///   price applies.

@@ -42,7 +42,7 @@ extension NodeCore {
         // The organizer saw the event in another history, for example before a restore.
         case .amendEvent(_, let seen) where !isOurs(seen):
             .refuse(.eventInvalid(.otherHistory))
-        case .amendEvent(let change, _): planChange(resolve(change))
+        case .amendEvent(let change, _): planChange(change)
         case .setBlocked(let event, let seats, let target, let allotment):
             plan(event, seats) {
                 .setBlocked(
@@ -93,22 +93,6 @@ extension NodeCore {
         case .keys(let command): plan(command)
         case .by(let requester, let operation): plan(operation, by: requester)
         }
-    }
-
-    private mutating func planCreation(of event: CreateEvent) -> Plan {
-        guard let layout = inventory.venue(event.venue)?.layout else {
-            return proposal(.createEvent(event), of: event.event, .event)
-        }
-        let event = event.spelled(as: layout)
-        let plan = proposal(.createEvent(event), of: event.event, .event)
-        return requiringLevel(plan, FeatureLevel(of: event.prices, event.ticketTypes, in: layout))
-    }
-
-    private mutating func planChange(_ change: AmendEvent) -> Plan {
-        let plan = proposal(.amendEvent(change), of: change.event, .event)
-        guard let layout = inventory.event(change.event)?.content.layout else { return plan }
-        let level = FeatureLevel(of: change.prices ?? [], change.ticketTypes ?? [], in: layout)
-        return requiringLevel(plan, level)
     }
 
     private mutating func plan(_ command: Shop) -> Plan {

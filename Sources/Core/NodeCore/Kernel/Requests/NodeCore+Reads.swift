@@ -211,12 +211,7 @@ extension NodeCore {
             query.after = resumeAt
             return .unfinished(.events(query))
         }
-        // An event's parts are its prices, its ticket types, and each type's own prices.
-        let events = firstPage(of: query.found, query.limit) {
-            $0.content.ticketTypes.reduce($0.content.event.prices.count) {
-                $0 + 1 + $1.prices.count
-            }
-        }
+        let events = firstPage(of: query.found, query.limit) { $0.content.partCount }
         guard events.count < query.found.count else {
             return .events(EventPage(events: events, next: nil))
         }

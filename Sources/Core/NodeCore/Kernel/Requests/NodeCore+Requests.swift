@@ -243,7 +243,7 @@ extension NodeCore {
     }
 
     /// The limit for all commands in one entry.
-    private static let batchBytesMax = Entry.dataBytesMax - CommandBatch.overheadBytesMax
+    static let batchBytesMax = Entry.dataBytesMax - CommandBatch.overheadBytesMax
 
     /// Whether commands are waiting and an entry may be proposed now. An entry needs a time stamp
     /// from `clocks.log`, which only a leader has, and which a majority must have just confirmed.

@@ -150,7 +150,12 @@ private struct FieldsWriter: RowsVisitor {
     init(_ table: String, key: String, _ transaction: WriteTransaction) throws(StoreError) {
         let statements = transaction.statements
         let deletion = "DELETE FROM \(table) WHERE table_name = ? AND \(key)"
-        insert = try statements.prepared("INSERT OR REPLACE INTO \(table) VALUES (?, ?, ?)")
+        // An event's row is saved after every sale, and its ticket types may have many prices.
+        insert = try statements.prepared(
+            """
+            INSERT INTO \(table) VALUES (?, ?, ?)
+            ON CONFLICT DO UPDATE SET fields = excluded.fields WHERE fields != excluded.fields
+            """)
         delete = try statements.prepared("\(deletion) = ?")
         deleteRange = try statements.prepared("\(deletion) BETWEEN ? AND ?")
     }
