@@ -245,6 +245,33 @@ def test_a_410_and_a_restore_stop_all_standbys(site: Site) -> None:
     assert "cluster.restored" in [change["type"] for change in site.accepted]
 
 
+def restore(site: Site, *options: object) -> None:
+    run(HOLDFAST, "backup", site.cluster.url, "--to", site.folder / "backup",
+        "--key-file", site.cluster.folder / "admin-key")
+    restore_cluster(site.cluster, site.folder / "backup", *options)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("case", ["lagging", "from oldest", "from restore", "standbys"])
+def test_the_first_webhook_after_a_restore_announces_it(tmp_path: Path, case: str) -> None:
+    with Cluster(tmp_path / "cluster", 1) as cluster, contextlib.ExitStack() as stack:
+        site = Site(stack, tmp_path, cluster)
+        if case == "lagging":
+            site.start("a")
+            site.await_orders(buy(cluster))
+            site.end("a", signal.SIGTERM)
+            site.accepted.clear()
+        before = buy(cluster)
+        restore(site, "--open")
+        after = buy(cluster)
+        skips = case in ("from restore", "standbys")
+        options = ["--after-restore", "continue", "--from", "restore" if skips else "oldest"]
+        site.start(*(["abc", "--standby"] if case == "standbys" else ["a"]), *options)
+        site.await_orders(after)
+        assert site.accepted[0]["type"] == "cluster.restored"
+        assert (before in site.orders()) != skips
+
+
 @pytest.mark.slow
 def test_a_released_sender_and_a_standby_continue_each_others_cursor(site: Site) -> None:
     orders = []

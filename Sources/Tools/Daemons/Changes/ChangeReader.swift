@@ -112,13 +112,15 @@ final class ChangeReader {
                 reason = error.reason
             }
             client.switchToNextNode()
-            // Pause only after a full round, in which every node has failed. The pauses double,
-            // like those between a webhook's attempts.
-            let (rounds, tried) = (failures + 1).quotientAndRemainder(dividingBy: nodes.count)
-            let isMidRound = tried > 0
-            let span = isMidRound ? .zero : WebhookReply.pause(after: rounds - 1)
-            let time = isMidRound ? "" : " in \(span.rawValue / 1_000) s"
-            report("\(reason); trying \(nodes[0])\(time)", as: .warning)
+            // Pause only after a full round, in which every node has failed. The pause stays short,
+            // because a shop waits for `cluster.restored` when a long repair ends. Instead, ever
+            // fewer rounds are logged.
+            let (rounds, tried) = failures.quotientAndRemainder(dividingBy: nodes.count)
+            let isMidRound = tried + 1 < nodes.count
+            let span = isMidRound ? Milliseconds.zero : .seconds(1)
+            if rounds.nonzeroBitCount <= 1 || rounds.isMultiple(of: 64) {
+                report("\(reason); trying \(nodes[0])\(isMidRound ? "" : " in 1 s")", as: .warning)
+            }
             pause(span)
             failures += 1
         }

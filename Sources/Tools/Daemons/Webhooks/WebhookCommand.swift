@@ -36,8 +36,9 @@ package enum WebhookCommand {
                     "~/.local/state/holdfast"),
                 .option(
                     "--from WHERE",
-                    "where to begin if there is no cursor file yet, `oldest` by default"
-                ).choices(["oldest", "latest"]),
+                    "where to begin if there is no cursor file yet, `oldest` by default.",
+                    "`restore` begins at the last restore, with the message cluster.restored"
+                ).choices(["oldest", "latest", "restore"]),
                 .option(
                     "--after-restore DO",
                     "what to do if a restore has lost changes that were delivered: `stop`, the",
@@ -76,13 +77,16 @@ struct WebhookOptions {
     let secretFile: String
     let cursorFile: String?
     let start: ChangeCursor
+    /// Whether a sender without a cursor leaves out the changes from before the last restore.
+    let startsAtRestore: Bool
     let continuesAfterRestore: Bool
     let atOnce: Int
     let isStandby: Bool
 
-    /// Whether the receiver has got no change beyond the saved cursor. With parallel deliveries or
-    /// standbys it may have, so any restore may have lost changes that were delivered.
-    var isCursorExact: Bool { atOnce == 1 && !isStandby }
+    /// Whether to go on without a word after a restore that has kept the cursor's change. With
+    /// parallel deliveries or standbys, the receiver may have changes beyond the saved cursor. With
+    /// `continue`, it expects `cluster.restored`, because sales may be lost before their webhooks.
+    var ignoresLaterRestores: Bool { atOnce == 1 && !isStandby && !continuesAfterRestore }
 
     private enum AfterRestore: String {
         case stop, `continue`
@@ -95,15 +99,18 @@ struct WebhookOptions {
         guard let url = HTTPURL(receiver) else {
             throw UsageError("--to: must be an http or https URL without a user name or fragment")
         }
-        let starts: [String: ChangeCursor] = ["oldest": .oldest, "latest": .latest]
+        let starts: [String: ChangeCursor] = [
+            "oldest": .oldest, "latest": .latest, "restore": .oldest,
+        ]
         guard let start = starts[arguments.value("--from") ?? "oldest"] else {
-            throw UsageError("--from: must be oldest or latest")
+            throw UsageError("--from: must be oldest, latest or restore")
         }
         guard let choice = AfterRestore(rawValue: arguments.value("--after-restore") ?? "stop")
         else {
             throw UsageError("--after-restore: must be stop or continue")
         }
         (self.url, self.start, continuesAfterRestore) = (url, start, choice == .continue)
+        startsAtRestore = arguments.value("--from") == "restore"
         atOnce = try arguments.integer("--at-once", in: 1...1_000) ?? 1
         isStandby = arguments.has("--standby")
     }

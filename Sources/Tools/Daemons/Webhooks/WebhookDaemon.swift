@@ -65,7 +65,8 @@ final class WebhookDaemon {
         }
         // Log only the host, because the rest of the URL may contain a token.
         let host = options.url.authority.text
-        let origin = file.cursor == options.start ? "the \(file.cursor) change" : "the saved cursor"
+        let start = options.startsAtRestore ? "the last restore" : "the \(options.start) change"
+        let origin = file.cursor == options.start ? start : "the saved cursor"
         let task = election.map { "standing by as \($0.name) for \(host)" }
         report(
             "\(task ?? "posting to \(host), starting at \(origin)"); cursor file: \(file.path)")
@@ -111,10 +112,23 @@ final class WebhookDaemon {
         let (options, reader) = (try WebhookOptions(arguments), try ChangeReader(arguments))
         reader.shorten = shorten
         var previous: ChangePage?
+        var announcedMoment: String?
         return { cursor in
             if let page = previous.take() { reader.rest(after: page) }
+            // The feed's beginning fits any history, so only asking shows a restore.
+            let skipsPast = options.startsAtRestore && cursor == .oldest
+            if cursor.end == nil, cursor != .latest, skipsPast || options.continuesAfterRestore,
+                let moment = try reader.restoredMoment(before: cursor), moment != announcedMoment
+            {
+                if skipsPast {
+                    report("without a cursor, no change from before the restore is sent")
+                    return .beginningAtRestore(moment, at: SystemClock.wallNow())
+                }
+                announcedMoment = moment
+                return .restored(moment, at: SystemClock.wallNow())
+            }
             if let page = try reader.page(after: cursor, limit: options.atOnce > 1 ? 500 : nil),
-                options.isCursorExact || cursor.sharesHistory(with: .after(page.next))
+                options.ignoresLaterRestores || cursor.sharesHistory(with: .after(page.next))
             {
                 previous = page
                 return .page(page)

@@ -98,6 +98,16 @@ struct WebhookDaemonTests {
             story == ["/changes", "new.a", "/changes", "/changes", "new.a", "/changes?after=n"])
     }
 
+    @Test func daemonAsksEachSecondHoweverLongTheNodesFail() throws {
+        let ending = try run(Array(repeating: .json(.ok, "<html>"), count: 4))
+        #expect(ending.pauses == [1_000, 1_000, 1_000, 1_000])
+    }
+
+    @Test func daemonWithoutACursorAnnouncesTheRestoreAndSkipsThePast() throws {
+        _ = try run([page(next: "m"), accepted], ["--from", "restore"])
+        #expect(story == ["/changes?after=latest", "cluster.restored", "/changes?after=m"])
+    }
+
     @Test func daemonTriesTheNextNodeButStopsForAWrongKey() throws {
         let refusal = #"{"code":"unauthenticated","detail":"No."}"#
         let ending = try run(

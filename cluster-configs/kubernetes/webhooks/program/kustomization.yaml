@@ -21,6 +21,7 @@ patches:
                   - --to=$(URL)
                   - --secret-file=/etc/holdfast/receiver/secret
                   - --after-restore=continue
+                  - --from=restore
                 env:
                   - name: URL
                     valueFrom: {secretKeyRef: {name: holdfast-webhooks, key: url}}

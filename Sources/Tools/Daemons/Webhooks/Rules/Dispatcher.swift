@@ -17,6 +17,8 @@ struct Dispatcher {
         case page(ChangePage)
         /// The cluster was restored to this cursor, and the operator wants to go on.
         case restored(String, at: WallTime)
+        /// The same for a sender that has no cursor, and leaves out the earlier changes.
+        case beginningAtRestore(String, at: WallTime)
         case gone
     }
 
@@ -91,7 +93,8 @@ struct Dispatcher {
         guard isSending else { return cursor == .latest ? .latest : nil }
         // After a restore, nothing is read until the message `cluster.restored` is accepted,
         // because the cluster may be restored again meanwhile.
-        let isRestoring = readCursor.end == nil || !readCursor.sharesHistory(with: cursor)
+        let isRestoring =
+            readCursor.end == nil || cursor == .oldest || !readCursor.sharesHistory(with: cursor)
         return (isRestoring ? queue.isEmpty : queue.wantsChanges) ? readCursor : nil
     }
 
@@ -113,6 +116,9 @@ struct Dispatcher {
             restart(at: resumption.map(ChangeCursor.after) ?? .oldest)
             queue.append(.restore(to: moment, at: time), cursor: resumption)
             failing = nil
+        case .beginningAtRestore(let moment, let time):
+            restart(at: .after(moment))
+            queue.append(.restore(to: moment, at: time), cursor: moment)
         case .gone: end(.gap)
         }
     }
@@ -135,7 +141,12 @@ struct Dispatcher {
         unansweredSince = isAnswered ? nil : unansweredSince ?? now
         switch verdict {
         case .accepted:
-            if let end = queue.accept(attempt.number) { cursor = cursor.advanced(to: end) }
+            if let end = queue.accept(attempt.number) {
+                // A standby that begins at a restore must not claim the earlier changes, because
+                // another one may have a cursor, and deliver them.
+                let beginsHere = cursor == .oldest && election != nil
+                cursor = beginsHere ? .between(end, end) : cursor.advanced(to: end)
+            }
             if failing?.id == attempt.change.id { failing = nil }
         case .stop:
             queue.pause(attempt.number, until: now)
