@@ -366,7 +366,7 @@ def check_nginx_site(cluster, folder):
         shutil.copy(file, etc)
     (etc / "conf.d/holdfast.conf").write_text(
         local((EDGE / "holdfast.conf").read_text(), cluster.base_port, folder, {
-            "/var/log/nginx/": f"{folder}/", "/var/cache/nginx-holdfast": f"{folder}/cache",
+            "/var/log/nginx/": f"{folder}/", "/run/nginx-holdfast": f"{folder}/cache",
             " certificate": f" {own}/certificate"}))
     (main := etc / "nginx.conf").write_text(main.read_text().replace("/etc/nginx/", f"{etc}/"))
     subprocess.run([EDGE / "fit-nginx-site", etc / "conf.d/holdfast.conf", main], check=True)

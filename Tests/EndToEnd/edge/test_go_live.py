@@ -33,10 +33,10 @@ http {{
 class Site:
     """Three nodes, an edge, the webhooks and the backup."""
 
-    def __init__(self, folder, base_port):
+    def __init__(self, folder, base_port, hosts=("127.0.0.1",) * 3):
         self.folder, self.dir, self.programs = folder, folder / "tickets", {}
         self.port, hooks = free_port(), free_port()
-        self.nodes = [f"http://127.0.0.1:{base_port + number}" for number in (1, 2, 3)]
+        self.nodes = [f"http://{host}:{base_port + number}" for number, host in enumerate(hosts, 1)]
         options = [word for url in self.nodes for word in ("--node", url.removeprefix("http://"))]
         self.hooks = f"http://127.0.0.1:{hooks}"
         options += ["--origin", ORIGIN, "--inside", OWN, "--webhooks", self.hooks]
@@ -61,7 +61,7 @@ class Site:
             "/etc/nginx/holdfast-certificate-key": f"{folder}/key",
             "/etc/nginx/holdfast-certificate": f"{folder}/certificate",
             "/var/log/nginx/": f"{folder}/",
-            "/var/cache/": f"{folder}/",
+            "/run/nginx-": f"{folder}/nginx-",
             "rate=500r/s": "rate=1r/m",
             "holdfast_writes burst=5000": "holdfast_writes burst=5",
         }

@@ -75,7 +75,7 @@ class Shop:
             "/var/lib/holdfast-": f"{folder}/holdfast-",
             "/var/lib/holdfast": f"{folder}/data",
             "/var/log/nginx/": f"{folder}/",
-            "/var/cache/": f"{folder}/",
+            "/run/nginx-": f"{folder}/nginx-",
         }
         pattern = re.compile("|".join(map(re.escape, changes)))
         for file in [*folder.glob("shop/etc/**/*"), *folder.glob("edge/*.conf")]:
