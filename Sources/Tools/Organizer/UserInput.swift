@@ -15,7 +15,7 @@ func confirm(_ question: String, _ arguments: ParsedArguments) throws(CommandErr
 }
 
 /// Warns of what is probably a mistake. Only a person is asked, so that scripts keep working.
-func confirm(despite doubts: [String], _ arguments: ParsedArguments) throws(CommandError) {
+package func confirm(despite doubts: [String], _ arguments: ParsedArguments) throws(CommandError) {
     for doubt in doubts { writeToStandardError("warning: \(doubt)\n") }
     if !doubts.isEmpty, arguments.allowsQuestions { try awaitYes(to: "Do you mean this?") }
 }

@@ -39,12 +39,12 @@ enum ClusterCommand {
                     example: "holdfast cluster add http://10.0.0.4:8101 --key-file admin-key"
                 ) { try $0.add($1[0], replacing: nil) },
                 change(
-                    "remove", "remove a member", [.positional("ID"), folder],
+                    "remove", "remove a member", [.positional("ID"), folder, yes],
                     example: "holdfast cluster remove 3 --key-file admin-key"
                 ) { try $0.remove($1[0]) },
                 change(
                     "replace", "add the node at URL, and remove member ID once the new node votes",
-                    [.positional("ID"), .positional("URL"), folder],
+                    [.positional("ID"), .positional("URL"), folder, yes],
                     example: "holdfast cluster replace 3 http://10.0.0.4:8101 --key-file admin-key"
                 ) { try $0.add($1[1], replacing: $1[0]) },
                 change(
@@ -59,6 +59,8 @@ enum ClusterCommand {
     private static let folder = Parameter.option(
         "--dir DIR", "also write the change into the folder of `holdfast new-cluster`, for",
         "`holdfast-install` and `check-shop`")
+    private static let yes = Parameter.option(
+        "--yes", "don't ask before removing a healthy member while another is down")
 
     private static func change(
         _ name: String, _ summary: String, _ parameters: [Parameter], example: String,
@@ -74,7 +76,7 @@ enum ClusterCommand {
         ) { arguments in
             let folder = arguments.value("--dir").map(SiteFolder.init)
             let retry = try StartupRetry(arguments, seconds: 30)
-            try run(MemberChanges(retry, arguments.url, folder), arguments.positionals)
+            try run(MemberChanges(retry, arguments, folder), arguments.positionals)
             return ExitCode.success
         }
     }

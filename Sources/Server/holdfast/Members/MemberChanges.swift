@@ -1,5 +1,6 @@
 import CommandSupport
 import HTTPProtocol
+import Organizer
 import Primitives
 import SystemIO
 
@@ -11,12 +12,14 @@ struct MemberChanges {
     private let url: String
     /// The cluster's folder (`--dir`), in which the change is recorded too.
     private let folder: SiteFolder?
+    private let arguments: ParsedArguments
 
     private var client: ClusterClient { retry.client }
 
-    init(_ retry: StartupRetry, _ url: String, _ folder: SiteFolder?) {
+    init(_ retry: StartupRetry, _ arguments: ParsedArguments, _ folder: SiteFolder?) {
         self.retry = retry
-        self.url = url
+        self.arguments = arguments
+        url = arguments.url
         self.folder = folder
     }
 
@@ -31,6 +34,7 @@ struct MemberChanges {
         if let replaced, let status = try finishedReplacement(of: replaced, by: node, in: cluster) {
             return try reportAdded(node.id, replacing: replaced, to: status)
         }
+        if let replaced { try confirmRemoval(of: replaced, from: cluster) }
         var catchUp = CatchUp(of: node, retry)
         try addLearner(node, to: cluster, replacing: replaced)
         let status: ClusterStatus
@@ -168,12 +172,23 @@ struct MemberChanges {
         if let replaced { printLine("node \(replaced) was removed; stop its process") }
     }
 
+    /// Warns if a healthy voter is to go while another is down, because the id may be mistyped.
+    private func confirmRemoval(of id: String, from cluster: ClusterStatus) throws(CommandError) {
+        guard let member = cluster.member(id), member.isHealthy, member.votes else { return }
+        let doubts = cluster.members.filter { $0.votes && !$0.isHealthy }.map {
+            "node \(id) is healthy, but node \($0.id) is down. Start or replace node \($0.id) "
+                + "first, or the cluster may not survive another failure."
+        }
+        try confirm(despite: doubts, arguments)
+    }
+
     func remove(_ id: String) throws(CommandError) {
         _ = try retry.status(of: url)
         let cluster = try client.clusterStatus(at: url)
         let wasMember = cluster.member(id) != nil
         // A wrong folder must be refused before anything changes.
         _ = try siteMembers(of: cluster, removing: id)
+        try confirmRemoval(of: id, from: cluster)
         do throws(CommandError) {
             let call = ClusterClient.Call(
                 method: .delete, url: "\(url)/cluster/members/\(id)", handledStatuses: [404])
