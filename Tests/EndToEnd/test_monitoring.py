@@ -103,7 +103,7 @@ def check_alert_tests(alerts):
     tests = (MONITORING / "holdfast-alerts-test.yml").read_text().split("\n  - name: ")
     for alert in alerts:
         test = next((test for test in tests if test.startswith(alert["name"] + "\n")), "")
-        if "exp_samples:" not in test or 'job="holdfast-well' not in test:
+        if "exp_samples:" not in test or "holdfast-well" not in test:
             pytest.fail(f"{alert['name']} has no test of when it fires and when it does not")
     expect(alerts, "each has a test with a cluster where it fires, and one where it almost does")
 
@@ -259,7 +259,9 @@ def check_dashboard(prometheus):
 
 
 def check_series(prometheus, rules):
-    expressions = [rule["query"] for rule in rules]
+    # This cluster has no edge and no backup, so edge/test_redundancy.py tries their rules.
+    expressions = [
+        rule["query"] for rule in rules if not re.search("edges-|_program_", rule["query"])]
     expressions += [expression for _, expression in dashboard_expressions()]
     # Prometheus makes ALERTS itself, when there is one.
     named = {
@@ -305,6 +307,7 @@ def prometheus(cluster, tmp_path_factory):
         "alertmanager.example.net:9093": "",
         **{f"holdfast-{node}.example.net:8101": f"127.0.0.1:{base + node}" for node in NODES}})
     run("promtool", "check", "config", config)
+    config.write_text(config.read_text().split("  - job_name: edges-")[0])
     close_monitoring(cluster, key)
     prometheus = Prometheus(folder, config, free_port())
     try:

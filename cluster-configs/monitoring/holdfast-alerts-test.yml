@@ -687,6 +687,88 @@ tests:
           count by (alertname) (max_over_time(ALERTS{alertstate="firing", job="holdfast"}[1d]))
         eval_time: 80m
 
+  # Fires if a site's machine has never had a backup, or if any cluster loses a standby. Doesn't
+  # during a restart, or for a cluster that was set up with one backup.
+  - name: HoldfastProgramMissing
+    interval: 1m
+    input_series:
+      - series: >-
+          holdfast_program_report_age_seconds{
+          job="holdfast-ill", program="backup", name="node-1"}
+        values: 1x9
+      - series: >-
+          holdfast_program_report_age_seconds{
+          job="holdfast-ill-standby", program="webhooks", name="a"}
+        values: 1x9
+      - series: >-
+          holdfast_program_report_age_seconds{
+          job="holdfast-ill-standby", program="webhooks", name="b"}
+        values: 1x5 60+60x3
+      - series: >-
+          holdfast_program_report_age_seconds{
+          job="holdfast-well", program="backup", name="node-1"}
+        values: 1x9
+      - series: >-
+          holdfast_program_report_age_seconds{
+          job="holdfast-well", program="backup", name="node-2"}
+        values: 1x4 60 1x3
+      - series: >-
+          holdfast_program_report_age_seconds{
+          job="holdfast-well-alone", program="backup", name="5e"}
+        values: 1x9
+      - series: up{job="holdfast-ill", instance="1"}
+        values: 1x9
+      - series: up{job="holdfast-ill", instance="2"}
+        values: 1x9
+      - series: up{job="holdfast-well", instance="1"}
+        values: 1x9
+      - series: up{job="holdfast-well", instance="2"}
+        values: 1x9
+      - series: up{job="holdfast-well-alone", instance="1"}
+        values: 1x9
+      - series: up{job="holdfast-well-alone", instance="2"}
+        values: 1x9
+    promql_expr_test:
+      - expr: |
+          count by (job) (
+            max_over_time(ALERTS{alertname="HoldfastProgramMissing", alertstate="firing"}[1d]))
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{job="holdfast-ill"}', value: 1}
+          - {labels: '{job="holdfast-ill-standby"}', value: 1}
+  # Fires if the probe or the exporter fails. Doesn't for one failure.
+  - name: HoldfastEdgeDown
+    interval: 1m
+    input_series:
+      - series: probe_success{job="edges-holdfast-ill"}
+        values: 1 0x8
+      - series: up{job="edges-holdfast-ill-exporter"}
+        values: 1 0x8
+      - series: probe_success{job="edges-holdfast-well"}
+        values: 1 0 1x7
+    promql_expr_test:
+      - expr: |
+          count by (job) (
+            max_over_time(ALERTS{alertname="HoldfastEdgeDown", alertstate="firing"}[1d]))
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{job="edges-holdfast-ill"}', value: 1}
+          - {labels: '{job="edges-holdfast-ill-exporter"}', value: 1}
+  # Fires with 20 days left, and not with 22.
+  - name: HoldfastCertificateExpires
+    interval: 1m
+    input_series:
+      - series: probe_ssl_earliest_cert_expiry{job="edges-holdfast-ill"}
+        values: 1728000x9
+      - series: probe_ssl_earliest_cert_expiry{job="edges-holdfast-well"}
+        values: 1900800x9
+    promql_expr_test:
+      - expr: |
+          count by (job) (
+            max_over_time(ALERTS{alertname="HoldfastCertificateExpires", alertstate="firing"}[1d]))
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{job="edges-holdfast-ill"}', value: 1}
   # What people are told. The link begins with the label `runbook` from prometheus.yml.
   - interval: 1m
     external_labels:

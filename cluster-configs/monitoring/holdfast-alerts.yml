@@ -477,3 +477,43 @@ groups:
             No node of {{ $labels.job }}{{ with $labels.group }} group {{ . }}{{ end }} has sent one
             in the last 26 hours.
           runbook_url: '{{ $externalLabels.runbook }}/Backups.md#backups'
+
+  - name: holdfast-redundancy
+    rules:
+      # `holdfast-install` starts these programs on each member, and names each backup `node-…`.
+      # Any other cluster should keep the number of copies that it had for most of the last day.
+      - record: job:holdfast_program_copies:count
+        expr: |
+          sum by (job, group, program) (
+            min by (job, group, program, name) (holdfast_program_report_age_seconds) < bool 30)
+      - alert: HoldfastProgramMissing
+        expr: |
+          job:holdfast_program_copies:count
+            < on (job, group) group_left () count by (job, group) (up{job=~"holdfast.*"})
+            and on (job, group)
+              holdfast_program_report_age_seconds{program="backup", name=~"node-.*"}
+          or job:holdfast_program_copies:count
+            < quantile_over_time(0.5, job:holdfast_program_copies:count[1d])
+        for: 2m
+        labels: {severity: ticket}
+        annotations:
+          summary: A machine's backup, copy off site or webhook program is missing
+          description: >-
+            holdfast-{{ $labels.program }} runs on only {{ $value }} of the machines of
+            {{ $labels.job }}{{ with $labels.group }} group {{ . }}{{ end }}.
+          runbook_url: '{{ $externalLabels.runbook }}/Monitoring.md#lost-redundancy'
+      - alert: HoldfastEdgeDown
+        expr: probe_success{job=~"edges-holdfast.*"} == 0 or up{job=~"edges-holdfast.*"} == 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: An edge doesn't answer, or its certificate is invalid
+          description: The probe of {{ $labels.instance }} fails, or the blackbox exporter is down.
+          runbook_url: '{{ $externalLabels.runbook }}/Monitoring.md#lost-redundancy'
+      - alert: HoldfastCertificateExpires
+        expr: probe_ssl_earliest_cert_expiry{job=~"edges-holdfast.*"} - time() < 21 * 86400
+        labels: {severity: ticket}
+        annotations:
+          summary: An edge's certificate expires within three weeks
+          description: '{{ $labels.instance }} has {{ $value | humanizeDuration }} left.'
+          runbook_url: '{{ $externalLabels.runbook }}/Monitoring.md#lost-redundancy'

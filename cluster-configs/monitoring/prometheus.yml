@@ -31,3 +31,21 @@ scrape_configs:
       #   labels: {group: "0"}
       # - targets: [holdfast-4.example.net:8101, holdfast-5.example.net:8101, …]
       #   labels: {group: "1"}
+
+  # Prometheus's blackbox exporter calls each edge. The alerts find this job by its name.
+  - job_name: edges-holdfast
+    metrics_path: /probe
+    params:
+      module: [http_2xx]
+      # The domain that the certificate must have.
+      hostname: [tickets.example.net]
+    static_configs:
+      # Each machine's own address, because the domain would lead to any edge that works.
+      - targets:
+          - https://holdfast-1.example.net/groups
+          - https://holdfast-2.example.net/groups
+          - https://holdfast-3.example.net/groups
+    relabel_configs:
+      - {source_labels: [__address__], target_label: __param_target}
+      - {source_labels: [__address__], target_label: instance}
+      - {target_label: __address__, replacement: '127.0.0.1:9115'}

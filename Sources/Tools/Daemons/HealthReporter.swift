@@ -23,17 +23,21 @@ final class HealthReporter: Sendable {
     /// Nil until the daemon has done some of its work, and after its end.
     private let latest = Mutex<(state: State, oldestChange: WallTime?, at: MonotonicTime)?>(nil)
 
-    private static let interval = Milliseconds.seconds(10)
+    /// Short for a backup, because `holdfast check-shop` waits for its next report.
+    private var interval: Milliseconds { .seconds(program == .backup ? 3 : 10) }
     /// A daemon that was well, and then records nothing for this long, is reported as stuck.
     private static let iterationMax = Milliseconds.seconds(150)
 
-    /// - Parameter identity: tells this copy of the program from others, also after a restart.
+    /// - Parameters:
+    ///   - identity: tells this copy of the program from others, also after a restart.
+    ///   - machine: begins the copy's name in the nodes' metrics.
     init(
         _ program: WatchedProgram, _ identity: String, to nodes: [String], group: UInt8? = nil,
-        keyFile: String?
+        keyFile: String?, machine: String? = nil
     ) {
         self.program = program
-        name = Hex.encode(SHA256.first128(Array(identity.utf8)))
+        let digest = Hex.encode(SHA256.first128(Array(identity.utf8)))
+        name = machine.map { "\($0)-\(digest.prefix(8))" } ?? digest
         (self.nodes, self.group, self.keyFile) = (nodes, group, keyFile)
     }
 
@@ -92,7 +96,7 @@ final class HealthReporter: Sendable {
             if state == .well, now > recordedAt + Self.iterationMax {
                 state = .failing("`holdfast \(program.rawValue)` makes no progress. See its log.")
             }
-            guard state != sent.state || now >= sent.at + Self.interval else { continue }
+            guard state != sent.state || now >= sent.at + interval else { continue }
             send(state, oldestChange: oldestChange, with: client)
             sent = (state, now)
         }
@@ -139,7 +143,7 @@ struct MachineReporter {
         keyFile: String?
     ) {
         let identity = machine.map { "\($0):\(path)" } ?? path
-        health = HealthReporter(program, identity, to: nodes, keyFile: keyFile)
+        health = HealthReporter(program, identity, to: nodes, keyFile: keyFile, machine: machine)
         self.machine = machine
     }
 

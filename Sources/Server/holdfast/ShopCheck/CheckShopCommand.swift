@@ -9,7 +9,7 @@ enum CheckShopCommand {
 
         It checks the nodes, the edge, the embedded map, the shop's two keys, the webhooks and the
         backup, and that only your shop can book a seat. Each check prints "ok", or "FAILED" with
-        the fix. If any check fails, the command exits with 1.
+        the fix. If any check fails, the command exits with 1. A "warning" leaves it at 0.
 
         You can run it during a sale, because it changes nothing in the cluster. Your receiver gets
         two webhooks of the type `webhooks.checked`. The second has a wrong signature.

@@ -10,9 +10,6 @@ import SystemIO
 /// "allowed". An invalid request isn't forwarded to the leader, so each node's own settings are
 /// tested.
 extension ShopCheck {
-    /// A certificate that expires within three weeks gets a warning. Let's Encrypt's certificates
-    /// are renewed before that.
-    private static let renewalTime = Milliseconds.seconds(21 * 86_400)
     private static let noEvent = "evt_" + String(repeating: "0", count: 29)
     private static let noHold = "hold_" + String(repeating: "0", count: 29)
     private static let holdRequest = (path: "/events/\(noEvent)/reservations", body: "{}")
@@ -27,7 +24,7 @@ extension ShopCheck {
     func buyers() throws -> String {
         // Buyers could also book by paying with a provider's token. Testing that would need a real
         // hold, so rely on the `provider` check, which shows that there is no provider.
-        guard (try? provider()) != nil else {
+        guard try nodeURLs.allSatisfy({ try status(of: $0).paymentProvider == "own" }) else {
             throw CommandError("buyers may be able to book with a token. Fix `provider` first.")
         }
         for url in nodeURLs {
@@ -43,7 +40,7 @@ extension ShopCheck {
                 }
             }
         }
-        return "without the seller's key, nobody can book a seat that costs money"
+        return "without the seller's key, nobody can book a seat that costs money" + exceptions
     }
 
     func keys() throws -> String {
@@ -59,7 +56,7 @@ extension ShopCheck {
                 }
             }
         }
-        return "shop-key may hold seats, and seller-key may take money for them"
+        return "shop-key may hold seats, and seller-key may take money for them" + exceptions
     }
 
     func edge() throws -> String {
@@ -73,25 +70,7 @@ extension ShopCheck {
                     + "`upstream` in /etc/nginx/sites-available/holdfast.")
         }
         return "\(url) has a valid certificate, and leads to the nodes"
-            + (try certificateWarnings(at: url)).map { "\nwarning edge: \($0)" }.joined()
-    }
-
-    /// Asks each of the domain's addresses, because each edge has its own copy of the certificate.
-    private func certificateWarnings(at url: String) throws -> [String] {
-        guard let edge = HTTPURL(url) else { return [] }
-        let addresses = (try? SocketAddress.resolve("\(edge.host):\(edge.port)")) ?? []
-        let fix = "Renew it, and install it on every edge."
-        return try addresses.compactMap { address -> String? in
-            switch ServerCertificate(of: url, at: address, timeout: .seconds(5)) {
-            case .valid(let end):
-                guard end < SystemClock.wallNow() + Self.renewalTime else { return nil }
-                return "the certificate at \(address) expires at \(end.text). \(fix)"
-            case .invalid(let reason):
-                throw CommandError("the certificate at \(address) is invalid: \(reason). \(fix)")
-            case .unknown(let reason):
-                return "the certificate at \(address) couldn't be checked: \(reason)"
-            }
-        }
+            + (try checkEdges(at: url)).map { "\nwarning edge: \($0)" }.joined()
     }
 
     func map() throws -> String {
@@ -119,7 +98,7 @@ extension ShopCheck {
                 "\(url) shows no seats without a token. " + Self.set(#""open_reads": true"#)
             }
         }
-        return "\(origins.joined(separator: " and ")) may show it"
+        return "\(origins.joined(separator: " and ")) may show it" + exceptions
     }
 
     private var edgeURL: String {

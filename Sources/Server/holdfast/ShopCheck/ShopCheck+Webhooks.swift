@@ -1,3 +1,4 @@
+import API
 import CommandSupport
 import HTTPProtocol
 import Primitives
@@ -43,6 +44,7 @@ extension ShopCheck {
             )
         }
         let isStandby = arguments.contains("--standby")
+        let warning = try checkCopies(of: .webhooks)
         // The program works if its cursor is the latest, as in a quiet cluster, or has moved since
         // the first look, as during a sale.
         var first: String?
@@ -59,6 +61,7 @@ extension ShopCheck {
                     "their program doesn't deliver the changes. \(Self.seeLog(of: Self.service))")
             }
             return "their program follows the changes, and your receiver verifies their signature"
+                + warning
         }
     }
 
@@ -72,7 +75,7 @@ extension ShopCheck {
             ["sending", "waiting", "stalled"].contains($0["state"]?.text)
                 && $0["age_ms"]?.integer ?? .max <= Self.reportAgeMax.rawValue
         }
-        guard running.count >= min(nodeURLs.count, 2) else {
+        guard running.count >= min(memberURLs.count, 2) else {
             throw CommandError(
                 "no other machine would take their program over. Run `holdfast-install "
                     + "\(directory)`, or start the service \(Self.service) on each machine.")
