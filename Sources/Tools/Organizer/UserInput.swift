@@ -1,6 +1,6 @@
 package import CommandSupport
 package import Primitives
-import SystemIO
+package import SystemIO
 
 // Questions that an organizer's command asks on the terminal before it acts. `--yes` skips them.
 
