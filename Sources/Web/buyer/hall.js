@@ -20,7 +20,7 @@ export class Hall {
 
   /** `scene.drawing` is the promise of `loadDrawing`. The list works without waiting for it. */
   constructor(element, scene, actions, signal) {
-    Object.assign(this, { scene, actions, signal });
+    Object.assign(this, { element, scene, actions, signal });
     scene.plan = layOut(scene.venue);
     this.list = new SeatList(scene, {
       ...actions, open: (section) => this.map?.showSection(section),
@@ -37,6 +37,13 @@ export class Hall {
       scene.plan = layOut(scene.venue);
       this.#show();
     });
+  }
+
+  /** After the venue has got other prices. The map keeps its zoom. */
+  showPrices() {
+    this.list.showSections();
+    fill(this.element, this.#picture, this.#legend(), this.list.element);
+    this.map?.painter?.readPrices();
   }
 
   #show() {

@@ -25,7 +25,7 @@ export function describeSection({ venue, seats, currency }, section) {
 }
 
 export class SeatList {
-  element = make("details.list", {}, make("summary", {}, words.list));
+  element = make("details.list");
   #counts = [];
   /** What is on the page now: the buttons of open rows, by their seats. */
   #buttons = new Map();
@@ -35,7 +35,14 @@ export class SeatList {
   constructor(scene, { choose, enter, open }) {
     Object.assign(this, { scene, choose, enter, open });
     this.element.addEventListener("toggle", () => this.refresh());
-    this.element.append(...scene.venue.sections.map((section) => this.#section(section)));
+    this.showSections();
+  }
+
+  showSections() {
+    this.#counts = [];
+    this.#buttons.clear();
+    fill(this.element, make("summary", {}, words.list),
+      this.scene.venue.sections.map((section) => this.#section(section)));
   }
 
   close() {
@@ -80,25 +87,26 @@ export class SeatList {
       return [make("button.quiet", { type: "button", onclick: () => this.enter(section) },
         words.standingHere)];
     }
-    return section.rows.map((row) => this.#row(row));
+    return section.rows.map((row) => this.#row(row, section));
   }
 
   /** Its buttons are there while it is open: a stadium has 82,500. */
-  #row(row) {
+  #row(row, section) {
     const inside = make("div.row");
     const element = make("details", {}, make("summary", {}, words.row(row.id)), inside);
     element.addEventListener("toggle", () => {
       for (const seat of row.seats) this.#buttons.delete(seat);
-      fill(inside, element.open ? row.seats.map((seat) => this.#seat(seat)) : []);
+      fill(inside, element.open ? row.seats.map((seat) => this.#seat(seat, section)) : []);
     });
     return element;
   }
 
-  #seat(seat) {
-    const { labels, accessible } = this.scene.venue;
+  #seat(seat, { isOnePrice }) {
+    const { venue: { labels, accessible, price }, currency } = this.scene;
     const button = make(accessible.has(seat) ? "button.seat.wide" : "button.seat",
       { type: "button", onclick: () => this.choose(seat) },
-      labels[seat], accessible.has(seat) && `, ${words.legendAccessible}`);
+      labels[seat], accessible.has(seat) && `, ${words.legendAccessible}`,
+      !isOnePrice && make("small", {}, priceText(price[seat], currency)));
     this.#buttons.set(seat, button);
     this.#label(button, seat);
     return button;

@@ -3,7 +3,8 @@
 import { booked, free, held } from "./seats.js";
 
 /**
- * @typedef {{id: string, first: number, count: number, rows: {places: number[]}[]}} Section
+ * @typedef {import("./plan.js").Row} Row
+ * @typedef {{id: string, first: number, count: number, rows: Row[]}} Section
  * @typedef {object} Scene
  * @property {{states: Uint8Array, free: number[]}} seats
  * @property {{sections: Section[], accessible: Set<number>, price: Float64Array,
@@ -32,10 +33,10 @@ export function whyNoSeats(states) {
 
 /**
  * Every group of `size` free neighbours with this many wheelchair spaces, in the venue's order.
- * @param {Scene} scene @param {Section[]} sections @param {number} size @param {number} spaces
+ * @param {Scene} scene @param {Row[]} rows @param {number} size @param {number} spaces
  */
-function* groups({ venue, seats }, sections, size, spaces) {
-  for (const { places } of sections.flatMap((section) => section.rows)) {
+function* groups({ venue, seats }, rows, size, spaces) {
+  for (const { places } of rows) {
     let length = 0;
     for (let end = 0; end < places.length; end += 1) {
       // An aisle has no state.
@@ -49,8 +50,9 @@ function* groups({ venue, seats }, sections, size, spaces) {
 
 /**
  * The most that each seat of a pick costs, or undefined if nothing fits. The server prefers the
- * rows that the venue lists first, so this is the price of the first row with enough room.
- * `isExact` is false for seats apart, which may come from rows with different prices.
+ * rows that the venue lists first, and a row's middle, so this is the price in the middle of the
+ * first row with enough room. `isExact` is false if the server may choose cheaper seats there, or
+ * seats apart from rows with different prices.
  * @param {Scene} scene @param {Pick} pick
  */
 export function quote(scene, pick) {
@@ -60,8 +62,14 @@ export function quote(scene, pick) {
   const sections = venue.sections.filter(({ id, rows }, index) => seats.free[index] > 0
     && (ids ? ids.includes(id) : !hasRows || rows.length > 0));
   const fits = (/** @type {number} */ seat) => venue.price[seat] <= (max ?? Infinity);
-  for (const [seat] of groups(scene, sections, quantity, accessible)) {
-    if (fits(seat)) return { each: venue.price[seat], isExact: true };
+  for (const row of sections.flatMap((section) => section.rows)) {
+    const fitting = [...groups(scene, [row], quantity, accessible)]
+      .filter((group) => group.every(fits));
+    if (fitting.length === 0) continue;
+    const middle = row.seats[0] + (row.seats.length - quantity) / 2;
+    fitting.sort(([one], [other]) => Math.abs(one - middle) - Math.abs(other - middle));
+    const each = Math.max(...fitting[0].map((seat) => venue.price[seat]));
+    return { each, isExact: fitting.flat().every((seat) => venue.price[seat] >= each) };
   }
   const prices = new Set();
   let found = 0;
@@ -92,13 +100,14 @@ export function canEverFit(venue, pick) {
  */
 export function sideBySide(scene, wanted) {
   const { venue } = scene, { sections, accessible, price, sectionOf } = venue;
-  const usual = wanted.reduce((sum, seat) => sum + price[seat], 0) / wanted.length;
+  const cost = (/** @type {number[]} */ some) => some.reduce((sum, seat) => sum + price[seat], 0);
+  const usual = cost(wanted), rows = sections.flatMap((section) => section.rows);
   const spaces = wanted.filter((seat) => accessible.has(seat)).length;
   let best, least = [Infinity];
-  for (const group of groups(scene, sections, wanted.length, spaces)) {
+  for (const group of groups(scene, rows, wanted.length, spaces)) {
     const [first] = group;
     const rank = [
-      wanted.some((seat) => price[seat] === price[first]) ? 0 : price[first] < usual ? 1 : 2,
+      cost(group) === usual ? 0 : cost(group) < usual ? 1 : 2,
       wanted.some((seat) => sectionOf[seat] === sectionOf[first]) ? 0 : 1,
       group.reduce((sum, seat) => sum + venue.distance(wanted[wanted.length >> 1], seat), 0),
     ];

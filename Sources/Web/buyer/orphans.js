@@ -5,7 +5,8 @@ import { free } from "./seats.js";
 /**
  * @typedef {object} Scene
  * @property {{states: Uint8Array}} seats
- * @property {{accessible: Set<number>, find: (seat: number) => {row?: {places: number[]}}}} venue
+ * @property {{accessible: Set<number>, price: Float64Array,
+ *   find: (seat: number) => {row?: {places: number[]}}}} venue
  * @property {Set<number>} chosen the selection
  * @property {Set<number>} mine the seats that the buyer already holds
  */
@@ -19,7 +20,7 @@ export const orphans = (scene) => rowsOf(scene).flatMap((places) => orphansIn(sc
 
 /**
  * The whole selection after a shift that avoids orphans, or undefined if no shift helps. Seats
- * stay in their row, so they keep their section and price.
+ * stay in their row, and their total price stays the same.
  * @param {Scene} scene
  */
 export function shifted(scene) {
@@ -78,7 +79,8 @@ function partiesIn(scene, places) {
  * @param {Scene} scene @param {number[]} places @param {number[]} party
  */
 function shiftParty(scene, places, party) {
-  const { venue: { accessible }, mine } = scene;
+  const { venue: { accessible, price }, mine } = scene;
+  const total = (/** @type {number[]} */ some) => some.reduce((sum, seat) => sum + price[seat], 0);
   const first = places.indexOf(party[0]), last = places.indexOf(party[party.length - 1]);
   const around = (/** @type {number} */ from, /** @type {number} */ to) =>
     places.slice(Math.max(from - 1, 0), to + 2);
@@ -95,7 +97,7 @@ function shiftParty(scene, places, party) {
     const left = after.filter((seat) => isLeft({ ...scene, chosen }, seat));
     const takesCompanionSeat = left.some((seat) => accessible.has(seat) && !before.includes(seat));
     const leavesHeldSeat = before.some((seat) => mine.has(seat) && !after.includes(seat));
-    const fits = added.every((seat) => isLeft(scene, seat))
+    const fits = added.every((seat) => isLeft(scene, seat)) && total(added) === total(dropped)
       && ![...added, ...dropped].some((seat) => accessible.has(seat))
       && !orphansIn({ ...scene, chosen }, places).some((seat) => after.includes(seat));
     // Fewer moved seats come first, then a shift that closes the gap instead of widening it.

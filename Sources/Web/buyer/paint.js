@@ -43,7 +43,11 @@ export class Painter {
     this.context = canvas.getContext("2d", { alpha: false });
     this.lettering = new Lettering(this.context, scene, this.#colours);
     this.readColours();
-    const { venue } = scene;
+    this.readPrices();
+  }
+
+  readPrices() {
+    const { venue } = this.scene;
     /** The picture of each seat while it is free. */
     this.freePictures = Uint8Array.from(venue.price, (price, seat) =>
       colourIndex(venue, price) + (venue.accessible.has(seat) ? coloursMax : 0));

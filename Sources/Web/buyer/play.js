@@ -6,6 +6,7 @@ import { serverTime } from "./clock.js";
 import { whyNoSeats } from "./offers.js";
 import { Seats } from "./seats.js";
 import { picture } from "./shop.js";
+import { Venue } from "./venue.js";
 import { onSaleFrom, priceFrom, saleState, shortTime, words } from "./words.js";
 
 /**
@@ -104,6 +105,7 @@ function markSoldOut(price, show, signal) {
     const seats = new Seats(show.event_id, { sections: [] });
     try {
       await seats.load(signal);
+      correctPrice(price, show).catch(() => layouts.delete(show.venue_id));
     } catch {
       return;
     }
@@ -112,6 +114,23 @@ function markSoldOut(price, show, signal) {
   });
   observer.observe(price);
   signal.addEventListener("abort", () => observer.disconnect());
+}
+
+/** @type {Map<string, ReturnType<typeof call>>} by the venue's id */
+const layouts = new Map();
+
+/**
+ * Keys of rows and seats, which have a dash, may leave no seat at the lowest price. Only the
+ * venue's layout can tell.
+ * @param {HTMLElement} price @param {Show} show
+ */
+async function correctPrice(price, show) {
+  const keys = Object.keys({ ...show.prices, ...show.ticket_types?.[0]?.prices });
+  if (!keys.some((key) => key.includes("-"))) return;
+  const loading = layouts.get(show.venue_id) ?? call("GET", `/venues/${show.venue_id}`);
+  layouts.set(show.venue_id, loading);
+  const { prices } = new Venue((await loading).body.sections, show);
+  price.textContent = priceFrom(prices, show.currency);
 }
 
 /**

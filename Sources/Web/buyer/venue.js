@@ -1,14 +1,12 @@
 // A venue's seats by their numbers: the order in which the layout names them, from 0. Maps and
 // streams speak of seats by number, holds by id, people by section, row and seat.
+import { PriceKeys } from "./prices.js";
 import { alone, words } from "./words.js";
 
-/** A row's price comes before its section's, and that before `*`. */
-function priceIn(prices, section, row) {
-  const ofRow = row && prices[section.id ? `${section.id}-${row.id}` : row.id];
-  return ofRow ?? prices[section.id] ?? prices["*"];
-}
-
 export class Venue {
+  /** Each seat's price for the default ticket type. */
+  price = new Float64Array(0);
+
   /** @param layout the sections of `GET /venues/{id}`; @param event has the prices */
   constructor(layout, event) {
     this.sections = [];
@@ -33,6 +31,7 @@ export class Venue {
     this.sectionOf = new Uint16Array(this.count);
     this.sections.forEach((one, index) =>
       this.sectionOf.fill(index, one.first, one.first + one.count));
+    this.priceKeys = new PriceKeys(this.sections, this.labels);
     this.event = event;
     this.reprice();
   }
@@ -49,9 +48,8 @@ export class Venue {
   }
 
   /** A ticket type's price comes before the event's. */
-  #priceAt(section, row, type) {
-    return priceIn(type?.prices ?? {}, section, row) ?? priceIn(this.event.prices, section, row)
-      ?? 0;
+  #pricesAs(type) {
+    return this.priceKeys.bySeat([this.event.prices, type?.prices]);
   }
 
   /** @returns {{id: string, name: string}[]} the ticket types that buyers may choose */
@@ -61,8 +59,8 @@ export class Venue {
 
   /** What a seat costs as one of the event's `ticket_types`. */
   priceAs(seat, type) {
-    const { section, row } = this.find(seat);
-    return this.#priceAt(section, row, type);
+    return this.priceKeys.priceOf(seat, type?.prices)
+      ?? this.priceKeys.priceOf(seat, this.event.prices) ?? 0;
   }
 
   /**
@@ -70,21 +68,14 @@ export class Venue {
    * @returns {number[]}
    */
   priceRange(type) {
-    const prices = this.sections.flatMap((section) => (section.standing ? [undefined]
-      : section.rows).map((row) => this.#priceAt(section, row, type)));
+    const prices = new Set(this.#pricesAs(type));
     return [...new Set([Math.min(...prices), Math.max(...prices)])];
   }
 
   /** The map and the picker show the prices of the default ticket type. */
   #setPrices(type) {
-    this.price = new Float64Array(this.count);
+    this.price = this.#pricesAs(type);
     for (const section of this.sections) {
-      const usual = this.#priceAt(section, undefined, type);
-      this.price.fill(usual, section.first, section.first + section.count);
-      for (const row of section.rows) {
-        const own = this.#priceAt(section, row, type);
-        if (own !== usual) for (const seat of row.seats) this.price[seat] = own;
-      }
       const all = this.price.subarray(section.first, section.first + section.count);
       section.lowest = all.reduce((low, price) => Math.min(low, price), Infinity);
       section.isOnePrice = all.every((price) => price === section.lowest);

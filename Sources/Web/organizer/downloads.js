@@ -63,7 +63,7 @@ export function downloadOrders(show, venue, orders, paidBy) {
       return [
         show.name, clock(show.starts_at, show), order.holder?.name, order.holder?.email,
         section.name, row?.id, venue.labels[number], venue.accessible.has(number) ? "yes" : "",
-        seatType(show, seat), { amount: seat.amount, currency },
+        seatType(venue, seat), { amount: seat.amount, currency },
         { amount: seat.refunded ?? 0, currency }, currency, paidBy(order),
         clock(order.confirmed_at, show), order.reference, order.number, order.metadata?.phone,
         show.status === "cancelled" ? "Show cancelled" : order.confirmed_at ? "Sold" : "Reserved",

@@ -2,11 +2,13 @@
 import { amountText, parseAmount } from "./amounts.js";
 import { Mistake } from "./controls.js";
 import { webAddress } from "./pictures.js";
+import { unpricedVenue } from "./seating.js";
 import { fromClock, toClock } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").Hall} Hall
  * @typedef {import("./types.js").Show} Show
+ * @typedef {import("./types.js").Prices} Prices
  * @typedef {Record<string, string>} PriceTexts by the keys of the API's `prices`
  * @typedef {ReturnType<typeof fieldsOf>} Fields
  */
@@ -17,24 +19,33 @@ const descriptionBytesMax = 2_000;
 const usualHoldSeconds = { min: 1, default: 600, max: 900 };
 
 /**
- * Everything that can have a price: each section, followed by its rows.
+ * Everything that can have an entry for its price: each section, followed by its rows.
  * @param {Hall} hall
  */
 export const priceable = (hall) => hall.sections.flatMap(({ id, name, rows = [] }) => {
   const ofRows = rows.map((row) => ({
-    key: id ? `${id}-${row.id}` : row.id, label: `${name}, row ${row.id}`, section: id, rows: [],
+    key: id ? `${id}-${row.id}` : row.id, label: `${name}, row ${row.id}`, section: id,
   }));
-  return [{ key: id, label: name, section: id, rows: ofRows.map((row) => row.key) }, ...ofRows];
+  return [{ key: id, label: name, section: id }, ...ofRows];
 });
+
+/** @param {Prices} prices @param {string} currency @returns {PriceTexts} */
+export const priceTexts = (prices, currency) => Object.fromEntries(
+  Object.entries(prices).map(([key, amount]) => [key, amountText(amount, currency)]));
+
+/** @param {PriceTexts} texts @param {string} currency @param {string} [type] */
+export const priceAmounts = (texts, currency, type) => Object.fromEntries(Object.entries(texts)
+  .filter(([, text]) => text.trim())
+  .map(([key, text]) => [key, parseAmount(text, currency, priceID(key, type))]));
 
 /** @param {Partial<Show> & {currency: string}} show @param {Hall} hall */
 export function fieldsOf(show, hall) {
-  /** @returns {PriceTexts} */
-  const texts = (/** @type {import("./types.js").Prices} */ prices = {}) =>
-    Object.fromEntries(priceable(hall).flatMap(({ key, section }) => {
-      const amount = prices[key] ?? (key === section ? prices["*"] : undefined);
-      return amount === undefined ? [] : [[key, amountText(amount, show.currency)]];
-    }));
+  /** The form has no entry for `*`, so each section gets that price. @param {Prices} prices */
+  const texts = (prices = {}) => {
+    const { "*": usual, ...others } = prices;
+    const sections = usual === undefined ? [] : hall.sections.map(({ id }) => [id, usual]);
+    return priceTexts({ ...Object.fromEntries(sections), ...others }, show.currency);
+  };
   const clock = (/** @type {string | null} */ time = null) => toClock(time, hall.time_zone);
   const holdSeconds = show.hold_ttl_seconds ?? usualHoldSeconds;
   return {
@@ -62,10 +73,6 @@ export const priceID = (key, type = "") => `price/${type}/${encodeURIComponent(k
  * @param {Fields} fields @param {Hall} hall
  */
 export function bodyOf(fields, hall) {
-  /** @param {PriceTexts} texts @param {string} [type] */
-  const amounts = (texts, type) => Object.fromEntries(Object.entries(texts)
-    .filter(([, text]) => text.trim())
-    .map(([key, text]) => [key, parseAmount(text, fields.currency, priceID(key, type))]));
   /** @param {"starts_at" | "ends_at" | "on_sale_at" | "off_sale_at"} name */
   const time = (name) => fromClock(fields[name], hall.time_zone, name);
   const { min, max } = fields.holdSeconds, seconds = Number(fields.holdMinutes) * 60;
@@ -74,9 +81,9 @@ export function bodyOf(fields, hall) {
     image_url: webAddress(fields.image_url, "image_url"),
     starts_at: time("starts_at"), ends_at: time("ends_at"),
     on_sale_at: time("on_sale_at"), off_sale_at: time("off_sale_at"),
-    prices: amounts(fields.prices),
+    prices: priceAmounts(fields.prices, fields.currency),
     ticket_types: fields.types.map(({ id, name, prices: texts, sellers_only: isOurs }) => {
-      const prices = amounts(texts, id);
+      const prices = priceAmounts(texts, fields.currency, id);
       return {
         id, name: name.trim(), prices: Object.keys(prices).length ? prices : undefined,
         sellers_only: Boolean(isOurs),
@@ -107,11 +114,16 @@ export function checkBody(body, hall) {
   if (body.ticket_types[0]?.sellers_only) {
     throw new Mistake("The default type can’t be for the box office only.");
   }
-  const hasPrice = (/** @type {string} */ key) => key in body.prices;
-  const missing = priceable(hall).find(({ key, section, rows }) =>
-    key === section && !hasPrice(key) && !(rows.length > 0 && rows.every(hasPrice)));
-  if (missing) {
-    throw new Mistake(`Enter a price for ${missing.label}, or 0 if it’s free.`,
-      priceID(missing.key));
-  }
+  checkPrices(body.prices, hall);
+}
+
+/**
+ * Throws a `Mistake` if a seat has no price.
+ * @param {Prices} prices @param {Hall} hall
+ */
+export function checkPrices(prices, hall) {
+  const venue = unpricedVenue(hall), missing = venue.priceKeys.bySeat([prices], -1).indexOf(-1);
+  if (missing < 0) return;
+  const { id, name } = venue.find(missing).section;
+  throw new Mistake(`Enter a price for ${name}, or 0 if it’s free.`, priceID(id));
 }

@@ -44,24 +44,24 @@ function sortedByName(orders) {
 }
 
 /** @param {Sold} sold */
-function byName({ show, venue, orders }) {
+function byName({ venue, orders }) {
   return [table(["Name", "Seats", "Tickets", "In"], orders.map((order) => [
     [surnameFirst(order), order.reference].filter(Boolean).join(" · "),
     nameSeats(venue, order.seat_ids),
-    Array.from(Map.groupBy(order.seats, (seat) => seatType(show, seat)),
+    Array.from(Map.groupBy(order.seats, (seat) => seatType(venue, seat)),
       ([name, seats]) => `${seats.length} ${name}`).join(", "), tick(order),
   ]), "")];
 }
 
 /** @param {Sold} sold */
-function bySeat({ show, venue, orders }) {
+function bySeat({ venue, orders }) {
   const lines = orders.flatMap((order) => order.seats.map((seat) =>
     ({ order, seat, number: numberOf(venue, seat) })));
   lines.sort((one, other) => one.number - other.number);
-  const hasTypes = lines.some(({ seat }) => seatType(show, seat));
+  const hasTypes = lines.some(({ seat }) => seatType(venue, seat));
   return [table(["Seat", "Name", ...hasTypes ? ["Type"] : [], "In"],
     lines.map(({ order, seat, number }) => [
-      seatName(venue, number), buyerOf(order), ...hasTypes ? [seatType(show, seat)] : [],
+      seatName(venue, number), buyerOf(order), ...hasTypes ? [seatType(venue, seat)] : [],
       tick(order),
     ]), "")];
 }
@@ -77,8 +77,8 @@ async function summary({ show, venue, orders, signal }) {
     table(["Section", "Tickets", "Revenue"],
       [...sold.map((some, index) => line(venue.sections[index].name, some)), line("Total", seats)],
       ".numbers.summed"),
-    seats.some((seat) => seatType(show, seat)) && table(["Ticket type", "Tickets", "Revenue"],
-      Array.from(Map.groupBy(seats, (seat) => seatType(show, seat) || "No type"),
+    seats.some((seat) => seatType(venue, seat)) && table(["Ticket type", "Tickets", "Revenue"],
+      Array.from(Map.groupBy(seats, (seat) => seatType(venue, seat) || "No type"),
         ([name, some]) => line(name, some))),
     moneyTable("Paid by", byWay(movements), show.currency, wayOf),
     due > 0 && make("p", {}, `${money(due, show.currency)} is still to be paid back.`),

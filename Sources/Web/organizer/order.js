@@ -167,7 +167,7 @@ function seatsCard(orders, show, venue, admitted) {
   const lines = order.seats.map((seat) => {
     const name = seatName(venue, numberOf(venue, seat)), time = admitted?.get(seat.seat_id);
     return make("li", {}, isValid ? ticks.choice(name, seat) : make("span", {}, name),
-      make("span.hint", {}, [seatType(show, seat), money(seat.amount, order.currency),
+      make("span.hint", {}, [seatType(venue, seat), money(seat.amount, order.currency),
         seat.refunded && `${money(seat.refunded, order.currency)} off`]
         .filter(Boolean).join(" · ")),
       time !== undefined && make("span.hint.below", {},

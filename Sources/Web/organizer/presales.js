@@ -1,13 +1,13 @@
 // Seats that the public can't buy: presales, which are the API's allotments, and blocked seats.
 import { blocked, free } from "../buyer/seats.js";
-import { fill, make, onEnter } from "../common/dom.js";
+import { fill, make } from "../common/dom.js";
 import { block, isClosed, setPresale } from "./allotments.js";
 import {
   button, card, choice, copyLink, counted, entry, form, hint, input, link, Mistake, note, question,
-  select, toast,
+  toast,
 } from "./controls.js";
 import { confirmDespite, pastTimes } from "./doubts.js";
-import { loadSeats, seatPicker, seatsIn } from "./seating.js";
+import { loadSeats, manyAtOnce, seatPicker } from "./seating.js";
 import { isRefusal, keep, kept, read, refresh } from "./session.js";
 import { isOver, isPast } from "./status.js";
 import { fromClock, toClock, when, zoneHint } from "./zones.js";
@@ -194,28 +194,4 @@ function chooseSeats(panel, opened, { seats, own, name }, signal) {
       + "on general sale."), manyAtOnce(seats, chosen, picker.redraw),
     form([count], { label: "Save seats", work, beside: [button("Discard", leave)] }))));
   changed();
-}
-
-/**
- * Selects or deselects a whole section or row, or a number of its seats.
- * @param {Seats} seats @param {Set<number>} chosen @param {() => void} redraw
- */
-function manyAtOnce(seats, chosen, redraw) {
-  const groups = seats.venue.sections.flatMap((section) => [
-    { label: section.name, numbers: seatsIn(section) },
-    ...section.rows.map((row) => ({ label: `${section.name}, row ${row.id}`, numbers: row.seats })),
-  ]);
-  const group = select(groups.map(({ label }, index) => [String(index), label]));
-  const count = input({ type: "number", min: 1, placeholder: "All" });
-  const turn = (/** @type {boolean} */ isOn) => {
-    const some = groups[group.selectedIndex].numbers
-      .filter((seat) => seats.states[seat] === free && chosen.has(seat) !== isOn)
-      .slice(0, count.valueAsNumber > 0 ? count.valueAsNumber : undefined);
-    for (const seat of some) chosen[isOn ? "add" : "delete"](seat);
-    redraw();
-  };
-  onEnter(count, () => turn(true));
-  return make("div.part.stack", {}, entry("Section or row", group), entry("How many seats", count),
-    make("div.actions", {}, button("Select", () => turn(true)),
-      button("Deselect", () => turn(false))));
 }

@@ -1,10 +1,32 @@
 // The part of a show's form that has its prices and ticket types.
 import { newKey } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
-import { bound, button, card, choice, entry, hint, select } from "./controls.js";
+import { bound, button, card, choice, counted, entry, hint, input, select } from "./controls.js";
 import { priceable, priceID } from "./fields.js";
+import { seatName, unpricedVenue } from "./seating.js";
+import { splitPrices } from "./seatkeys.js";
+import { openSeatPrices } from "./seatprices.js";
 
 const typesMax = 20;
+
+/**
+ * One entry for all seats that have the same price of their own.
+ * @param {import("./types.js").Venue} venue @param {import("./fields.js").PriceTexts} texts
+ * @param {string} [type]
+ */
+function seatEntries(venue, texts, type) {
+  const { usual, own } = splitPrices(venue, texts);
+  const seatKeys = Object.keys(texts).filter((key) => !(key in usual));
+  const keysByText = Map.groupBy(seatKeys, (key) => texts[key]);
+  return Array.from(Map.groupBy(Object.keys(own), (seat) => own[seat]), ([value, seats]) => {
+    const keys = keysByText.get(value) ?? [];
+    const price = input(
+      { id: priceID(keys[0], type), value, inputMode: "decimal", placeholder: "As their row" });
+    price.oninput = () => keys.forEach((key) => { texts[key] = price.value; });
+    const others = seats.length > 1 ? ` and ${counted(seats.length - 1, "other")}` : "";
+    return entry(seatName(venue, Number(seats[0])) + others, price);
+  });
+}
 
 /**
  * Edits `fields` in place, and sends an `input` event after each change.
@@ -13,7 +35,7 @@ const typesMax = 20;
  */
 export function priceCards(fields, hall, currency) {
   const element = make("div.stack");
-  const places = priceable(hall);
+  const places = priceable(hall), venue = unpricedVenue(hall);
 
   /** @param {string} focus an element's id */
   function changed(focus) {
@@ -31,7 +53,7 @@ export function priceCards(fields, hall, currency) {
     entry(label, bound(texts, key, {
       id: priceID(key, type), inputMode: "decimal",
       placeholder: key !== section ? "As its section" : type ? "Usual price" : "",
-    })));
+    }))).concat(seatEntries(venue, texts, type));
 
   function addType() {
     // Buyers get the first type unless they choose another, so it has the usual prices.
@@ -65,9 +87,12 @@ export function priceCards(fields, hall, currency) {
       fields.prices[row.value] = "";
       return changed(priceID(row.value));
     };
+    const openMap = () => openSeatPrices(fields, hall, () => changed("price-seats"));
     fill(element,
       card("Prices", hint("Enter what one seat costs in each section."),
         make("div.entries", {}, currency, priceEntries(fields.prices)),
+        hall.sections.some(({ rows }) => rows) && make("div.actions", {},
+          Object.assign(button("Price seats on the map", openMap), { id: "price-seats" })),
         others.length > 0 && make("details", {}, make("summary", {}, "Give a row its own price"),
           make("div.inline", {}, entry("Row", row), button("Add its price", addRow)))),
       card("Ticket types",

@@ -3,7 +3,7 @@ import { newKey } from "../common/api.js";
 import { heldBackSeats, isClosed, presalesOf } from "./allotments.js";
 import { Mistake } from "./controls.js";
 import { bodyOf, checkBody, fieldsOf } from "./fields.js";
-import { seatsIn, venueOf } from "./seating.js";
+import { seatsIn, unpricedVenue } from "./seating.js";
 import { fromClock, isAhead, minuteMs, toClock } from "./zones.js";
 
 /**
@@ -104,7 +104,7 @@ export function planOf(run, hall, isForSale) {
 
 /** @param {Run} run @param {Hall} hall @param {string | null} publicFrom */
 function presalePlans({ presales, blocked }, hall, publicFrom) {
-  const venue = venueOf({ hall, show: /** @type {Show} */ ({ prices: {} }) });
+  const venue = unpricedVenue(hall);
   const taken = new Set(blocked), names = presales.map(({ name }) => name.trim());
   return presales.map((presale, index) => {
     const id = (/** @type {string} */ field) => `presale/${index}/${field}`, name = names[index];

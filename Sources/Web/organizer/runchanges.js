@@ -4,12 +4,15 @@
 import { changeShow, isSame } from "./change.js";
 import { counted, explain, Mistake } from "./controls.js";
 import { bodyOf, checkBody, fieldsOf } from "./fields.js";
+import { unpricedVenue } from "./seating.js";
+import { joinPrices, splitPrices } from "./seatkeys.js";
 import { ask, newest } from "./session.js";
 import { fromClock, toClock, when } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").Hall} Hall
  * @typedef {import("./types.js").Show} Show
+ * @typedef {import("./types.js").Venue} Venue
  * @typedef {ReturnType<typeof bodyOf>} Body
  * @typedef {{before: Body, after: Body, currency: string}} Edit
  * @typedef {{known: {show: Show, tag: string}, body: Body, changes: Partial<Body>,
@@ -25,9 +28,20 @@ export const difference = (before, after) => /** @type {Partial<T>} */ (Object.f
     .map((name) => [name, after[name]])));
 
 /** @type {(...lists: (Body["prices"] | undefined)[]) => Body["prices"]} */
-const carriedPrices = (own = {}, before = {}, after = {}) => Object.fromEntries(
+const carriedKeys = (own = {}, before = {}, after = {}) => Object.fromEntries(
   Object.entries({ ...own, ...difference(before, after) })
     .flatMap(([key, amount]) => (amount === undefined ? [] : [[key, amount]])));
+
+/**
+ * Seats are compared one by one, because each date may divide a row into other runs.
+ * @param {Venue} venue @param {(Body["prices"] | undefined)[]} lists own, before and after
+ */
+function carriedPrices(venue, ...lists) {
+  const [mine, before, after] = lists.map((prices) => splitPrices(venue, prices));
+  const own = carriedKeys(mine.own, before.own, after.own);
+  if (isSame(own, mine.own)) return carriedKeys(lists[0], before.usual, after.usual);
+  return joinPrices(venue, carriedKeys(mine.usual, before.usual, after.usual), own);
+}
 
 /** @typedef {Body["ticket_types"]} Types */
 
@@ -38,12 +52,12 @@ const carriedPrices = (own = {}, before = {}, after = {}) => Object.fromEntries(
 const counterpart = (types, { id, name }) =>
   types.find((one) => one.id === id) ?? types.find((one) => one.name === name);
 
-/** @param {Types} own @param {Types} before @param {Types} after */
-function carriedTypes(own, before, after) {
+/** @param {Venue} venue @param {Types} own @param {Types} before @param {Types} after */
+function carriedTypes(venue, own, before, after) {
   const types = own.flatMap((type) => {
     const old = counterpart(before, type), now = counterpart(after, old ?? type);
     if (!now) return old ? [] : [type];
-    const prices = carriedPrices(type.prices, old?.prices, now.prices);
+    const prices = carriedPrices(venue, type.prices, old?.prices, now.prices);
     return [{
       ...type, ...old ? difference(old, now) : now, id: type.id,
       prices: Object.keys(prices).length > 0 ? prices : undefined,
@@ -75,12 +89,18 @@ function carriedTimes(own, { before, after }, { time_zone: zone }) {
   return { starts_at: start, ends_at: following("ends_at"), off_sale_at: following("off_sale_at") };
 }
 
-/** @param {Body} own @param {Body} before the edited date @param {Body} carried */
-function losesOwnPrice(own, before, carried) {
+/**
+ * @param {Venue} venue @param {Body} own
+ * @param {Body} before the edited date @param {Body} carried
+ */
+function losesOwnPrice(venue, own, before, carried) {
+  /** @type {({prices?: Body["prices"]} | undefined)[][]} */
   const lists = [[own, before, carried], ...own.ticket_types.map((type) =>
     [own, before, carried].map((body) => counterpart(body.ticket_types, type)))];
-  return lists.some(([mine, ...others]) => Object.keys({ ...mine?.prices, ...others[0]?.prices })
-    .some((key) => others.every((one) => one && one.prices?.[key] !== mine?.prices?.[key])));
+  return lists.filter((three) => three.every(Boolean)).some((three) => {
+    const [mine, ...others] = three.map((one) => venue.priceKeys.bySeat([one?.prices], -1));
+    return mine.some((price, seat) => others.every((prices) => prices[seat] !== price));
+  });
 }
 
 /** @param {Show} show @param {unknown} error */
@@ -94,17 +114,18 @@ export async function carryOver(date, edit, hall) {
   const { body: show, headers } = await ask("GET", newest(`/events/${date.event_id}`));
   try {
     const own = bodyOf(fieldsOf(show, hall), hall), { before, after } = edit;
+    const venue = unpricedVenue(hall);
     const body = {
       ...own, ...difference(before, after), ...carriedTimes(own, edit, hall), listed: own.listed,
-      prices: carriedPrices(own.prices, before.prices, after.prices),
-      ticket_types: carriedTypes(own.ticket_types, before.ticket_types, after.ticket_types),
+      prices: carriedPrices(venue, own.prices, before.prices, after.prices),
+      ticket_types: carriedTypes(venue, own.ticket_types, before.ticket_types, after.ticket_types),
     };
     const changes = difference(own, body);
     if (show.currency !== edit.currency && (changes.prices || changes.ticket_types)) {
       throw new Mistake(`Its prices are in ${show.currency}.`);
     }
     checkBody(body, hall);
-    const doubt = !losesOwnPrice(own, before, body) ? []
+    const doubt = !losesOwnPrice(venue, own, before, body) ? []
       : [`${when(show.starts_at, show.time_zone)} has another price, which this replaces.`];
     return { known: { show, tag: headers.get("ETag") ?? "" }, body, changes, doubt };
   } catch (error) {

@@ -3,7 +3,8 @@ import { Hall } from "../buyer/hall.js";
 import { free, Seats } from "../buyer/seats.js";
 import { Venue } from "../buyer/venue.js";
 import { alone, words } from "../buyer/words.js";
-import { make } from "../common/dom.js";
+import { make, onEnter } from "../common/dom.js";
+import { button, entry, input, select } from "./controls.js";
 import { isRefusal, key, read } from "./session.js";
 
 /** @typedef {{show: import("./types.js").Show, hall: import("./types.js").Hall}} Staged */
@@ -15,6 +16,10 @@ import { isRefusal, key, read } from "./session.js";
 export const venueOf = ({ show, hall }) =>
   /** @type {import("./types.js").Venue} */ (
     /** @type {unknown} */ (new Venue(hall.sections, show)));
+
+/** @param {import("./types.js").Hall} hall */
+export const unpricedVenue = (hall) =>
+  venueOf({ hall, show: /** @type {import("./types.js").Show} */ ({ prices: {} }) });
 
 /** @param {import("./types.js").Venue} venue @param {number} seat */
 const wheelchair = (venue, seat) => (venue.accessible.has(seat) ? " (wheelchair space)" : "");
@@ -28,11 +33,12 @@ export function seatName(venue, seat) {
 
 /**
  * A ticket that was given away counts as free, not as the type whose price it didn't pay.
- * @param {import("./types.js").Show} show @param {import("./types.js").PricedSeat} seat
+ * @param {import("./types.js").Venue} venue @param {import("./types.js").PricedSeat} seat
  */
-export function seatType(show, { ticket_type: id, amount }) {
-  const type = show.ticket_types.find((one) => one.id === id);
-  const isGift = amount === 0 && !Object.values({ ...show.prices, ...type?.prices }).includes(0);
+export function seatType(venue, seat) {
+  const { ticket_type: id, amount } = seat;
+  const type = venue.event.ticket_types.find((one) => one.id === id);
+  const isGift = amount === 0 && venue.priceAs(numberOf(venue, seat), type) > 0;
   return isGift ? "Free ticket" : type?.name ?? id ?? "";
 }
 
@@ -114,5 +120,35 @@ export function seatPicker(staged, seats, choice, signal) {
   const view = new Hall(element, scene, { choose, enter }, signal);
   view.redraw(false);
   const follow = () => seats.follow(() => view.update(), signal);
-  return { element, redraw, follow, repaint: () => view.redraw(false) };
+  const reprice = () => {
+    venue.reprice();
+    view.showPrices();
+    redraw();
+  };
+  return { element, redraw, follow, reprice, repaint: () => view.redraw(false) };
+}
+
+/**
+ * Selects or deselects a whole section or row, or a number of its seats.
+ * @param {import("./types.js").Seats} seats @param {Set<number>} chosen
+ * @param {() => void} redraw
+ */
+export function manyAtOnce(seats, chosen, redraw) {
+  const groups = seats.venue.sections.flatMap((section) => [
+    { label: section.name, numbers: seatsIn(section) },
+    ...section.rows.map((row) => ({ label: `${section.name}, row ${row.id}`, numbers: row.seats })),
+  ]);
+  const group = select(groups.map(({ label }, index) => [String(index), label]));
+  const count = input({ type: "number", min: 1, placeholder: "All" });
+  const turn = (/** @type {boolean} */ isOn) => {
+    const some = groups[group.selectedIndex].numbers
+      .filter((seat) => seats.states[seat] === free && chosen.has(seat) !== isOn)
+      .slice(0, count.valueAsNumber > 0 ? count.valueAsNumber : undefined);
+    for (const seat of some) chosen[isOn ? "add" : "delete"](seat);
+    redraw();
+  };
+  onEnter(count, () => turn(true));
+  return make("div.part.stack", {}, entry("Section or row", group), entry("How many seats", count),
+    make("div.actions", {}, button("Select", () => turn(true)),
+      button("Deselect", () => turn(false))));
 }

@@ -1,7 +1,7 @@
 // The API's responses, as far as this page reads them. The manual's API reference explains them.
 
 /**
- * @typedef {Record<string, number>} Prices by section or row, in the currency's minor unit
+ * @typedef {Record<string, number>} Prices by section, row, run or seat, in minor units
  * @typedef {{id: string, name: string, prices?: Prices, sellers_only?: boolean}} TicketType
  *
  * @typedef {object} Show an event of the API
@@ -55,6 +55,9 @@
  * @property {(seat: number) => string} name
  * @property {(ids: string[]) => number[]} numbers
  * @property {(seat: number, type?: TicketType) => number} priceAs
+ * @property {Show} event
+ * @property {() => void} reprice
+ * @property {import("../buyer/prices.js").PriceKeys} priceKeys
  *
  * @typedef {Omit<import("../buyer/seats.js").Seats, "venue">
  *   & {venue: Venue, free: number[]}} Seats their states, once they are loaded

@@ -1,6 +1,7 @@
 """The buyer's map at its largest: 82,500 seats, of which 5,000 change each second."""
 
 import math
+import statistics
 import threading
 import time
 
@@ -122,3 +123,45 @@ def test_a_stadiums_map_moves_smoothly(browser, cluster):
         changes.ending.set()
         changes.join()
     print(f"{changes.per_second:,.0f} seats changed each second", flush=True)
+
+
+def time_to_draw(browser, url):
+    """The main thread's processor time in ms: until the first map, and for a frame of seats."""
+    with visit(browser, "about:blank", reduced_motion="reduce") as page:
+        tools = page.context.new_cdp_session(page)
+        tools.send("Performance.enable", {"timeDomain": "threadTicks"})
+
+        def used_ms():
+            metrics = tools.send("Performance.getMetrics")["metrics"]
+            return next(one["value"] for one in metrics if one["name"] == "TaskDuration") * 1000
+
+        page.goto(url)
+        box = page.locator("canvas.whole").bounding_box()
+        first = used_ms()
+        page.locator("canvas").click(position={"x": box["width"] / 2, "y": box["height"] * 0.87})
+        page.locator("canvas:not(.whole)").wait_for()
+        before = used_ms()
+        page.evaluate("""async () => {
+            for (let frame = 0; frame < 30; frame += 1) {
+                document.querySelector("canvas").dispatchEvent(
+                    new WheelEvent("wheel", { ctrlKey: true }));
+                await new Promise(requestAnimationFrame);
+            }
+        }""")
+        return first, (used_ms() - before) / 30
+
+
+@pytest.mark.timing
+def test_runs_of_prices_hardly_slow_a_stadiums_map(browser, cluster):
+    events = [make_stadium(cluster), make_stadium(cluster)]
+    runs = {f"S{section + 1:02}-{row + 1}-15..40": 5_500 + row % 11 * 500
+            for section in range(SECTIONS) for row in range(ROWS)}
+    cluster.ask("PATCH", f"/events/{events[1]}", {"prices": {"*": 5_000} | runs})
+    for event in events:
+        draw_stadium(cluster, event)
+    rounds = [[ms for event in events
+               for ms in time_to_draw(browser, f"{cluster.url}/#event/{event}")] for _ in range(5)]
+    first, frame, first_with_runs, frame_with_runs = map(statistics.median, zip(*rounds))
+    print(f"first map: {first:.0f} ms, with {len(runs)} runs {first_with_runs:.0f} ms. "
+          f"A frame of seats: {frame:.1f} ms, with runs {frame_with_runs:.1f} ms", flush=True)
+    assert first_with_runs < 1.5 * first and frame_with_runs < 1.5 * frame
