@@ -25,6 +25,10 @@ export function contrast(...pair) {
 export const opposite = (/** @type {number[]} */ colour) =>
   (contrast(colour, white) >= contrast(colour, black) ? white : black);
 
+/** The colour of text on `#rrggbb`. */
+export const inkOn = (/** @type {string} */ hex) =>
+  `rgb(${opposite(hex.match(/\w\w/g)?.map((part) => parseInt(part, 16)) ?? black)})`;
+
 /** @type {(colour: number[], other: number[], share: number) => number[]} */
 export const mix = (colour, other, share) =>
   colour.map((part, index) => Math.round(part + (other[index] - part) * share));

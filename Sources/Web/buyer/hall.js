@@ -95,12 +95,12 @@ export class Hall {
   #legend() {
     const { venue, currency } = this.scene;
     const sign = (kind, text) => make("li", {}, make(`i.sign.${kind}`), text);
-    // Prices that share a colour: from the lowest to the highest.
-    const colours = groupBy(venue.prices, (price) => priceClass(venue, price));
+    // Prices that share a sign: from the lowest to the highest.
+    const signs = groupBy(venue.prices, (price) => priceClass(venue, price));
     const range = (prices) => [...new Set([prices[0], prices.at(-1)])]
       .map((price) => priceText(price, currency)).join(" – ");
     return make("ul.legend", {},
-      Array.from(colours, ([kind, prices]) => sign(kind, range(prices))),
+      Array.from(signs, ([kind, prices]) => sign(kind, range(prices))),
       sign("chosen-sign", words.legendChosen), sign("held-sign", words.legendHeld),
       sign("taken-sign", words.legendTaken),
       venue.accessible.size > 0 && sign("accessible-sign", words.legendAccessible));

@@ -11,13 +11,15 @@ import { alone, money, number, priceText, words } from "./words.js";
  * @typedef {import("./geometry.js").Spot} Spot
  * @typedef {import("./plan.js").Floor} Floor
  * @typedef {{scale: number, box: Box, hasSeats: boolean}} View
- * @typedef {{size: number, colour: string, ground?: string, boldLines?: number, angle?: number}}
- *   Look `ground` is the colour of a tag behind the text
+ * @typedef {{size: number, colour: string, boldLines?: number, angle?: number}} Look
+ * @typedef {{id: string, points: Point[], hasLetter: boolean}} RowInView
  */
 
 const lineHeight = 1.25, smallestPixels = 8, upright = -Math.PI / 2;
 /** Pixels between neighbours from which rows have their letters. */
 const rowLettersFrom = 8;
+/** A ruler shows only the end of a longer id, so that seats can be moved out from under it. */
+const rulerLettersMax = 6;
 /** Where a section's name may stand, the best sides first. */
 const sides = [[[0, -1], [0, 1]], [[-1, 0], [1, 0]], [[-1, -1], [1, -1], [-1, 1], [1, 1]]];
 
@@ -68,6 +70,19 @@ function isTable(points) {
     && length > 1.45 * Math.hypot(right - left, bottom - top);
 }
 
+/**
+ * A row's first seat beyond a line across the axis, if the row runs along that axis there. An aisle
+ * may lie between the line and the seat.
+ * @param {Point[]} points @param {number} axis @param {number} line
+ */
+function seatAfter(points, axis, line) {
+  return points.filter((point, index) => {
+    const next = points[index + 1] ?? points[index - 1] ?? point;
+    return point[axis] > line && point[axis] < line + 3
+      && Math.abs(next[axis] - point[axis]) >= distance(next, point) / 2;
+  }).sort((one, other) => one[axis] - other[axis]).at(0);
+}
+
 export class Lettering {
   /** @type {Map<string, number>} */
   #widths = new Map();
@@ -78,6 +93,8 @@ export class Lettering {
   /** @type {Map<string, Point | undefined>} */
   #namePlaces = new Map();
   #font = "";
+  /** The width of the left ruler and the height of the upper one, or 0 where there is none. */
+  #rulerPixels = [0, 0];
 
   /**
    * @param {CanvasRenderingContext2D} context its unit is a CSS pixel
@@ -107,6 +124,7 @@ export class Lettering {
   /** @param {View} view */
   begin(view) {
     this.#view = view;
+    this.#rulerPixels = [0, 0];
     this.#written = [];
     this.#font = "";
     this.context.textAlign = "center";
@@ -141,7 +159,7 @@ export class Lettering {
    * Draws the text wherever it is.
    * @param {string[]} lines @param {Point} at @param {Look} look
    */
-  draw(lines, at, { size, colour, ground, boldLines = lines.length, angle }) {
+  draw(lines, at, { size, colour, boldLines = lines.length, angle }) {
     const { context } = this, { scale, box } = this.#view;
     let x = (at[0] - box.left) * scale, y = (at[1] - box.top) * scale;
     if (angle) {
@@ -149,13 +167,6 @@ export class Lettering {
       context.translate(x, y);
       context.rotate(angle);
       x = y = 0;
-    }
-    if (ground) {
-      const [width, height] = this.#measure(lines, size).map((side) => side * scale + 4);
-      context.fillStyle = ground;
-      context.beginPath();
-      context.roundRect(x - width / 2 - 2, y - height / 2, width + 4, height, 4);
-      context.fill();
     }
     context.fillStyle = colour;
     lines.forEach((line, index) => {
@@ -220,14 +231,14 @@ export class Lettering {
 
   /**
    * As much of name, price and free seats as fits on a section's colour.
-   * @param {Floor} floor
+   * @param {Floor} floor @param {string} colour
    */
-  summary(floor) {
+  summary(floor, colour) {
     const { name, id } = floor.section, left = this.scene.seats.free[floor.index];
     const price = left ? this.#price(floor) : words.soldOut, names = wrappings(name);
     const details = [[price, words.free(number(left))].slice(0, left ? 2 : 1), [price], []];
     const choices = details.flatMap((more) => names.map((lines) => [...lines, ...more]));
-    const look = { size: 13, colour: this.colours["on-price"] }, { spot } = floor.area;
+    const look = { size: 13, colour }, { spot } = floor.area;
     // In a stadium there is often room only for the number in a name.
     const short = [name.match(/\S*\d\S*/) ?? spellings(name).slice(-1)[0], [id]];
     return this.#fit(choices, spot, look) || this.#fit([[name]], spot, { ...look, angle: upright })
@@ -310,12 +321,14 @@ export class Lettering {
   }
 
   /**
-   * A row's letter stands at both ends, or in the middle of a table.
+   * A row's letter stands at both ends, or in the middle of a table. Returns the rows in view.
    * @param {Floor} floor
    */
   rowLetters({ section }) {
     const { scale, box } = this.#view, { grid } = this.scene.plan;
-    if (scale < rowLettersFrom) return;
+    if (scale < rowLettersFrom) return [];
+    /** @type {RowInView[]} */
+    const rows = [];
     const look = { size: Math.min(8 + scale / 7, 13), colour: this.colours.soft, boldLines: 0 };
     for (const { id, seats } of section.rows.filter((row) => row.id && row.seats.length)) {
       const points = seats.map((seat) => grid.at(seat));
@@ -338,28 +351,44 @@ export class Lettering {
         const isLevel = Math.abs(end[0] - from[0]) > Math.abs(end[1] - from[1]);
         return put(between(from, end, 1 + (0.6 + (isLevel ? width : height) / 2) / step));
       });
-      if (!shown.includes(true)) ways.some((way) => this.#pin(id, way, look));
+      rows.push({ id, points, hasLetter: shown.includes(true) });
     }
+    return rows;
   }
 
   /**
-   * If a row's ends are out of view, its letter is a tag where the row enters the view.
-   * @param {string} id @param {Point[]} points @param {Look} look
+   * If a row's ends are out of view, the map gets a ruler with the letters, like a spreadsheet. It
+   * is at the left for level rows, and at the top for upright ones.
+   * @param {RowInView[]} rows
    */
-  #pin(id, points, look) {
-    const { scale, box } = this.#view;
-    const [x, y] = this.#measure([id], look.size).map((side) => side / 2 + 5 / scale);
-    const inner = { left: box.left + x, top: box.top + y, right: box.right - x,
-      bottom: box.bottom - y };
-    const index = points.findIndex((point) => isIn(inner, point));
-    if (index < 1) return false;
-    let outside = points[index - 1], inside = points[index];
-    for (let round = 0; round < 8; round += 1) {
-      const half = between(outside, inside, 0.5);
-      if (isIn(inner, half)) inside = half;
-      else outside = half;
-    }
-    const { ink, stage } = this.colours;
-    return this.#write([id], inside, { size: look.size, colour: ink, ground: stage });
+  rulers(rows) {
+    const { context } = this, { scale, box } = this.#view;
+    const look = { size: Math.min(8 + scale / 7, 13), colour: this.colours.ink };
+    const texts = rows.map(({ id }) =>
+      (id.length > rulerLettersMax ? `…${id.slice(1 - rulerLettersMax)}` : id));
+    const depths = [this.#measure(["00", ...texts], look.size)[0] + 4 / scale, 20 / scale];
+    this.#written = [];
+    [box.left, box.top].forEach((edge, axis) => {
+      const depth = depths[axis];
+      const letters = rows.flatMap(({ points, hasLetter }, index) => {
+        const seat = seatAfter(points, axis, edge + depth);
+        return seat && isIn(box, seat) ? [{ seat, hasLetter, text: texts[index] }] : [];
+      });
+      if (letters.every(({ hasLetter }) => hasLetter)) return;
+      const pixels = this.#rulerPixels[axis] = Math.round(depth * scale);
+      context.fillStyle = this.colours.stage;
+      context.beginPath();
+      if (axis === 0) context.rect(0, 0, pixels, (box.bottom - box.top) * scale);
+      else context.rect(this.#rulerPixels[0], 0, (box.right - box.left) * scale, pixels);
+      context.fill();
+      for (const { seat: [x, y], text } of letters) {
+        this.#write([text], axis === 0 ? [edge + depth / 2, y] : [x, edge + depth / 2], look);
+      }
+    });
+  }
+
+  /** @param {number} x @param {number} y */
+  isOnRuler(x, y) {
+    return x < this.#rulerPixels[0] || y < this.#rulerPixels[1];
   }
 }

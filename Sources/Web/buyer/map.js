@@ -69,7 +69,7 @@ export class SeatMap {
     if (!scale || !this.painter) return;
     const hasSeats = scale >= (venue.isDrawn && venue.count <= fewSeatsMax ? dotsFrom : mouseFrom);
     const [x, y] = this.#inPlan(0, 0);
-    const named = this.painter.paint({ x, y, scale, hasSeats, ratio: this.#size.ratio },
+    const named = this.painter.paint({ x, y, scale, hasSeats, isWhole, ratio: this.#size.ratio },
       this.#pointed);
     // While all of the hall is in view, one finger scrolls the page.
     this.canvas.classList.toggle("whole", isWhole);
@@ -122,7 +122,7 @@ export class SeatMap {
     const { box } = this.scene.plan, whole = this.#facing(box);
     const scale = Math.min(Math.max(wanted.scale, whole.scale), scaleMax);
     this.#isWhole = scale < whole.scale * 1.01;
-    // The slack lets a seat at the edge come out from under a tag.
+    // The slack lets a seat at the edge come out from under a ruler.
     const to = this.#isWhole ? whole : this.#within(box, { ...wanted, scale }, 60);
     const isFlight = ms > 0 && !matchMedia("(prefers-reduced-motion: reduce)").matches;
     this.#flight = isFlight ? { from: this.#camera, to, start: performance.now() } : null;
@@ -211,7 +211,7 @@ export class SeatMap {
 
   /** What a pixel shows: a `{seat}`, or the `{floor}` of a section without seats to hit. */
   #find(x, y) {
-    if (!Number.isFinite(x)) return {};
+    if (!Number.isFinite(x) || this.painter?.lettering.isOnRuler(x, y)) return {};
     const at = this.#inPlan(x, y), { scale } = this.#camera;
     if (scale < mouseFrom) return { floor: this.#floorAt(at, Math.min(8 / scale, 10)) };
     const seat = this.scene.plan.grid.nearest(at, 0.65), floor = this.#floorAt(at, 0);

@@ -1,11 +1,13 @@
-// How the hall looks on the canvas. State is told by shape, price by colour and in words.
+// How the hall looks on the canvas. A free seat is large, and its sign tells its price.
+import { inkOn } from "./colour.js";
 import { between, boxAround, corners, overlap } from "./geometry.js";
 import { Lettering } from "./lettering.js";
 import { free, held } from "./seats.js";
 
-const coloursMax = 6;
-// In the order of their pictures: free seats of each colour, accessible ones, then these.
-const heldPicture = 2 * coloursMax, takenPicture = heldPicture + 1, chosenPicture = heldPicture + 2;
+// Nobody can tell twelve colours apart, so each colour makes two signs: a circle and a diamond.
+const coloursMax = 6, signsMax = 2 * coloursMax;
+// In the order of their pictures: free seats of each sign, accessible ones, then these.
+const heldPicture = 2 * signsMax, takenPicture = heldPicture + 1, chosenPicture = heldPicture + 2;
 const minePicture = heldPicture + 3;
 /** Pixels between neighbours from which seats have their numbers. */
 const numbersFrom = 19;
@@ -13,12 +15,17 @@ const numbersFrom = 19;
 const wheelchair = new Path2D(
   "M10 5v.1M10 8v5.5h5l2 4.5h1.5M10 10.5h4M7.5 11a4.2 4.2 0 1 0 6.3 5.2");
 
-/** Where there are more prices than colours, neighbours share one. */
-const colourIndex = ({ prices }, price) => prices.length <= coloursMax ? prices.indexOf(price)
-  : Math.floor((prices.indexOf(price) * coloursMax) / prices.length);
+/** Up to six prices are circles. Where there are more prices than signs, neighbours share one. */
+const signOf = ({ prices }, price) =>
+  Math.floor(prices.indexOf(price) * signsMax / Math.max(prices.length, coloursMax));
+const colourIndex = (sign) => Math.floor(sign / 2);
+const isDiamond = (sign) => sign % 2 === 1;
 
-/** The class of a price has its colour, in the legend and here. */
-export const priceClass = (venue, price) => `price-${colourIndex(venue, price)}`;
+/** The classes that give a price its sign in the legend. */
+export function priceClass(venue, price) {
+  const sign = signOf(venue, price);
+  return `price-${colourIndex(sign)}${isDiamond(sign) ? ".diamond" : ""}`;
+}
 
 /** Red, green and blue of `#rgb` or `#rrggbb`. */
 const channels = (colour) => colour.match(colour.length > 4 ? /\w\w/g : /\w/g)
@@ -48,19 +55,20 @@ export class Painter {
 
   readPrices() {
     const { venue } = this.scene;
+    const signs = new Map(venue.prices.map((price) => [price, signOf(venue, price)]));
     /** The picture of each seat while it is free. */
     this.freePictures = Uint8Array.from(venue.price, (price, seat) =>
-      colourIndex(venue, price) + (venue.accessible.has(seat) ? coloursMax : 0));
+      signs.get(price) + (venue.accessible.has(seat) ? signsMax : 0));
   }
 
   /** They are the style sheet's, so that the map is dark when the page is. */
   readColours() {
     const style = getComputedStyle(this.canvas);
-    const names = ["floor", "map", "ink", "soft", "taken", "chosen", "on-chosen",
-      "on-price", "stage"];
+    const names = ["floor", "map", "ink", "soft", "taken", "chosen", "on-chosen", "stage"];
     for (const name of names) this.#colours[name] = style.getPropertyValue(`--${name}`).trim();
     this.#colours.prices = Array.from({ length: coloursMax }, (_, index) =>
       style.getPropertyValue(`--price-${index}`));
+    this.#colours.inks = this.#colours.prices.map(inkOn);
     this.#colours.font = style.fontFamily;
     this.#side = 0;
     this.#colourShapes();
@@ -89,7 +97,7 @@ export class Painter {
 
   /**
    * Paints everything, and returns the floors whose names are in view.
-   * @param view `{x, y, scale, ratio, hasSeats}`: x and y are at the upper left corner
+   * @param view `{x, y, scale, ratio, hasSeats, isWhole}`: x and y are at the upper left corner
    * @param pointed the `{seat}` or `{floor}` under the mouse
    */
   paint(view, pointed) {
@@ -117,10 +125,12 @@ export class Painter {
     context.setTransform(ratio, 0, 0, ratio, 0, 0);
     lettering.begin({ scale, box, hasSeats });
     if (scale >= numbersFrom) this.#number(seats, scale);
-    for (const floor of closed) lettering.summary(floor);
+    for (const floor of closed) lettering.summary(floor, inkOn(this.#floorColour(floor)));
     for (const { shape, pen } of shapes) if (shape.text) lettering.shapeText(shape, pen);
-    for (const floor of open) lettering.rowLetters(floor);
-    return open.filter((floor) => lettering.name(floor));
+    const rows = open.flatMap((floor) => lettering.rowLetters(floor));
+    const named = open.filter((floor) => lettering.name(floor));
+    if (!view.isWhole) lettering.rulers(rows);
+    return named;
   }
 
   #paintShape({ shape: { points, area }, fill, pen }, scale) {
@@ -134,11 +144,15 @@ export class Painter {
     context.stroke(area.path);
   }
 
-  #paintFloor({ section, index, area }) {
+  #floorColour({ section, index }) {
     const { venue, seats } = this.scene;
-    this.context.fillStyle = seats.free[index]
-      ? this.#colours.prices[colourIndex(venue, section.lowest)] : this.#colours.taken;
-    this.context.fill(area.path);
+    return seats.free[index]
+      ? this.#colours.prices[colourIndex(signOf(venue, section.lowest))] : this.#colours.taken;
+  }
+
+  #paintFloor(floor) {
+    this.context.fillStyle = this.#floorColour(floor);
+    this.context.fill(floor.area.path);
   }
 
   /** Returns the seats in view. */
@@ -159,10 +173,11 @@ export class Painter {
   }
 
   #number(seats, scale) {
-    const { labels, x, y } = this.scene.venue, colour = this.#colours["on-price"];
+    const { labels, x, y } = this.scene.venue;
     for (const seat of seats) {
       const size = Math.min(scale * 0.44, 15, (scale * 1.1) / labels[seat].length);
-      if (this.#pictureOf(seat) >= coloursMax || size < 7) continue;
+      if (this.#pictureOf(seat) >= signsMax || size < 7) continue;
+      const colour = this.#colours.inks[colourIndex(this.freePictures[seat])];
       this.lettering.draw([labels[seat]], [x[seat], y[seat]], { size, colour });
     }
   }
@@ -200,24 +215,31 @@ export class Painter {
       context.beginPath();
       context.arc(picture * side + middle, middle, radius, 0, 2 * Math.PI);
     };
-    const square = (picture) => {
+    const diamond = (picture) => {
+      context.beginPath();
+      context.translate(picture * side + middle, middle);
+      context.rotate(Math.PI / 4);
+      context.roundRect(-0.37 * side, -0.37 * side, 0.74 * side, 0.74 * side, 0.08 * side);
+      context.resetTransform();
+    };
+    const square = (picture, ink) => {
       context.beginPath();
       context.roundRect((picture + 0.08) * side, 0.08 * side, 2 * size, 2 * size, size / 4);
       context.fill();
       if (side < 12) return;
       context.save();
       context.setTransform(side / 26, 0, 0, side / 26, (picture + 0.05) * side, side * 0.04);
-      Object.assign(context,
-        { strokeStyle: this.#colours["on-price"], lineWidth: 2, lineCap: "round" });
+      Object.assign(context, { strokeStyle: ink, lineWidth: 2, lineCap: "round" });
       context.stroke(wheelchair);
       context.restore();
     };
-    this.#colours.prices.forEach((colour, index) => {
-      context.fillStyle = colour;
-      circle(index, size);
+    for (let sign = 0; sign < signsMax; sign += 1) {
+      context.fillStyle = this.#colours.prices[colourIndex(sign)];
+      if (isDiamond(sign)) diamond(sign);
+      else circle(sign, size);
       context.fill();
-      square(coloursMax + index);
-    });
+      square(signsMax + sign, this.#colours.inks[colourIndex(sign)]);
+    }
     context.strokeStyle = context.fillStyle = this.#colours.taken;
     context.lineWidth = side * 0.08;
     circle(heldPicture, side * 0.26);

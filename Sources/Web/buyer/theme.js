@@ -16,9 +16,9 @@ const distanceMin = 100;
 /** The colours of style.css, and two spare ones for prices. */
 const palettes = {
   light: { warn: "#b42318", prices: [
-    "#1d4ed8", "#0f766e", "#a21caf", "#b45309", "#4d7c0f", "#be123c", "#6d28d9", "#713f12"] },
+    "#1d4ed8", "#a37c00", "#660088", "#aa77ee", "#005544", "#009988", "#554400", "#774499"] },
   dark: { warn: "#ffb4a9", prices: [
-    "#93b8ff", "#5eead4", "#f0abfc", "#fcd34d", "#bef264", "#fda4af", "#fb923c", "#4ade80"] },
+    "#99ccff", "#ddaa00", "#aa77ff", "#ffe066", "#aa7d00", "#00aa99", "#55eedd", "#99aaee"] },
 };
 const amber = [255, 190, 0];
 
@@ -71,7 +71,7 @@ export function applyTheme({ backgrounds, text, accent }) {
   const main = apart(own, front, [page, hovered]);
   const shades = {
     page, floor, map: floor, card: floor, ink, main, chosen,
-    "on-main": opposite(main), "on-chosen": opposite(chosen), "on-price": back,
+    "on-main": opposite(main), "on-chosen": opposite(chosen),
     soft: apart(mix(ink, page, 0.25), front, [page]),
     taken: apart(mix(ink, floor, 0.5), front, [floor]),
     line: mix(page, ink, 0.2),

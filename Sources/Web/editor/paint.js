@@ -1,4 +1,5 @@
 // Paints the hall on a canvas, which stays fast where thousands of elements wouldn't.
+import { inkOn } from "../buyer/colour.js";
 import { angleOf, contains, corners, minus, plus, radians, times, turned } from "./geometry.js";
 import { blocksOf, isTraced, itemOf, levelOf, sectionOf, shapesOf } from "./hall.js";
 import { frameOf, layoutOf, rowEnds, seatsOf } from "./layout.js";
@@ -120,7 +121,7 @@ class Painter {
     pen.save();
     pen.translate(...this.pixel(plus(centre, turned([0, -1.3], block.turn))));
     pen.rotate(radians(angleOf(along)));
-    this.type(this.colour(`price-${colourIndex(hall, block)}`), Math.max(11, zoom * 0.62));
+    this.type(this.colour("ink"), Math.max(11, zoom * 0.62));
     const name = sectionOf(hall, block)?.name ?? "";
     pen.setLineDash([]);
     Object.assign(pen, { strokeStyle: this.colour("floor"), lineWidth: 8 }).strokeText(name, 0, 0);
@@ -164,7 +165,7 @@ class Painter {
     this.dots(all.filter(({ seat }) => seat.removed), 0.3, this.colour("taken"), 1);
     this.dots(shown, seatRadius, colour);
     if (zoom < 15) return;
-    const ink = this.colour("on-price"), icon = new Path2D(wheelchair);
+    const ink = inkOn(colour), icon = new Path2D(wheelchair);
     this.type(ink, zoom * 0.44);
     for (const { at, label, seat } of shown) {
       if (!seat.wheelchair) {

@@ -72,6 +72,8 @@ export async function showShow(main, [id, wanted, part], signal) {
       make("a", { href: `#show/${id}/${name}`, ariaCurrent: name === current ? "page" : null },
         tabs.get(name)?.[0]))),
     panel);
+  main.querySelector(".tabs [aria-current]")
+    ?.scrollIntoView({ block: "nearest", inline: "center" });
   try {
     await tabs.get(current)?.[1](panel, opened, signal, part);
   } catch (error) {
