@@ -40,8 +40,8 @@ export const priceAmounts = (texts, currency, type) => Object.fromEntries(Object
 
 /** @param {Partial<Show> & {currency: string}} show @param {Hall} hall */
 export function fieldsOf(show, hall) {
-  /** The form has no entry for `*`, so each section gets that price. @param {Prices} prices */
-  const texts = (prices = {}) => {
+  // The form has no entry for `*`, so each section gets that price.
+  const texts = (/** @type {Prices} */ prices = {}) => {
     const { "*": usual, ...others } = prices;
     const sections = usual === undefined ? [] : hall.sections.map(({ id }) => [id, usual]);
     return priceTexts({ ...Object.fromEntries(sections), ...others }, show.currency);

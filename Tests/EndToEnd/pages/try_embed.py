@@ -235,6 +235,17 @@ def test_a_finger_selects_a_seat_in_a_stadium(browser, cluster, site):
         await_event(page, "change", orphans=["S60-25-55"])
 
 
+@pytest.mark.slow
+def test_the_selection_follows_the_prices_of_seats_and_runs(browser, cluster, site, event):
+    with site.showing(browser, cluster.url, element(event)) as (page, _):
+        assign(page, selected=seats(3, 4, 5))
+        await_event(page, "change", amount=13_500)
+        cluster.ask("PATCH", f"/events/{event}",
+                    {"prices": {"*": 4500, "STALLS-A-4..9": 6000, "STALLS-A-5": 100}})
+        await_event(page, "change", amount=10_600)
+        assert hold(cluster, event, seats(3, 4, 5))["amount"] == 10_600
+
+
 def paint_shop(page, body, own=""):
     """The site's security policy allows no style attributes, but scripts may set styles."""
     page.evaluate("""([body, own]) => {

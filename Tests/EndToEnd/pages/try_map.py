@@ -161,7 +161,8 @@ def test_runs_of_prices_hardly_slow_a_stadiums_map(browser, cluster):
         draw_stadium(cluster, event)
     rounds = [[ms for event in events
                for ms in time_to_draw(browser, f"{cluster.url}/#event/{event}")] for _ in range(5)]
-    first, frame, first_with_runs, frame_with_runs = map(statistics.median, zip(*rounds))
+    first, frame, first_with_runs, frame_with_runs = map(
+        statistics.median, zip(*rounds, strict=True))
     print(f"first map: {first:.0f} ms, with {len(runs)} runs {first_with_runs:.0f} ms. "
           f"A frame of seats: {frame:.1f} ms, with runs {frame_with_runs:.1f} ms", flush=True)
     assert first_with_runs < 1.5 * first and frame_with_runs < 1.5 * frame
