@@ -215,8 +215,8 @@ def test_each_bad_line_is_named_before_anything_is_booked(cluster: Cluster, tmp_
     for number, message in enumerate(lines.values(), 3):
         assert re.search(rf"line {number}\b.*{message}", output), output
     assert f"errors in {len(lines)} places" in output
-    assert "Seat price" in show.refusal("Seats,Price\nS-A-1 S-A-2,90.00\n")
-    assert "Order total" in show.refusal("Order,Seat,Total\n1,S-A-1,90.00\n1,S-A-2,90.00\n")
+    assert "Price=seat_price" in show.refusal("Seats,Price\nS-A-1 S-A-2,90.00\n")
+    assert "Total=order_total" in show.refusal("Order,Seat,Total\n1,S-A-1,90.00\n1,S-A-2,90.00\n")
     assert "price_minor" in show.refusal("Seat,Price\nS-A-1,4500\n")
     assert "what was paid" in show.refusal("Order,Seat\n1,S-A-1\n")
 
@@ -285,6 +285,93 @@ def test_no_sold_seat_of_a_table_is_left_out_in_silence(cluster: Cluster, tmp_pa
     assert show.letters().startswith("BBA")
     output = show.load("Order,Seat,Price,Status\ns1,S-A-1,4,refunded\ns2,S-A-3,4,paid\n")
     assert "line 2: order s1 is already imported, and keeps its seats" in output
+
+
+def balance(show: Show) -> int:
+    """What the ledger has for the show, which must owe nothing."""
+    rows, owed = ([row for row in all_rows(show.cluster.client(), path)
+                   if row["event_id"] == show.id] for path in ("/ledger", "/ledger/owed"))
+    assert not owed
+    return sum(row["amount"] for row in rows)
+
+
+@pytest.mark.parametrize("status", ["on_sale", "paused"])
+def test_the_ledger_has_what_was_paid_after_the_advised_correction(
+        cluster: Cluster, tmp_path: Path, status: str) -> None:
+    show = Show(cluster, tmp_path, status=status)
+    show.load("Order,Seats,Amount\n1,S-A-1 S-A-2,270.00\n2,S-A-4,0\n")
+    table = "Order,Seats,Amount\n1,S-A-2 S-A-3,90.00\n3,S-A-4,5.00\n"
+    for advice in re.findall(r"`holdfast (.*)`", show.refusal(table)):
+        run(*show.command(*advice.split(), "--yes"))
+    assert balance(show) == 0 and show.letters().startswith("XXAX")
+    assert "blocked" not in show.load(table)
+    assert re.search(r"already imported +2", show.load(table)) and balance(show) == 9500
+    show.ask("PATCH", show.path, {"status": "on_sale"})
+    wait_until(lambda: show.letters().startswith("ABBB"), "the seat that wasn't sold")
+
+
+@pytest.mark.parametrize("writes", [
+    pytest.param(count, marks=[] if count == 3 else pytest.mark.slow) for count in range(1, 5)])
+def test_an_interrupted_unimport_is_finished_by_the_next_one(
+        cluster: Cluster, tmp_path: Path, writes: int) -> None:
+    show, table = Show(cluster, tmp_path), numbered(range(1, 3))
+    show.load(table)
+    words = ("order", "unimport", show.id, "--yes")
+    with stalling(cluster.url, writes) as (url, stalled), running(*show.command(*words, url=url)):
+        wait_until(stalled.is_set, "the write")
+    output = attempt(*show.importing(table, "--dry-run")).stdout
+    assert ("only partly taken back" in output) == (writes in (2, 3))
+    run(*show.command(*words))
+    assert "booked 2 of 2" in show.load(table) and balance(show) == 400
+
+
+def test_unimport_sends_no_mail_and_keeps_sold_and_changed_orders(
+        cluster: Cluster, tmp_path: Path) -> None:
+    with Theatre(cluster, tmp_path).mailing() as globe:
+        show = Show(cluster, tmp_path, globe.hamlet)
+        show.load(numbered(range(1, 5)))
+        ids = {number: order["order_id"] for number, order in show.orders().items()}
+        price = show.buy("S-A-5")["amount"]
+        run(*show.command("order", "reissue", ids["2"]))
+        run(*show.command("order", "cancel", ids["3"], "--refund", "0", "--yes"))
+        globe.news()
+        unimport = show.command("order", "unimport", show.id)
+        for words in ([], ["1", "2", "--yes"], ["1", "9", "--yes"]):
+            assert attempt(*unimport, *words).returncode == 1 and balance(show) == price + 1200
+        assert "order 3 stays" in run(*unimport, "--yes") and balance(show) == price + 600
+        (advice,) = re.findall(r"`holdfast (.*)`", run(*unimport, "3", "--yes"))
+        assert balance(show) == price + 250 and globe.news() == []
+    run(*show.command(*advice.split()))
+    wait_until(lambda: show.letters().startswith("ABAAB"), "the seats")
+
+
+def test_repeated_errors_and_notes_are_counted(cluster: Cluster, tmp_path: Path) -> None:
+    lines = "".join(f"{n},S-Z-{n},4,{('odd', 'pending', 'paid')[n % 3]}\n" for n in range(300))
+    output = Show(cluster, tmp_path).refusal(f"Order,Seat,Price,Status\n{lines}x,S-A-1,,paid\n")
+    assert output.count("and 95 more like this") == 3 and "write 0" in output
+    assert len(output.splitlines()) < 25
+
+
+def test_column_options_name_the_roles_and_the_dry_run_shows_the_orders(
+        cluster: Cluster, tmp_path: Path) -> None:
+    show, table = Show(cluster, tmp_path), "注文;座席;金額;Refund\n7;S-A-1 S-A-2;90;5\n"
+
+    def columns(*choices: str) -> list[str]:
+        return [word for choice in choices for word in ("--column", choice)]
+
+    flags = columns("注文=order", "2=seat", "金額=amount", "refund=ignore")
+    output = show.load(table, "--dry-run", *flags)
+    assert re.search(r"7 +90.00 +S-A-1 \(45.00\), S-A-2 \(45.00\)", output)
+    for choice, message in {"9=name": "is not a column", "1=name": "two roles", "x": "NAME=ROLE",
+                            "1=colour": "NAME=ROLE"}.items():
+        done = attempt(*show.importing(table, *flags, *columns(choice)))
+        assert done.returncode > 0 and message in done.stdout
+    flags = columns("1=seat", "Prix=seat_price")
+    table = "Place,Prix,Payé\nS-A-1,45.00,36.00\n"
+    assert "Payé=amount" in attempt(*show.importing(table, *flags)).stdout
+    assert "36.00 EUR" in show.load(table, *flags, *columns("Payé=amount"))
+    headless = show.importing("S-A-1,4\nS-A-2,4\n", *columns("1=seat", "2=amount"))
+    assert "no header" in attempt(*headless).stdout
 
 
 def test_orders_with_one_number_in_two_events_have_different_users(
@@ -430,23 +517,41 @@ def test_event_list_has_drafts_and_unlisted_shows_only_with_all(
 
 
 def test_the_guides_commands_move_a_sale_in_and_all_data_out(
-        cluster: Cluster, tmp_path: Path) -> None:
+        start_cluster: Callable[..., Cluster], tmp_path: Path) -> None:
     require("jq", "jq")
+    cluster = start_cluster(node_count=1)
     guide = (ROOT / "Sources/Documentation/Guides/MovingIn.md").read_text()
     (tmp_path / "sold.csv").write_text(re.findall(r"(?s)```csv\n(.*?)```", guide)[0])
     (tmp_path / "hall.csv").write_text("Section,Row,Seat\nStalls,A,1-5\n")
     draft = Show(cluster, tmp_path, status="paused", listed=False)
-    script = "".join(re.findall(r"(?s)```sh\n(.*?)```", guide))
-    script += 'holdfast venue check "$VENUE.json"; cp "$EVENT.csv" orders.csv'
+    draft.ask("POST", f"{draft.path}/blocks", {"seat_ids": ["S-A-1"], "blocked": True})
+    run(*draft.command("event", "allot", draft.id, "fans", "S-A-2", "--code", "SNOW & ICE"))
+    row = {"id": "A", "seats": ["1"]}
+    drawn = cluster.ask("POST", "/venues", {
+        "name": "Drawn", "sections": [{"id": "S", "name": "S", "rows": [row]}]})["venue_id"]
+    cluster.ask("PUT", f"/venues/{drawn}/drawing",
+                {"size": [9, 9], "seats": {"S": {"A": [[1, 2]]}}})
+    script = "".join(re.findall(r"(?s)```sh\n(.*?)```", guide)) + f"""
+        holdfast venue check {drawn}.json > drawn.txt; cp "$EVENT.csv" orders.csv
+        list paged.jsonl "/events/$EVENT/orders?limit=1"; cmp paged.jsonl "$EVENT-orders.jsonl"
+        """
     run("bash", "-euo", "pipefail", "-c", script, cwd=tmp_path, env=os.environ | {
         "PATH": f"{PROGRAMS}:{os.environ['PATH']}", "HOLDFAST_URL": cluster.url,
         "HOLDFAST_KEY_FILE": str(cluster.folder / "admin-key")})
     orders, ledger = (list(csv.DictReader(io.StringIO((tmp_path / name).read_text())))
                       for name in ("orders.csv", "ledger.csv"))
-    assert sorted((row["seat_id"], row["price"]) for row in orders) == [
+    sold = [row for row in orders if row["status"] == "confirmed"]
+    assert sorted((row["seat_id"], row["price"]) for row in sold) == [
         ("Stalls-A-1", "3950"), ("Stalls-A-2", "3950"), ("Stalls-A-3", "0")]
-    assert [row["amount"] for row in ledger if row["reference"] == "import-1001"] == ["7900"]
-    assert (tmp_path / f"{draft.id}.csv").exists()
+    references = {row["payment_id"]: row["reference"] for row in orders}
+    assert [(references[row["payment_id"]], row["amount"]) for row in ledger
+            if row["amount"] != "0"] == [
+        ("unimported", "7900"), ("unimported", "-7900"), ("1001", "7900")]
+    for name, text in {
+            "drawn.txt": "has a drawing", "paged.jsonl": '"code":', f"{draft.id}.csv": "order_id",
+            f"{draft.id}-allotments.jsonl": "SNOW", f"{draft.id}-seatmap.json": '"XXA',
+            f"{draft.id}-seatmap-fans.json": '"XAA'}.items():
+        assert text in (tmp_path / name).read_text()
 
 
 @pytest.mark.slow

@@ -7,7 +7,9 @@ package enum OrderCommand {
     package static var command: Subcommand {
         Subcommand(
             "order", "list, cancel and correct orders; find lost orders after a restore",
-            verbs: verbs + OrderRepairs.verbs + [OrderImport.verb, OrderComparison.verb])
+            verbs: verbs + OrderRepairs.verbs + [
+                OrderImport.verb, OrderUnimport.verb, OrderComparison.verb,
+            ])
     }
 
     private static var verbs: [Subcommand] {

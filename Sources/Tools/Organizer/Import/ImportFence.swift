@@ -108,12 +108,7 @@ struct ImportFence {
         }
         for allotment in Allotment.allCases {
             if homes.contains(allotment) {
-                try put(
-                    allotment.rawValue,
-                    [
-                        "code": .string(code), "opens_at": .string(WallTime(0).text),
-                        "closes_at": .null, "then": .null,
-                    ])
+                try open(allotment)
             } else if terms(of: allotment.rawValue) != nil, takesOrders {
                 // This run doesn't need the allotment, but a new code stops an earlier run.
                 try put(allotment.rawValue, ["code": .string(code)])
@@ -134,6 +129,22 @@ struct ImportFence {
             try block(seats, for: allotment)
         }
         return homes
+    }
+
+    private func open(_ allotment: Allotment) throws {
+        try put(
+            allotment.rawValue,
+            [
+                "code": .string(code), "opens_at": .string(WallTime(0).text), "closes_at": .null,
+                "then": .null,
+            ])
+    }
+
+    /// Keeps the seats of imported orders off sale if they are cancelled, until an import ends.
+    func keepReturningSeats() throws {
+        for allotment in Allotment.allCases where terms(of: allotment.rawValue) != nil {
+            try open(allotment)
+        }
     }
 
     /// Whether a later run has replaced this run's code.

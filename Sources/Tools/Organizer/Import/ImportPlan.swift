@@ -29,10 +29,12 @@ struct ImportPlan {
     private(set) var notes: [String] = []
 
     private let sale: Sale
+    private let exchanged: Set<String>
 
     /// - Parameter void: the table's lines that aren't paid, with their orders' numbers.
     init(_ table: [SoldOrder], void: [SoldOrder], _ sale: Sale) {
         self.sale = sale
+        exchanged = sale.orders.exchangedIDs
         let earlier = sale.orders.byImportReference
         // The first line of the table that names each seat.
         var lines: [String: Int] = [:]
@@ -57,12 +59,24 @@ struct ImportPlan {
             else { continue }
             notes.append(
                 "line \(order.line): order \(order.number) is already imported, and keeps its "
-                    + "seats. If the old system has refunded it, run `holdfast order cancel "
-                    + "\(booked.id) --refund 0`")
+                    + "seats. If it wasn't paid, or the old system has refunded it, "
+                    + correction(of: booked))
+        }
+        if let begun = sale.orders.first(where: { $0.isMarkedUnimported && !$0.isUnimported }) {
+            errors.append(
+                PlanError(line: nil, "an order is only partly taken back; " + correction(of: begun))
+            )
         }
         checkSeats()
         checkLimits()
         assignStandingPlaces(except: Set(lines.keys))
+    }
+
+    private func correction(of order: OrderState) -> String {
+        guard OrderUnimport.canTakeBack(order, isNamed: true, exchanged: exchanged) else {
+            return "correct it on the organizer's page, because it has changed since the import"
+        }
+        return "run `holdfast order unimport \(sale.event.id) \(order.id)`, and repeat this import"
     }
 
     private mutating func report(_ line: Int, _ message: String) {
@@ -84,8 +98,7 @@ struct ImportPlan {
                 order.line,
                 "order \(order.number) is already imported, as \(seats.joined(separator: " ")) for "
                     + "\(booked.money(paid)); make the table say the same. To replace the order, "
-                    + "run `holdfast order cancel \(booked.id) --refund 0`, and give it a new "
-                    + "number")
+                    + correction(of: booked))
         }
         let email = booked.holder.email
         let types = Dictionary(booked.fares.map { ($0.seat, $0.ticketType) }) { first, _ in first }
@@ -102,10 +115,18 @@ struct ImportPlan {
 
     private mutating func checkSeats() {
         var blockedCount = 0
+        var owners: [String: OrderState] = [:]
+        for order in sale.orders where order.isImported {
+            for seat in order.seats { owners[seat] = order }
+        }
         for ticket in orders.flatMap(\.tickets)
         where !ticket.isAnyPlace && !sale.keptSeats.contains(ticket.seat) {
             switch sale.hall.states[ticket.seat] {
-            case .booked: report(ticket.line, "\(ticket.seat) is already sold")
+            case .booked:
+                let advice = owners[ticket.seat].map {
+                    ". If it was imported by mistake, " + correction(of: $0)
+                }
+                report(ticket.line, "\(ticket.seat) is already sold" + (advice ?? ""))
             case .held: report(ticket.line, "\(ticket.seat) is reserved, or somebody is buying it")
             case .blocked: blockedCount += 1
             case .available, nil: break
@@ -159,13 +180,15 @@ struct ImportPlan {
 }
 
 extension [OrderState] {
-    /// The imported orders, by their payments' references. An exchange shows the payments of the
-    /// order that it replaces, so exchanges are left out.
+    /// The imported orders, by their payments' references. Those that were taken back are left out.
     var byImportReference: [String: OrderState] {
         var orders: [String: OrderState] = [:]
-        for order in self where order.exchange == nil && order.payment?.method == .imported {
+        for order in self where order.isImported && !order.isUnimported {
             orders[order.payment?.reference ?? ""] = order
         }
         return orders
     }
+
+    /// The orders that have lost seats through an exchange or a reissue.
+    var exchangedIDs: Set<String> { Set(filter(\.isBooked).compactMap { $0.exchange?.order }) }
 }

@@ -14,6 +14,7 @@ struct OrderImport {
     struct Options {
         var event: String
         var file: String
+        var columns: [ColumnChoice]
         var isDryRun: Bool
         var sendsMail: Bool
         var form: ParsedArguments.Form
@@ -22,6 +23,8 @@ struct OrderImport {
     /// A new cluster allows each user 20 holds a minute. If a user has more orders than this, such
     /// as a box office, each order is booked for a user of its own, and then handed over.
     private static let ordersPerUserMax = 10
+    /// How many orders a dry run shows, and how many errors or notes of one kind are printed.
+    private static let examplesMax = 5
 
     let options: Options
     let client: OrganizerClient
@@ -33,15 +36,20 @@ struct OrderImport {
             description: """
                 FILE is a CSV table with a line for each seat or for each order, under a header such
                 as Order,Seat,Amount,Name,Email. It may also come from `holdfast order list --csv`.
-                Nothing is booked if a line is bad. No card is charged, and the ledger shows the
-                method `import`.
+                Nothing is booked if a line is bad, or if an ignored column contradicts the others.
+                No card is charged, and the ledger shows the method `import`.
 
                 If the import is interrupted, its seats stay off sale. Run it again, and it books
                 the remaining orders. See MovingIn.md in the manual.
                 """,
             parameters: [
                 .positional("EVENT"), .positional("FILE", "the table; `-` reads standard input"),
-                .option("--dry-run", "check the table, and change nothing"),
+                .option("--dry-run", "check the table, show a few orders, and change nothing"),
+                .option(
+                    "--column NAME=ROLE",
+                    "how to read a column. NAME may be the column's number.",
+                    "The roles are \(ColumnChoice.roles)"
+                ).repeatable,
                 .option("--mail", "have `holdfast mail` send the buyers their new tickets"),
             ],
             examples: [
@@ -51,6 +59,7 @@ struct OrderImport {
         ) { arguments in
             let options = Options(
                 event: arguments.positionals[0], file: arguments.positionals[1],
+                columns: try ColumnChoice.parse(arguments.values("--column")),
                 isDryRun: arguments.has("--dry-run"), sendsMail: arguments.has("--mail"),
                 form: arguments.form)
             try OrderImport(options: options, client: OrganizerClient(arguments)).run()
@@ -66,7 +75,7 @@ struct OrderImport {
         let fence = try ImportFence(client, event, hall)
         let sale = try readSale(event, hall, fence, table.orders)
         let plan = ImportPlan(table.orders, void: table.voidLines, sale)
-        report(table.notes + plan.notes)
+        Self.report(table.notes + plan.notes)
         guard table.errors.isEmpty, plan.errors.isEmpty else {
             throw failure(table.errors + plan.errors)
         }
@@ -91,7 +100,12 @@ struct OrderImport {
         -> OrderTable
     {
         do {
-            return try OrderTable(Spreadsheet(file, meaning: OrderColumn.meaning), for: event, hall)
+            let (table, contradictions) = try OrderTable.read(
+                file, choices: options.columns, for: EventOverview(event), hall)
+            guard !contradictions.isEmpty else { return table }
+            // The table's other errors may only follow from the wrong reading.
+            Self.report(table.notes)
+            throw failure(contradictions)
         } catch let error as PlanErrors {
             throw failure(error.errors)
         } catch let fault as PlanError {
@@ -158,12 +172,12 @@ struct OrderImport {
             throw error
         }
         try fence.restorePause(hasResumed: !jobs.isEmpty)
-        let imported = sale.orders.byImportReference.values.flatMap {
+        let imported = sale.orders.filter(\.isImported).flatMap {
             $0.listedSeats + (sale.lostSeats[$0.id] ?? [])
         }
         let left = try fence.release(imported: Set(imported))
         if !left.isEmpty {
-            report([
+            Self.report([
                 "\(left.count) seats of an unfinished import aren't in this table, and stay off "
                     + "sale. Import their table again. If they aren't sold, run `holdfast event "
                     + "unblock \(shellLine([event.id] + left))`, and repeat this import"
@@ -255,8 +269,31 @@ struct OrderImport {
 
     // MARK: output
 
-    private func report(_ notes: [String]) {
-        for note in notes { writeToStandardError("note: \(note.lineForTerminal)\n") }
+    static func report(_ notes: [String]) {
+        let shown = Self.countingRepeats(notes.map { ($0, $0) })
+        for note in shown { writeToStandardError("note: \(note.lineForTerminal)\n") }
+    }
+
+    /// Keeps the first few messages of each kind, and counts the others. Messages are of one kind
+    /// if they begin alike, apart from quoted texts, ids and numbers.
+    private static func countingRepeats(_ messages: [(text: String, kind: String)]) -> [String] {
+        let kinds = messages.map { message in
+            let parts = message.kind.split(
+                omittingEmptySubsequences: false, whereSeparator: "\"`".contains)
+            return stride(from: 0, to: parts.count, by: 2).flatMap {
+                parts[$0].split(separator: " ")
+            }
+            .filter { !$0.contains { $0.isNumber || $0.isUppercase } }.prefix(5)
+        }
+        let groups = Dictionary(grouping: messages.indices) { kinds[$0] }
+        return messages.indices.flatMap { index -> [String] in
+            let group = groups[kinds[index]] ?? []
+            guard group.count > examplesMax, index >= group[examplesMax - 1] else {
+                return [messages[index].text]
+            }
+            let count = "and \(group.count - examplesMax) more like this, \(group.count) in all"
+            return index == group[examplesMax - 1] ? [messages[index].text, count] : []
+        }
     }
 
     private func failure(_ faults: [PlanError]) -> CommandError {
@@ -269,7 +306,9 @@ struct OrderImport {
                 })
         }
         let file = options.file == "-" ? "standard input" : options.file
-        for fault in sorted { writeToStandardError("\(file): \(fault)\n") }
+        for line in Self.countingRepeats(sorted.map { ("\($0)", $0.message) }) {
+            writeToStandardError("\(file): \(line)\n")
+        }
         let count = faults.count == 1 ? "one place" : "\(faults.count) places"
         return CommandError("\(file) has errors in \(count), so nothing was booked")
     }
@@ -294,5 +333,14 @@ struct OrderImport {
                 ("amount", "\(currency.text(amount)) \(currency.code)"),
                 ("already imported", "\(plan.imported.count)"),
             ]))
+        guard options.isDryRun, !plan.orders.isEmpty else { return }
+        let rows = plan.orders.prefix(Self.examplesMax).map { order -> [String?] in
+            let seats = order.tickets.map { "\($0.seat) (\(currency.text($0.price)))" }
+            return [
+                order.number, order.name, currency.text(order.amount),
+                seats.joined(separator: ", "),
+            ]
+        }
+        writeToStandardOutput("\n" + textTable(["ORDER", "NAME", "AMOUNT", "SEATS"], sparse: rows))
     }
 }

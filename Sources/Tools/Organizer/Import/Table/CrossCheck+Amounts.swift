@@ -1,0 +1,274 @@
+import CommandSupport
+import SeatingPlans
+
+// Compares the amounts that would be booked with the ignored columns that have money in them.
+
+extension CrossCheck {
+    private struct Amounts {
+        let column: Column
+        /// Without their signs, by line number.
+        let values: [Int: Int64]
+
+        subscript(sale: Sale) -> Int64? { values[sale.line.number] }
+
+        /// Whether some line has the amount that would be booked, which a fee never has.
+        var agreesSomewhere: Bool {
+            column.cells.contains { $0.sale.amount > 0 && self[$0.sale] == $0.sale.amount }
+        }
+
+        var isFee: Bool {
+            let isWhole = column.isNamed(.net) && (agreesSomewhere || column.isNamed(.received))
+            return column.isNamed(.fee) && !column.isNamed(.including) && !isWhole
+        }
+
+        /// Whether some lines have a negative amount, and the others have none.
+        var isOccasionalDebit: Bool {
+            values.values.contains(0)
+                && column.cells.allSatisfy { self[$0.sale] == 0 || $0.text.hasPrefix("-") }
+        }
+
+        /// "Total paid" is what was paid, but "Total orders" and "Payment terms" aren't.
+        func isPlainly(_ name: Vocabulary) -> Bool {
+            column.isOnly(
+                name, with: .total, .price, .filler, .numberDetail, .including, .fee, .currency)
+        }
+    }
+
+    func otherAmount(among suspects: [Column]) -> Contradiction? {
+        let all = columns.compactMap(amounts)
+        // The user has decided against the column that would be read without any option.
+        let usual = table.sheet.header.indices.compactMap { index -> (rank: Int, index: Int)? in
+            let role = OrderColumn.meaning(table.sheet.header[index].plainWords.joined(), "")?.role
+            return role.flatMap(OrderColumn.money.firstIndex).map { ($0, index) }
+        }.min(by: <)
+        let replaced = table.isChosen(table.moneyColumn) ? usual?.index : nil
+        var rest = all.filter { each in
+            !each.isFee && each.column.index != replaced
+                && suspects.contains { $0.index == each.column.index }
+        }
+        func take(where isWanted: (Amounts) -> Bool) -> [Amounts] {
+            defer { rest.removeAll(where: isWanted) }
+            return rest.filter(isWanted)
+        }
+        let discounts = take { $0.column.isNamed(.discount) }
+        let refunds = take { $0.column.isNamed(.refund) || $0.isOccasionalDebit }
+        let debts = take { $0.column.isNamed(.debt) }
+        let paid =
+            take { $0.isPlainly(.received) || $0.column.isNamed(.received) && $0.agreesSomewhere }
+            + take { $0.isPlainly(.total) }
+        let mayBeListPrice =
+            [.seatPrice, .price, .minorPrice].contains(table.moneyColumn)
+            && !readsPayments && paid.isEmpty
+        var found = (rest + paid).compactMap(ownPrices) + paid.compactMap { otherPayment($0, all) }
+        if mayBeListPrice { found += discounts.compactMap { deduction($0, all, as: .discount) } }
+        if mayBeListPrice { found += rest.reversed().compactMap(lowerPrices) }
+        found += refunds.compactMap { deduction($0, all, as: .refunded) }
+        return found.first ?? debts.compactMap(debt).first
+    }
+
+    private var readsPayments: Bool {
+        Vocabulary.received.isIn(table.sheet.name(of: table.moneyColumn)?.plainWords ?? [])
+    }
+
+    /// Finds a "Price" beside several seats, or a "Total" on several lines of one order.
+    var ambiguousAmount: Contradiction? {
+        let (sale, roles): (Sale, [OrderColumn])
+        let long = table.salesByOrder.filter { $0.count > 1 }
+        if table.moneyColumn == .price,
+            let found = table.sales.first(where: { $0.tickets.count > 1 && $0.amount > 0 })
+        {
+            sale = found
+            roles =
+                found.tickets[0].price > highestPrice
+                ? [.amount, .seatPrice] : [.seatPrice, .amount]
+        } else if table.moneyColumn == .total, let sales = long.first {
+            sale = sales[1]
+            let differ = long.contains { Set($0.compactMap { $0.line.cells[.total] }).count > 1 }
+            let isOfLine = isPrice(sales.sum(\.amount), of: sale.tickets.count)
+            roles =
+                differ ? [.amount] : isOfLine ? [.amount, .orderTotal] : [.orderTotal, .amount]
+        } else {
+            return nil
+        }
+        // An empty cell has its own error, which also prevents the import.
+        guard sale.line.cells[table.moneyColumn] != nil else { return nil }
+        let choices = roles.map { table.choice(table.sheet.columns[table.moneyColumn], $0) }
+        let options = choices.map { "\($0) \($0.purpose)" }.joined(separator: ", or ")
+        return Contradiction(
+            error: table.sheet.makeError(
+                sale.line, table.moneyColumn, "is ambiguous. Add \(options)"), remedy: choices[0])
+    }
+
+    /// Nil if the column has anything but amounts in the event's currency.
+    private func amounts(in column: Column) -> Amounts? {
+        let isCount = column.isNamed(.count) && !column.isNamed(.refund)
+        guard !column.isNamed(.notMoney), !isCount,
+            !table.currency.isContradicted(by: column.header)
+        else { return nil }
+        var values: [Int: Int64] = [:]
+        for (sale, text) in column.cells where text.contains(where: \.isNumber) {
+            guard let value = table.amount(sale.line, at: column.index, of: sale.amount) else {
+                if column.isNamed(.refund, .received, .discount) { continue }
+                return nil
+            }
+            values[sale.line.number] = value
+        }
+        // Ones and zeros stand for yes and no.
+        let areAnswers =
+            column.cells.contains { $0.text == "1" }
+            && column.cells.allSatisfy { ["0", "1"].contains($0.text) }
+        return values.isEmpty || areAnswers && !isCountOfRefunds(column)
+            ? nil : Amounts(column: column, values: values)
+    }
+
+    private func isCountOfRefunds(_ column: Column) -> Bool {
+        column.isNamed(.refund) && column.isNamed(.count)
+    }
+
+    /// The amounts that a cell may repeat: those of the line, of a seat, and of the order.
+    private func readings(of sale: Sale) -> [Int64] {
+        [sale.amount, sale.tickets[0].price, table.orders[sale.order].amount]
+    }
+
+    private func booking(of sale: Sale) -> String {
+        "the line would be booked for \(table.currency.text(sale.amount))"
+    }
+
+    /// Whether the column may be about whole orders, because their lines all have one value.
+    private func isRepeated(_ amounts: Amounts) -> Bool {
+        let long = table.salesByOrder.filter { $0.count > 1 && amounts[$0[0]] ?? 0 > 0 }
+        return !long.isEmpty
+            && long.allSatisfy { sales in sales.allSatisfy { amounts[$0] == amounts[sales[0]] } }
+    }
+
+    /// Finds the seats' own prices beside a total, such as 60.00 and 20.00 beside 80.00.
+    private func ownPrices(_ amounts: Amounts) -> Contradiction? {
+        for role in [OrderColumn.seatPrice, .amount] {
+            func value(_ sale: Sale) -> Int64 {
+                (amounts[sale] ?? 0) &* (role == .amount ? 1 : Int64(sale.tickets.count))
+            }
+            // A column named "Amount" may repeat the order's total, too.
+            func total(_ sales: [Sale]) -> Int64 {
+                table.hasTotals ? sales.sum(\.amount) : sales[0].amount
+            }
+            let uneven = table.salesByOrder.first { sales in
+                guard sales.count > 1, sales.allSatisfy({ amounts[$0] != nil }),
+                    sales.contains(where: { abs(value($0) - $0.amount) > 1 })
+                else { return false }
+                let isPrice = amounts.column.isNamed(.price)
+                guard table.hasTotals else {
+                    return isPrice && sales.allSatisfy { $0.amount == sales.sum(value) }
+                }
+                // The total may include fees.
+                return sales.sum(value) == total(sales)
+                    || isPrice && sales.sum(value) < total(sales)
+                        && Set(sales.map { amounts[$0] }).count > 1
+            }
+            guard let sale = uneven?[0] else { continue }
+            let wasPaid = table.salesByOrder.allSatisfy { $0.sum(value) <= total($0) }
+            return contradiction(
+                amounts.column, sale, booking(of: sale), roles: wasPaid ? [role] : [])
+        }
+        return nil
+    }
+
+    /// Finds a payment or a total that differs by more than the table's fees and taxes.
+    private func otherPayment(_ amounts: Amounts, _ all: [Amounts]) -> Contradiction? {
+        let (fees, isPaid) = (all.filter(\.isFee), amounts.column.isNamed(.received))
+        guard isPaid || !readsPayments && !table.hasTotals, !table.hasDeductions else { return nil }
+        let sale = table.sales.first { sale in
+            let order = table.orders[sale.order]
+            guard let value = amounts[sale], !readings(of: sale).contains(value) else {
+                return false
+            }
+            // A total may also cover fees, and lines that aren't read as part of this order.
+            let hasOtherLines =
+                table.leftOut[order.number] != nil || table.numberColumn == nil && !isPaid
+            if value > order.amount,
+                hasOtherLines || !isPaid && value - order.amount < order.amount / 2
+            {
+                return false
+            }
+            return ![[sale], table.salesByOrder[sale.order]].contains { sales in
+                let sums = fees.prefix(8).reduce([0] as [Int64]) { sums, fee in
+                    let extra = sales.sum { fee[$0] ?? 0 }
+                    return sums + sums.map { $0 &+ extra }
+                }
+                return readings(of: sale).contains { sums.contains(value &- $0) }
+            }
+        }
+        guard let sale, let value = amounts[sale] else { return nil }
+        let isNearOrder = abs(value - table.orders[sale.order].amount) < abs(value - sale.amount)
+        let isOfOrder = isNearOrder || amounts.column.words.contains("order")
+        let both: [OrderColumn] = isOfOrder ? [.orderTotal, .amount] : [.amount, .orderTotal]
+        let single: [OrderColumn] =
+            amounts.column.isNamed(.price) && !amounts.column.isNamed(.total) ? [.price] : [.amount]
+        return contradiction(
+            amounts.column, sale, booking(of: sale), roles: isRepeated(amounts) ? both : single)
+    }
+
+    /// Finds amounts under an unknown header that are below the price, but too high for fees.
+    private func lowerPrices(_ amounts: Amounts) -> Contradiction? {
+        let cells = amounts.column.cells
+        let hasDecimals = cells.contains { $0.text.contains(where: ".,".contains) }
+        // A net amount is the same for lines with one price.
+        let varies = Set(amounts.values.values).count > Set(table.sales.map(\.amount)).count
+        guard !table.hasDeductions, cells.count == table.sales.count,
+            !amounts.column.isNamed(.listPrice),
+            amounts.agreesSomewhere || hasDecimals && (varies || amounts.column.isNamed(.price)),
+            cells.allSatisfy({ amounts[$0.sale] ?? .max <= $0.sale.amount }),
+            cells.contains(where: { amounts[$0.sale] ?? 0 >= max(1, $0.sale.amount / 2) })
+        else { return nil }
+        return table.sales.first { !readings(of: $0).contains(amounts[$0] ?? 0) }.map {
+            contradiction(amounts.column, $0, booking(of: $0), roles: [.amount, .discount])
+        }
+    }
+
+    /// Finds a refund or a discount, unless other values show that it is already deducted.
+    private func deduction(_ amounts: Amounts, _ all: [Amounts], as role: OrderColumn)
+        -> Contradiction?
+    {
+        guard !table.isChosen(role), role == .discount || !table.isChosen(.orderRefunded) else {
+            return nil
+        }
+        let fullPrices = prices.union(table.sales.filter { amounts[$0] ?? 0 == 0 }.map(\.amount))
+        let sale = table.sales.first { sale in
+            guard let value = amounts[sale], value > 0, sale.amount > 0 else { return false }
+            let full = sale.amount &+ value
+            if role == .discount {
+                let unit = sale.tickets[0].price
+                if !prices.contains(unit),
+                    fullPrices.contains(full) || fullPrices.contains(unit + value)
+                        || value > sale.amount
+                {
+                    return false
+                }
+            }
+            // "Amount paid" is what was paid before any refund.
+            return readsPayments || full == table.orders[sale.order].amount
+                || !all.contains { $0[sale] == full }
+        }
+        guard let sale else { return nil }
+        var roles = [role]
+        if role == .refunded, isRepeated(amounts) {
+            roles.insert(
+                .orderRefunded,
+                at: table.hasTotals || amounts.column.words.contains("order") ? 0 : 1)
+        }
+        // An order's refund may be for the lines that are left out.
+        let isUnclear =
+            isCountOfRefunds(amounts.column)
+            || role == .refunded && table.leftOut[table.orders[sale.order].number] != nil
+        return contradiction(amounts.column, sale, booking(of: sale), roles: isUnclear ? [] : roles)
+    }
+
+    private func debt(_ amounts: Amounts) -> Contradiction? {
+        // "Amount due" may simply be the price.
+        let isPrice =
+            amounts.column.words.contains("due")
+            && table.sales.allSatisfy { readings(of: $0).contains(amounts[$0] ?? 0) }
+        return table.sales.first { !isPrice && amounts[$0] ?? 0 > 0 }.map {
+            contradiction(amounts.column, $0, "the line would be booked as paid")
+        }
+    }
+}

@@ -1,0 +1,439 @@
+import API
+import CommandSupport
+import HTTPProtocol
+import Inventory
+import Primitives
+import SeatingPlans
+
+// Reads the CSV table of `holdfast order import`, which another ticketing system has exported.
+// Under the header `Order,Seat,Amount`, the lines `1001,A-1,45.00` and `1001,A-2,30.00` become one
+// order with two tickets. Errors are collected with their lines, so that one run reports them all.
+
+/// The orders in a table that has a line for each seat, or for each order.
+struct OrderTable {
+    typealias Line = Spreadsheet<OrderColumn>.Line
+
+    /// A line with the tickets that it would book.
+    struct SoldLine {
+        let line: Line
+        /// An index of `orders`.
+        let order: Int
+        /// At least one.
+        let tickets: [SoldOrder.Ticket]
+
+        var amount: Int64 { tickets.sum(\.price) }
+    }
+
+    private(set) var orders: [SoldOrder] = []
+    /// The lines whose status isn't `paid`, each as an order without tickets.
+    private(set) var voidLines: [SoldOrder] = []
+    private(set) var errors: [PlanError]
+    private(set) var notes: [String] = []
+    private(set) var sales: [SoldLine] = []
+    private(set) var salesByOrder: [[SoldLine]] = []
+    /// How many of each order's seats are unpaid or for another show, by its number.
+    private(set) var leftOut: [String: Int] = [:]
+
+    let sheet: Spreadsheet<OrderColumn>
+    let hall: HallSeats
+    let event: EventOverview
+    /// The column that says what was paid. `OrderColumn.money` lists the candidates.
+    let moneyColumn: OrderColumn
+    let numberColumn: OrderColumn?
+    /// Whether `holdfast order list --csv` wrote the table, which then has minor units.
+    let isExport: Bool
+    /// Whether each seat repeats its row, so that `3-4` is an id and not a range.
+    let seatsRepeatRows: Bool
+    /// The columns with a guest's name or its parts, for lines that name no buyer.
+    private(set) var guestColumns: [Int] = []
+    private let choices: [ColumnChoice]
+    private var statusColumns: [(index: Int, states: [String: TicketState])] = []
+    private var indexByNumber: [String: Int] = [:]
+    /// What each order cost, by its number, if the table has totals and not prices.
+    private var totals: [String: Int64] = [:]
+
+    var currency: Currency { event.currency }
+    var hasTotals: Bool { moneyColumn == .total || moneyColumn == .orderTotal }
+    var hasDeductions: Bool { Self.deductions.contains(where: isChosen) }
+
+    /// Other words, such as "open" and "received", count only after `--column NAME=status`.
+    private static let certainStatuses: Set = [
+        "confirmed", "paid", "sold", "booked", "completed", "valid", "bezahlt", "pending", "failed",
+        "expired",
+    ]
+    private static let deductions: [OrderColumn] = [.discount, .refunded, .orderRefunded]
+
+    /// Reads the table, and finds the ignored columns that contradict that reading. After each one,
+    /// it reads the table again as advised, so that the options in the errors work together.
+    static func read(
+        _ file: [UInt8], choices: [ColumnChoice], for event: EventOverview, _ hall: HallSeats,
+        roundsLeft: Int = 8
+    ) throws -> (table: Self, contradictions: [PlanError]) {
+        let sheet = try Spreadsheet(
+            file, choices: choices.map { ($0.name, $0.role) }, meaning: OrderColumn.meaning)
+        let table = try Self(sheet, choices, for: event, hall)
+        guard let found = CrossCheck(table).first else { return (table, []) }
+        guard let remedy = found.remedy, roundsLeft > 0 else { return (table, [found.error]) }
+        let next = try? read(
+            file, choices: remedy.added(to: choices), for: event, hall, roundsLeft: roundsLeft - 1)
+        return (table, [found.error] + (next?.contradictions ?? []))
+    }
+
+    private init(
+        _ sheet: Spreadsheet<OrderColumn>, _ choices: [ColumnChoice], for event: EventOverview,
+        _ hall: HallSeats
+    ) throws(PlanError) {
+        let has = { (column: OrderColumn) in sheet.columns[column] != nil }
+        guard has(.seatID) || has(.seat) || has(.section) else {
+            throw PlanError(
+                line: nil,
+                "no column is named Seat; begin the table with a line such as "
+                    + "Order,Seat,Amount,Name,Email, or add --column NAME=seat")
+        }
+        let chosenMoney = choices.compactMap(\.role).first(where: OrderColumn.money.contains)
+        guard let money = chosenMoney ?? OrderColumn.money.first(where: has) else {
+            throw PlanError(
+                line: nil,
+                "no column has what was paid; add --column NAME=ROLE, with the role seat_price, "
+                    + "amount (of the line) or order_total")
+        }
+        (self.sheet, self.choices, self.event, self.hall) = (sheet, choices, event, hall)
+        errors = sheet.errors
+        moneyColumn = money
+        isExport =
+            sheet.name(of: .order) == "order_id"
+            && sheet.lines.contains { $0.cells[.order].flatMap { OrderID($0) } != nil }
+        numberColumn = [.order, .reference].first(where: has)
+        seatsRepeatRows = sheet.lines.allSatisfy { line in
+            guard let row = line.cells[.row], let seat = line.cells[.seat] else { return true }
+            return seat.hasPrefix(row.idText + "-")
+        }
+        try checkMoneyHeader()
+        findColumns()
+        notes = [sheet.encodingNote].compactMap(\.self) + columnNotes
+        let lines = soldLines()
+        for line in lines {
+            do throws(PlanError) { try read(line) } catch { errors.append(error) }
+        }
+        settleAmounts(Dictionary(lines.map { ($0.number, $0) }) { first, _ in first })
+        if !voidLines.isEmpty { notes.append("lines that aren't paid: \(voidLines.count)") }
+        errors += implausibilities
+    }
+
+    // MARK: columns
+
+    func isChosen(_ role: OrderColumn) -> Bool { choices.contains { $0.role == role } }
+
+    /// The option that gives a column this role. It has the column's number if the name won't do.
+    func choice(_ index: Int?, _ role: OrderColumn?, show: String? = nil) -> ColumnChoice {
+        let (name, number) = (sheet.header[index ?? 0], (index ?? 0) + 1)
+        let isUsable =
+            name.first?.isLetter == true && !name.contains { $0.isNewline || $0 == "`" }
+            && sheet.header.count { $0 == name } == 1
+        let typed = sheet.chosenColumns.firstIndex(of: number - 1).map { choices[$0].name }
+        return ColumnChoice(name: typed ?? (isUsable ? name : "\(number)"), role: role, show: show)
+    }
+
+    private func role(at index: Int) -> OrderColumn? {
+        if let position = sheet.chosenColumns.firstIndex(of: index) {
+            return choices[position].role
+        }
+        if statusColumns.contains(where: { $0.index == index }) { return .status }
+        if guestColumns.contains(index) { return .name }
+        guard let role = sheet.columns.first(where: { $1 == index })?.key else { return nil }
+        if role == numberColumn { return .order }
+        if role == moneyColumn { return isExport && role == .price ? .minorPrice : role }
+        let isForExport = [.refunded, .metadata, .reference].contains(role)
+        return OrderColumn.money.contains(role) || isForExport && !isExport ? nil : role
+    }
+
+    /// The seat ids are among them, because a line's seat beats its id.
+    var unreadColumns: [Int] {
+        sheet.header.indices.filter { [nil, .seatID].contains(role(at: $0)) }
+    }
+
+    private mutating func findColumns() {
+        // A chosen status counts besides the table's own, and not instead of it.
+        statusColumns = sheet.header.indices.filter {
+            let meaning = OrderColumn.meaning(sheet.header[$0].plainWords.joined(), "")?.role
+            return role(at: $0) == .status
+                || isChosen(.status) && meaning == .status && !sheet.chosenColumns.contains($0)
+        }.map { ($0, states(in: $0)) }
+        let names = unreadColumns.filter { !sheet.chosenColumns.contains($0) }
+            .map { CrossCheck.Column($0, of: self) }
+            .filter { $0.isOnly(.guest, with: .namePart, .nameDetail) }
+        let whole = names.first { !$0.isNamed(.namePart) }
+        guestColumns = whole.map { [$0.index] } ?? names.prefix(2).map(\.index)
+    }
+
+    /// Tells the operator how each column was read, and which columns were ignored.
+    private var columnNotes: [String] {
+        let named = sheet.header.enumerated().filter { !$1.isEmpty }
+        let read = named.compactMap { index, name in
+            role(at: index).map { "\"\(name)\" as the \($0.rawValue)" }
+        }
+        let unread = named.filter { role(at: $0.offset) == nil }.map { "\"\($1)\"" }
+        return ["read \(read.joined(separator: ", "))"]
+            + (unread.isEmpty ? [] : ["ignored \(unread.joined(separator: ", "))"])
+    }
+
+    private func checkMoneyHeader() throws(PlanError) {
+        let name = sheet.name(of: moneyColumn) ?? ""
+        guard currency.amount(inCell: name) == nil else {
+            throw PlanError(line: nil, "the table has no header; add a line that names its columns")
+        }
+        guard currency.isContradicted(by: name) else { return }
+        throw PlanError(
+            line: nil,
+            "the column \"\(name)\" isn't in the event's currency, \(currency.code); convert its "
+                + "amounts and rename it, or import it into an event in its own currency")
+    }
+
+    // MARK: lines
+
+    /// The lines that are for this show, are paid, and haven't been returned.
+    private mutating func soldLines() -> [Line] {
+        var (sold, returns) = ([Line](), [Line]())
+        let shows = zip(sheet.chosenColumns, choices).compactMap { index, choice in
+            choice.show.map { (index: index, key: ColumnChoice.key(ofShow: $0)) }
+        }
+        var otherShowCount = 0
+        for line in sheet.lines where !isTotal(line) {
+            do throws(PlanError) {
+                if let show = shows.first(where: { line.allCells[$0.index] == nil }) {
+                    throw sheet.makeError(line, at: show.index, "is empty; name the line's show")
+                }
+                let isOwn = shows.allSatisfy {
+                    line.allCells[$0.index].map(ColumnChoice.key) == $0.key
+                }
+                let state = isOwn ? try state(of: line) : nil
+                if state == .paid {
+                    sold.append(line)
+                    continue
+                }
+                if !isOwn { otherShowCount += 1 }
+                if state == .cancelled || state == .failed && signedMoney(in: line) < 0 {
+                    returns.append(line)
+                }
+                if state == .pending || state == .unpaid {
+                    notes.append(
+                        "line \(line.number) is left out because it isn't paid, so its seats "
+                            + "stay on sale"
+                    )
+                }
+                let tickets = (try? tickets(in: line)) ?? []
+                guard let number = try? number(in: line, tickets) else { continue }
+                leftOut[number, default: 0] += tickets.count
+                if isOwn { voidLines.append(SoldOrder(number: number, line: line.number)) }
+            } catch {
+                errors.append(error)
+            }
+        }
+        if otherShowCount > 0 { notes.append("lines of other shows: \(otherShowCount)") }
+        return isExport || returns.isEmpty ? sold : remove(returns, from: sold)
+    }
+
+    /// A line that begins with "Sum" may still be an order, because that is also a surname.
+    private func isTotal(_ line: Line) -> Bool {
+        let number = numberColumn.flatMap { line.cells[$0] } ?? ""
+        let isLabel = number.split(separator: " ").contains { String($0).isTotalLabel }
+        guard isLabel || line.beginsLikeTotal else { return false }
+        guard let tickets = try? tickets(in: line) else { return true }
+        return tickets[0].isAnyPlace && isLabel
+    }
+
+    /// A line is paid only if none of its statuses says otherwise.
+    private func state(of line: Line) throws(PlanError) -> TicketState {
+        var unknown: Int?
+        for (index, states) in statusColumns {
+            let state = states[line.allCells[index] ?? ""]
+            if let text = line.allCells[index], !isChosen(.status),
+                state == .paid || state == .failed || state == .pending,
+                !Self.certainStatuses.contains(text.lowercased())
+            {
+                throw sheet.makeError(
+                    line, at: index,
+                    "is unknown; write paid, pending or cancelled. To read it as "
+                        + "\(state == .paid ? "paid" : "unpaid"), add \(choice(index, .status))")
+            }
+            switch state {
+            case .paid: break
+            case .cancelled, .unpaid, .failed, .pending: return state ?? .pending
+            case .uneventful where isChosen(.status), .partial where hasRefund(line): break
+            case .uneventful, .partial, nil: if line.allCells[index] != nil { unknown = index }
+            }
+        }
+        guard let unknown else { return .paid }
+        throw sheet.makeError(
+            line, at: unknown,
+            "is unknown; write paid, pending or cancelled. If the column doesn't matter, add "
+                + "\(choice(unknown, nil))")
+    }
+
+    /// Removes each sale that a line of its order reverses exactly, as -45.00 reverses 45.00. Other
+    /// returns of a sold seat are errors. A cancelled line whose seat was sold again is no return.
+    private mutating func remove(_ returns: [Line], from sold: [Line]) -> [Line] {
+        func facts(_ line: Line) -> (tickets: [SoldOrder.Ticket], seats: [String], order: String) {
+            let tickets = (try? tickets(in: line)) ?? []
+            return (tickets, tickets.map(\.seat), (try? number(in: line, tickets)) ?? "")
+        }
+        let sales = sold.map(facts)
+        let byOrder = Dictionary(grouping: sold.indices) { sales[$0].order }
+        var bySeat: [String: Int] = [:]
+        for index in sold.indices.reversed() {
+            for seat in sales[index].seats { bySeat[seat] = index }
+        }
+        var removed: Set<Int> = []
+        for line in returns {
+            let (back, amount) = (facts(line), signedMoney(in: line))
+            let own = (byOrder[back.order] ?? []).filter {
+                !removed.contains($0)
+                    && (back.seats.isEmpty || sales[$0].seats.contains(where: back.seats.contains))
+            }
+            let exact = own.first {
+                sales[$0].seats == back.seats && signedMoney(in: sold[$0]) == -amount
+            }
+            if let exact, amount < 0 {
+                removed.insert(exact)
+                continue
+            }
+            let seats = back.tickets.filter { !$0.isAnyPlace }
+            let others =
+                amount < 0 ? seats.compactMap { bySeat[$0.seat] } : seats.isEmpty ? [] : own
+            let earlier = others.first { sold[$0].number < line.number && !removed.contains($0) }
+            guard let sale = (amount < 0 ? own.first : nil) ?? earlier else { continue }
+            errors.append(
+                sheet.makeError(
+                    line, .status,
+                    "returns what line \(sold[sale].number) has sold; remove this line, "
+                        + "and keep only the seats and the amount that remain"))
+        }
+        return sold.indices.filter { !removed.contains($0) }.map { sold[$0] }
+    }
+
+    /// Adds the line to its order, and reports every bad cell. The seats of a bad line still count,
+    /// so that a seat that is listed twice is found.
+    private mutating func read(_ line: Line) throws(PlanError) {
+        var found: [PlanError] = []
+        defer { errors += found }
+        func check<Value>(_ read: (Line) throws -> Value?) -> Value? {
+            do { return try read(line) } catch {
+                if let fault = error as? PlanError { found.append(fault) }
+                return nil
+            }
+        }
+        var tickets = check(self.tickets(in:)) ?? []
+        let (money, type) = (check(self.money(in:)), check(ticketType(in:)))
+        let buyer = check(self.buyer(in:))
+        for index in tickets.indices {
+            (tickets[index].line, tickets[index].price, tickets[index].type) = (
+                line.number, money ?? 0, type
+            )
+        }
+        if moneyColumn == .amount { Self.spread(money ?? 0, over: &tickets) }
+        guard let number = try number(in: line, tickets) else { return }
+        let index = indexByNumber[number] ?? orders.count
+        if index == orders.count {
+            indexByNumber[number] = index
+            orders.append(SoldOrder(number: number, line: line.number))
+        }
+        orders[index].tickets += tickets
+        let first = orders[index].line
+        if let buyer { try merge(buyer, into: index, from: line) }
+        guard let money, hasTotals else { return }
+        if let earlierTotal = totals.updateValue(money, forKey: number), earlierTotal != money {
+            throw sheet.makeError(line, moneyColumn, "differs from line \(first) of the same order")
+        }
+    }
+
+    /// Adds a line's buyer to the order. An order's lines may name different guests, and then the
+    /// first one is its holder.
+    private mutating func merge(_ buyer: SoldOrder, into index: Int, from line: Line)
+        throws(PlanError)
+    {
+        let order = orders[index]
+        for (column, old, new) in [
+            (OrderColumn.user, order.user, buyer.user),
+            (.email, order.email?.lowercased(), buyer.email?.lowercased()),
+        ]
+        where old != nil && new != nil && old != new {
+            throw sheet.makeError(line, column, "differs from line \(order.line) of the same order")
+        }
+        orders[index].user = order.user ?? buyer.user
+        orders[index].email = order.email ?? buyer.email
+        orders[index].name = order.name ?? buyer.name
+        if let other = guest(in: line) ?? buyer.name, let name = orders[index].name, other != name {
+            notes.append(
+                "line \(line.number): an order has one name, so the door finds \"\(other)\" under "
+                    + "\"\(name)\"")
+        }
+        orders[index].reference = order.reference ?? buyer.reference
+        if order.metadata.isEmpty { orders[index].metadata = buyer.metadata }
+    }
+
+    /// Whether an earlier line belongs to the same order.
+    func isContinuation(_ line: Line) -> Bool {
+        (try? number(in: line, [])).flatMap { indexByNumber[$0] } != nil
+    }
+
+    // MARK: amounts
+
+    /// Spreads the totals, deducts discounts and refunds, and lists what each line then books.
+    private mutating func settleAmounts(_ lines: [Int: Line]) {
+        let unsettled = orders
+        orders = []
+        for var order in unsettled {
+            if let total = totals[order.number] { Self.spread(total, over: &order.tickets) }
+            let own = Set(order.tickets.map(\.line)).sorted().compactMap { lines[$0] }
+            for role in Self.deductions where isChosen(role) && !isExport {
+                for line in own.filter({ $0.cells[role] != nil }).prefix(
+                    role == .orderRefunded ? 1 : .max)
+                {
+                    deduct(role, in: line, from: &order)
+                }
+            }
+            let tickets = Dictionary(grouping: order.tickets, by: \.line)
+            guard !tickets.isEmpty else { continue }
+            salesByOrder.append(
+                own.compactMap { line in
+                    tickets[line.number].map {
+                        SoldLine(line: line, order: orders.count, tickets: $0)
+                    }
+                })
+            orders.append(order)
+        }
+        sales = salesByOrder.flatMap(\.self)
+    }
+
+    /// Lowers the prices in proportion. Tickets that were refunded in full are left out.
+    private mutating func deduct(_ role: OrderColumn, in line: Line, from order: inout SoldOrder) {
+        let indexes = order.tickets.indices.filter {
+            role == .orderRefunded || order.tickets[$0].line == line.number
+        }
+        var full = indexes.sum { order.tickets[$0].price }
+        guard var rest = amount(line, at: sheet.columns[role] ?? 0, of: full), rest <= full else {
+            let message = "must be an amount of up to \(currency.text(full))"
+            return errors.append(sheet.makeError(line, role, message))
+        }
+        if role != .discount, rest == full, full > 0 {
+            for index in indexes.reversed() { order.tickets.remove(at: index) }
+            return voidLines.append(SoldOrder(number: order.number, line: line.number))
+        }
+        for index in indexes where rest > 0 {
+            let price = order.tickets[index].price
+            let share = Int64(Int128(rest) * Int128(price) / Int128(full))
+            order.tickets[index].price -= share
+            rest -= share
+            full -= price
+        }
+    }
+
+    /// Divides a total among the tickets. The first ones get the remainder: 10.00 for three seats
+    /// is 3.34, 3.33 and 3.33.
+    private static func spread(_ total: Int64, over tickets: inout [SoldOrder.Ticket]) {
+        let count = Int64(tickets.count)
+        for index in tickets.indices {
+            tickets[index].price = total / count + (index < total % count ? 1 : 0)
+        }
+    }
+}
