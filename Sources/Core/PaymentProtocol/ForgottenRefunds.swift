@@ -80,7 +80,8 @@ extension RefundTerms {
             return .make(amount: Int64(min(missing, Int128(amount))), part: sameID.count)
         }
         // The node expects the id and the amount that it asked for.
-        (answer.id, answer.amount) = (id, amount)
+        answer.id = id
+        answer.amount = amount
         return .answer(answer)
     }
 }
@@ -115,7 +116,8 @@ extension RefundTerms {
         // Use a new id, because the provider may already have a refund with our id, whose money is
         // part of `total`.
         var rest = self
-        (rest.id, rest.amount) = ("\(id)\(Self.totalMark)\(total)", amount - forgotten)
+        rest.id = "\(id)\(Self.totalMark)\(total)"
+        rest.amount = amount - forgotten
         return rest
     }
 }

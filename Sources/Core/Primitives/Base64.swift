@@ -41,7 +41,9 @@ package enum Base64 {
         // All digits ORed together, so that one comparison at the end finds an invalid character.
         var union: UInt8 = 0
         let bytes = [UInt8](unsafeUninitializedCapacity: text.count) { bytes, written in
-            var (bits, bitCount, index) = (0, 0, 0)
+            var bits = 0
+            var bitCount = 0
+            var index = 0
             for character in text {
                 let digit = values[Int(character)]
                 union |= digit

@@ -10,7 +10,9 @@ struct CivilDate: Hashable {
             day <= Self.daysBefore(month: month + 1, year: year)
                 - Self.daysBefore(month: month, year: year)
         else { return nil }
-        (self.year, self.month, self.day) = (year, month, day)
+        self.year = year
+        self.month = month
+        self.day = day
     }
 
     /// The day that is this many days after 1970-01-01. `days` must not be negative.

@@ -32,7 +32,10 @@ package struct PRNG: Equatable, Sendable {
     /// A generator with this state. At least one word must not be zero.
     package init(state s0: UInt64, _ s1: UInt64, _ s2: UInt64, _ s3: UInt64) {
         invariant(s0 | s1 | s2 | s3 != 0, "xoshiro256** never leaves the all-zero state")
-        (self.s0, self.s1, self.s2, self.s3) = (s0, s1, s2, s3)
+        self.s0 = s0
+        self.s1 = s1
+        self.s2 = s2
+        self.s3 = s3
     }
 
     /// The next 64 uniformly distributed bits.

@@ -42,7 +42,8 @@ extension TextCursor {
     package mutating func put(_ time: WallTime) {
         invariant(WallTime.rfc3339Range.contains(time), "\(time.rawValue) ms has no RFC 3339 text")
         let (days, rest) = UInt64(time.rawValue).quotientAndRemainder(dividingBy: 86_400_000)
-        let (date, milliseconds) = (CivilDate(daysSinceEpoch: Int(days)), UInt32(rest))
+        let date = CivilDate(daysSinceEpoch: Int(days))
+        let milliseconds = UInt32(rest)
         let text = next(24)
         text.put("0000-00-00T00:00:00.000Z", at: 0)
         text.put(twoDigits: UInt32(date.year) / 100, at: 0)

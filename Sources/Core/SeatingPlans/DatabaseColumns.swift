@@ -33,7 +33,8 @@ extension TableHeader {
             guard let key = value(of: .section, in: record) else { continue }
             // Keep a readable key if there is no name, or only a price category's number.
             if key.isReadable, namesArePrices ? !name.isReadable : name.isEmpty { return self }
-            let (row, seat) = (value(of: .row, in: record), value(of: .seat, in: record))
+            let row = value(of: .row, in: record)
+            let seat = value(of: .seat, in: record)
             // Keep the keys if a seat is listed twice, as for Adult and Child. With these prices as
             // the sections, it would become two seats.
             if namesArePrices, seat != nil, !seats.insert([key, row, seat]).inserted {

@@ -17,7 +17,8 @@ struct FileText {
             guard !String(decoding: text, as: UTF8.self).hasTooManyMarks else {
                 throw PlanErrors("the file has too many accents on one letter, or flags in a row")
             }
-            (bytes, note) = (text, nil)
+            bytes = text
+            note = nil
         } else {
             let text = try Self.windows1252(file)
             let advice = try Self.uncertainWord(in: text).map {

@@ -32,7 +32,8 @@ package struct PlanFile: Sendable {
         let encoding = [text.note].compactMap(\.self)
         guard text.isJSON else {
             let table = try Self.table(text.bytes, overrides)
-            (format, plan) = (.table, table.plan)
+            format = .table
+            plan = table.plan
             readingNotes = encoding + table.notes.map(\.lineForTerminal)
             columns = table.columns
             return
@@ -46,10 +47,14 @@ package struct PlanFile: Sendable {
             $0["zones"] != nil
         }) {
             let read = try PretixReader.read(plan)
-            (format, self.plan, readingNotes) = (.pretix, read.plan, encoding + read.notes)
+            format = .pretix
+            self.plan = read.plan
+            readingNotes = encoding + read.notes
         } else if document["sections"] != nil {
             let read = try VenueReader.read(document)
-            (format, plan, readingNotes) = (.venue, read.plan, encoding + read.notes)
+            format = .venue
+            plan = read.plan
+            readingNotes = encoding + read.notes
             try plan.drawing?.check(as: plan.sections, refusalReason: drawingError)
         } else {
             throw ForeignFormat.refusal(of: document)

@@ -37,7 +37,9 @@ struct Position {
     /// Taylor's series, because the core has no floating point.
     private static func sine(_ angle: Int64) -> Int128 {
         let radians = Int128(angle % 360_000) * pi / 180_000
-        var (sum, term, power): (Int128, Int128, Int128) = (0, radians, 1)
+        var sum: Int128 = 0
+        var term: Int128 = radians
+        var power: Int128 = 1
         while term != 0 {
             sum += term
             term = -term * radians / one * radians / one / ((power + 1) * (power + 2))

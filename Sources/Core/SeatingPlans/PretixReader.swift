@@ -111,7 +111,8 @@ struct PretixReader {
                     "the row has no \"row_number\"; add one in pretix", at: row.location)
                 continue
             }
-            let (first, start) = (seats.count, corner + (Position(row["position"]) ?? .zero))
+            let first = seats.count
+            let start = corner + (Position(row["position"]) ?? .zero)
             let nodes = builder.elements("seats", of: row)
             guard nodes.isEmpty || isShort(id, "row", row) && isShort(name ?? "", "section", row)
             else { continue }

@@ -23,7 +23,8 @@ struct SeatCodes {
     }
 
     private init(header: TableHeader, errors: [PlanError]) {
-        (self.header, self.errors) = (header, errors)
+        self.header = header
+        self.errors = errors
         let field = header.columns[.seat].map { header.name(at: $0).excerpt }
         for (index, error) in errors.enumerated()
         where field != nil && error.location.field == field {

@@ -84,7 +84,8 @@ struct SeatSet {
             guard let number = labels.number(at: index) else {
                 return visit(Block(stem: stem, width: -1, number: 0), 1, 0..<1)
             }
-            let (base, isPadded) = (number / 64 * 64, number < firstUnpadded)
+            let base = number / 64 * 64
+            let isPadded = number < firstUnpadded
             // The block covers `low..<high`. Padded and unpadded numbers are in separate blocks.
             let low = isPadded ? base : max(base, firstUnpadded)
             let high = isPadded ? min(base + 64, firstUnpadded) : base + 64

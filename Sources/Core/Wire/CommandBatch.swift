@@ -21,7 +21,10 @@ package struct CommandBatch: Hashable, Sendable {
         /// The command's position in `commands`.
         package var offset: Int
         package var id: UInt128
-        package init(offset: Int, id: UInt128) { (self.offset, self.id) = (offset, id) }
+        package init(offset: Int, id: UInt128) {
+            self.offset = offset
+            self.id = id
+        }
     }
 
     /// - Parameter level: the level that every member supports, as far as the leader knows. If a

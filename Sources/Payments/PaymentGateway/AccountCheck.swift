@@ -7,7 +7,8 @@ import SystemIO
 package enum AccountCheck {
     /// Makes the trial calls, and throws an error that says what is wrong, if anything is.
     package static func run(_ configuration: GatewayConfiguration, isRehearsal: Bool) throws {
-        let (caller, adapter) = (try BlockingCaller(configuration), configuration.adapter)
+        let caller = try BlockingCaller(configuration)
+        let adapter = configuration.adapter
         func send(_ call: OutgoingCall) throws -> WebResponse {
             let answer = caller.send(call)
             guard let response = answer.response else {

@@ -41,7 +41,9 @@ struct CallFailures {
             return
         }
         var streak = streaks[operation] ?? Streak(since: now)
-        (streak.status, streak.count, streak.last) = (status, streak.count + 1, now)
+        streak.status = status
+        streak.count += 1
+        streak.last = now
         streaks[operation] = streak
     }
 

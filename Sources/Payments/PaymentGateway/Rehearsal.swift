@@ -15,7 +15,8 @@ package struct Rehearsal {
     private static let repetitionsMax = 60
 
     package init(_ configuration: GatewayConfiguration) throws(SystemError) {
-        (adapter, caller) = (configuration.adapter, try BlockingCaller(configuration))
+        adapter = configuration.adapter
+        caller = try BlockingCaller(configuration)
     }
 
     /// Prints a line for each test case.

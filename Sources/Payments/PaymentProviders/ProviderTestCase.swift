@@ -32,7 +32,9 @@ package struct ProviderTestCase: Sendable {
     package static let invalidAddress = "rehearsal@.example.com"
 
     init(_ name: String, in currency: String = "EUR", _ steps: KeyValuePairs<Step, String>) {
-        (self.name, self.currency, self.steps) = (name, currency, steps)
+        self.name = name
+        self.currency = currency
+        self.steps = steps
     }
 }
 

@@ -95,7 +95,8 @@ struct PaymentArguments {
     init(_ kind: Kind, _ arguments: ParsedArguments) throws(UsageError) {
         self.kind = kind
         let isCheck = arguments.has("--check") || arguments.has("--rehearse")
-        (self.isCheck, isRehearsal) = (isCheck, arguments.has("--rehearse"))
+        self.isCheck = isCheck
+        isRehearsal = arguments.has("--rehearse")
         func requiredUnlessChecking(_ option: String) throws(UsageError) -> String? {
             isCheck ? arguments.value(option) : try arguments.required(option)
         }

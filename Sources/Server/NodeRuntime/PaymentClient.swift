@@ -168,9 +168,8 @@ extension PaymentForm {
 extension ProviderCall {
     fileprivate func http(to host: HTTPHost) -> HTTPRequest {
         // `serial` is unique to this call, even across changes of leader and restores.
-        let (subject, serial) = (
-            request.subject, "\(history.rawValue).\(term.rawValue).\(id.rawValue)"
-        )
+        let subject = request.subject
+        let serial = "\(history.rawValue).\(term.rawValue).\(id.rawValue)"
         let asked: PaymentRequest
         switch request {
         case .create(let payment):

@@ -98,7 +98,8 @@ struct Curl: Sendable {
                 getInfo, .init(handle), Self.certificateChain, Int(bitPattern: $0))
         }
         guard let chain, chain.load(as: Int32.self) > 0 else { return nil }
-        let (secondFieldOffset, name) = (MemoryLayout<UnsafeRawPointer>.stride, "Expire date:")
+        let secondFieldOffset = MemoryLayout<UnsafeRawPointer>.stride
+        let name = "Expire date:"
         var next = chain.load(
             fromByteOffset: secondFieldOffset, as: UnsafePointer<UnsafeRawPointer?>.self)[0]
         while let field = next {

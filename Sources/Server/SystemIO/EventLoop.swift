@@ -95,7 +95,10 @@ package final class EventLoop {
     /// How far the wall clock of `instant` is ahead of the machine's. Only `holdfast dev` sets it.
     package var wallLead: Milliseconds {
         get { lead }
-        set { (iterationStart.wall, lead) = (realWall + newValue, newValue) }
+        set {
+            iterationStart.wall = realWall + newValue
+            lead = newValue
+        }
     }
     private var lead = Milliseconds.zero
     /// The wall clock of `instant` without `wallLead`, for signatures.
@@ -249,7 +252,8 @@ package final class EventLoop {
     private func probeBacklog(afterServing count: Int) {
         guard count == Self.eventsPerIterationMax else {
             // The iteration wasn't full, so there is no backlog.
-            (probe, measuredBacklog) = (nil, (0, .zero))
+            probe = nil
+            measuredBacklog = (0, .zero)
             return
         }
         probe?.count += count

@@ -94,7 +94,10 @@ private struct KernelMemoryCounts {
             .compactMap { Int(String(decoding: $0, as: UTF8.self)) }
             .map { $0 * sysconf(Int32(_SC_PAGESIZE)) }
         guard bytes.count > 5 else { return nil }
-        (mapped, resident, shared, data) = (bytes[0], bytes[1], bytes[2], bytes[5])
+        mapped = bytes[0]
+        resident = bytes[1]
+        shared = bytes[2]
+        data = bytes[5]
     }
 }
 

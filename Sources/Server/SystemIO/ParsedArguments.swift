@@ -32,7 +32,8 @@ package struct ParsedArguments: Sendable {
         let options = syntax.options.union(syntax.repeatable)
         var reader = CommandLineReader<UsageError>(
             arguments, positionals: syntax.positionals, options: options.union(syntax.flags))
-        var (values, flags): ([String: [String]], Set<String>) = ([:], [])
+        var values: [String: [String]] = [:]
+        var flags: Set<String> = []
         while let option = try reader.next() {
             if syntax.flags.contains(option) {
                 flags.insert(option)

@@ -133,7 +133,8 @@ package enum Tunnel {
         let size = 64 * 1_024
         let incoming = UnsafeMutableRawPointer.allocate(byteCount: 2 * size, alignment: 1)
         defer { incoming.deallocate() }
-        let (outgoing, remote) = (incoming + size, curl.socket(of: handle))
+        let outgoing = incoming + size
+        let remote = curl.socket(of: handle)
         var unsent = 0..<0
         while true {
             var count = 0

@@ -112,7 +112,10 @@ package struct DayRecorder {
             metrics.lastDay.record(minute)
             self.minute = minute
         }
-        if minute?.start != start { (minute, before) = (LastDay.Minute(start: start), totals) }
+        if minute?.start != start {
+            minute = LastDay.Minute(start: start)
+            before = totals
+        }
         (self.leader, recordedAt) = (leader, now.monotonic)
     }
 

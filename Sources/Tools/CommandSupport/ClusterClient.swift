@@ -57,10 +57,13 @@ package final class ClusterClient {
             retryPolicy: RetryPolicy = .unlessDone, bodyBytesMax: Int = 64 * 1_024,
             handledStatuses: Set<Int> = []
         ) {
-            (self.method, self.url, self.body, self.headers) = (method, url, body, headers)
-            (self.retryPolicy, self.bodyBytesMax, self.handledStatuses) = (
-                retryPolicy, bodyBytesMax, handledStatuses
-            )
+            self.method = method
+            self.url = url
+            self.body = body
+            self.headers = headers
+            self.retryPolicy = retryPolicy
+            self.bodyBytesMax = bodyBytesMax
+            self.handledStatuses = handledStatuses
         }
     }
 
@@ -126,7 +129,9 @@ package final class ClusterClient {
     }
 
     private init(_ authorization: HTTPHeaderValue?, of keyHolder: String, nodes: [String]) throws {
-        (self.authorization, self.keyHolder, self.nodes) = (authorization, keyHolder, nodes)
+        self.authorization = authorization
+        self.keyHolder = keyHolder
+        self.nodes = nodes
         loop = try EventLoop(wakeup: try Wakeup())
         keepsPlainConnections = true
     }

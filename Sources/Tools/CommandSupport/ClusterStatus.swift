@@ -84,8 +84,11 @@ package struct ClusterStatus {
             case .array(let members)? = document["members"]
         else { return nil }
         self.bytes = bytes
-        (self.cluster, self.node, self.role) = (cluster, node, Role(role))
-        (self.term, self.commit) = (term, commit)
+        self.cluster = cluster
+        self.node = node
+        self.role = Role(role)
+        self.term = term
+        self.commit = commit
         shards = document["shards"]?.integer
         bootstrapNode = document["founder"]?.text
         isRemoved = document["removed"] == .boolean(true)

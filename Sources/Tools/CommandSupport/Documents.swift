@@ -17,7 +17,8 @@ struct APIProblem {
     let conflicts: [(seat: String, state: String)]
 
     init(_ problem: JSONValue) {
-        (code, hasCode) = (problem["code"]?.text, problem["code"] != nil)
+        code = problem["code"]?.text
+        hasCode = problem["code"] != nil
         isInProgress = code == "idempotency_in_progress"
         detail = problem["detail"]?.text
         fieldErrors = problem.list("errors").map {

@@ -44,7 +44,9 @@ final class ChildProcess {
         guard fwrite(bytes, 1, bytes.count, input) == bytes.count, fflush(input) == 0,
             lseek(fileno(input), 0, SEEK_SET) == 0, let captureFile = tmpfile()
         else { throw Self.failure("a temporary file", errno) }
-        (self.captureFile, self.timeout, self.hasOwnGroup) = (captureFile, timeout, hasOwnGroup)
+        self.captureFile = captureFile
+        self.timeout = timeout
+        self.hasOwnGroup = hasOwnGroup
         let code = start([program] + arguments, reading: fileno(input), keeping: stream)
         guard code == 0 else { throw Self.failure(program, code) }
     }

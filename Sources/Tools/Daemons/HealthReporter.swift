@@ -38,7 +38,9 @@ final class HealthReporter: Sendable {
         self.program = program
         let digest = Hex.encode(SHA256.first128(Array(identity.utf8)))
         name = machine.map { "\($0)-\(digest.prefix(8))" } ?? digest
-        (self.nodes, self.group, self.keyFile) = (nodes, group, keyFile)
+        self.nodes = nodes
+        self.group = group
+        self.keyFile = keyFile
     }
 
     /// Call this in each iteration of the work.

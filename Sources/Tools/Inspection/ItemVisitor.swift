@@ -79,7 +79,8 @@ struct ItemVisitor: CommandVisitor {
         item = item.with(
             "\(name)",
             values.map { value in
-                var (value, element) = (value, ItemVisitor("", names))
+                var value = value
+                var element = ItemVisitor("", names)
                 value.visit("value", &element)
                 return element.item.fields.map(\.value.text).joined(separator: "=")
             })

@@ -10,7 +10,8 @@ enum Allotments {
 
     /// `allot ID NAME [SEAT…]`.
     static func allot(_ arguments: ParsedArguments) throws {
-        let (event, name) = (arguments.positionals[0], arguments.positionals[1])
+        let event = arguments.positionals[0]
+        let name = arguments.positionals[1]
         let seats = Array(arguments.positionals.dropFirst(2))
         guard !seats.isEmpty || arguments.hasAny(options) else {
             throw CommandError.misused("allot requires seats or an option")

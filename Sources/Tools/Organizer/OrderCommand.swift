@@ -121,7 +121,8 @@ package enum OrderCommand {
     }
 
     private static func eraseUser(_ arguments: ParsedArguments) throws {
-        let (client, user) = (try OrganizerClient(arguments), arguments.positionals[0])
+        let client = try OrganizerClient(arguments)
+        let user = arguments.positionals[0]
         if !arguments.has("--yes") {
             try confirm("Erase the personal data of \(user) for good?", arguments)
         }
@@ -148,9 +149,8 @@ package enum OrderCommand {
         let client = try OrganizerClient(arguments)
         let order = try client.pathOfOrder(arguments.positionals[0])
         let seats = arguments.positionals.dropFirst()
-        let (needsConfirmation, refundText) = (
-            seats.isEmpty && !arguments.has("--yes"), arguments.value("--refund")
-        )
+        let needsConfirmation = seats.isEmpty && !arguments.has("--yes")
+        let refundText = arguments.value("--refund")
         let needsOrder = needsConfirmation || refundText != nil
         let found = OrderOverview(needsOrder ? try client.read(order).document : nil)
         let currency = found.currency

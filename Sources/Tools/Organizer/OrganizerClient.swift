@@ -16,7 +16,8 @@ struct OrganizerClient {
         let nextCursor: String?
 
         init(_ page: JSONValue?) {
-            (elements, nextCursor) = (page?.list("data") ?? [], page?["next_cursor"]?.text)
+            elements = page?.list("data") ?? []
+            nextCursor = page?["next_cursor"]?.text
         }
     }
 

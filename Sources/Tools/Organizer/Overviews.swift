@@ -58,9 +58,12 @@ struct EventOverview {
                 Price(section: $0.key, amount: $0.value.integer)
             }
         }
-        (id, name) = (event["event_id"]?.text, event["name"]?.text)
-        (venue, timeZone) = (event["venue_id"]?.text, event["time_zone"]?.text)
-        (status, currency) = (event.eventStatus, event.currency)
+        id = event["event_id"]?.text
+        name = event["name"]?.text
+        venue = event["venue_id"]?.text
+        timeZone = event["time_zone"]?.text
+        status = event.eventStatus
+        currency = event.currency
         (startsAt, endsAt) = (time("starts_at") ?? .unknown, time("ends_at"))
         (onSaleAt, offSaleAt) = (time("on_sale_at"), time("off_sale_at"))
         cancelAt = time("cancel_at")
@@ -108,10 +111,14 @@ struct OrderOverview {
 
     init(_ document: JSONValue?) {
         let order = document ?? .null
-        (id, event) = (order["order_id"]?.text, order["event_id"]?.text)
-        (user, status) = (order["user_id"]?.text, order["status"]?.text)
-        (number, reference) = (order["number"]?.text, order["reference"]?.text)
-        (amount, refunded) = (order.money("amount") ?? 0, order.money("refunded") ?? 0)
+        id = order["order_id"]?.text
+        event = order["event_id"]?.text
+        user = order["user_id"]?.text
+        status = order["status"]?.text
+        number = order["number"]?.text
+        reference = order["reference"]?.text
+        amount = order.money("amount") ?? 0
+        refunded = order.money("refunded") ?? 0
         owed = order.money("refund_owed") ?? 0
         let paid = order.orderStatus == .confirmed ? amount : 0
         refundable = order.list("seats").reduce(paid) { max(0, $0 - ($1.money("refunded") ?? 0)) }
@@ -127,7 +134,9 @@ struct OrderOverview {
         }
         movedTo = order["moved_to"]?.text
         phone = order["metadata"]?["phone"]?.text
-        (seats, currency, holder) = (order.seatIDs, order.currency, Holder(order))
+        seats = order.seatIDs
+        currency = order.currency
+        holder = Holder(order)
         confirmedAt = order["confirmed_at"]?.text.map(RecordedTime.init)
         payments = order.list("payments").map {
             Payment(
@@ -162,7 +171,8 @@ struct VenueOverview {
     let id, name, timeZone: String?
 
     init(_ venue: JSONValue?) {
-        (id, name) = (venue?["venue_id"]?.text, venue?["name"]?.text)
+        id = venue?["venue_id"]?.text
+        name = venue?["name"]?.text
         timeZone = venue?["time_zone"]?.text
     }
 }
@@ -179,8 +189,10 @@ struct WishOverview {
     let hasOfferEnded: Bool
 
     init(_ wish: JSONValue?) {
-        (id, state) = (wish?["wish_id"]?.text, wish?.wishState)
-        (number, reason) = (wish?["number"]?.integer, wish?["reason"]?.text)
+        id = wish?["wish_id"]?.text
+        state = wish?.wishState
+        number = wish?["number"]?.integer
+        reason = wish?["reason"]?.text
         hasOfferEnded = reason.flatMap(WishView.Ending.init(rawValue:)) == .offerEnded
     }
 }

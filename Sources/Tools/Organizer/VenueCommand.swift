@@ -134,7 +134,8 @@ package enum VenueCommand {
     private static let tooOld = "the cluster is too old for drawings; upgrade all of its nodes"
 
     private static func draw(_ arguments: ParsedArguments) throws {
-        let (id, client) = (arguments.positionals[0], try OrganizerClient(arguments))
+        let id = arguments.positionals[0]
+        let client = try OrganizerClient(arguments)
         let file = try SeatFile(arguments)
         writeToStandardError(file.notes)
         let drawing = try file.drawing(for: client.read(path("/venues", id)).bytes)
@@ -150,7 +151,8 @@ package enum VenueCommand {
     }
 
     private static func edit(_ arguments: ParsedArguments) throws {
-        let (name, zone) = (arguments.value("--name"), arguments.value("--time-zone"))
+        let name = arguments.value("--name")
+        let zone = arguments.value("--time-zone")
         guard name != nil || zone != nil else {
             throw CommandError.misused("edit requires --name or --time-zone")
         }

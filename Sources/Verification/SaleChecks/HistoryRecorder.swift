@@ -193,7 +193,8 @@ extension HistoryRecorder {
             position = last.position
             for change in page.changes {
                 guard let made = change.offer, let event = change.event else { continue }
-                let (seats, times) = (made.offer.seats.map(seatName), span(change.position))
+                let seats = made.offer.seats.map(seatName)
+                let times = span(change.position)
                 let request = History.HoldRequest(
                     event: event.content.event.event.text, user: made.user, key: made.wish.text,
                     seats: seats, ttl: made.offer.expiresAt - change.at)

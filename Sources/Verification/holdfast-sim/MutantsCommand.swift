@@ -26,7 +26,8 @@ struct MutantsCommand {
     private static let seedsMax: UInt64 = 3_000
 
     init(_ arguments: [String]) throws(UsageError) {
-        var (names, rest): ([Mutant], [String]) = ([], [])
+        var names: [Mutant] = []
+        var rest: [String] = []
         for argument in arguments {
             if argument.first?.isLetter == true {
                 names.append(try RunOptions.mutant(argument))
@@ -51,7 +52,8 @@ struct MutantsCommand {
 
     private func table() throws(SystemError) -> Int32 {
         writeToStandardOutput("| planted bug | seeds | caught by | ms |\n|---|---|---|---|\n")
-        var (caught, seedsNeeded): (Int, UInt64) = (0, 0)
+        var caught = 0
+        var seedsNeeded: UInt64 = 0
         for mutant in mutants {
             let begin = SystemClock.monotonicNow()
             let failure = try firstFailure(with: mutant)

@@ -70,7 +70,8 @@ private final class CountedSale {
         let path = "/events/\(Show.plain.id(NodeStage.shardCount).text)/reservations"
         let requests = buyers.prefix(count).map { buyer in
             holdCount += 1
-            let (id, seat) = (Self.uuid(holdCount), 50_000 + 2 * holdCount)
+            let id = Self.uuid(holdCount)
+            let seat = 50_000 + 2 * holdCount
             if fromBrowsers { buyer.headers = Self.browserHeaders(user: id) }
             let holder =
                 #"{"name": "Zoë Müller-Lee", "email": "zoe@example.com", "language": "de"}"#

@@ -32,7 +32,8 @@ extension Fixture {
 
 extension WorstCalls {
     func wishes(_ endpoint: Endpoint) -> [Call] {
-        let (path, event) = (path(.wished, "/wishes"), Show.wished.id(8))
+        let path = path(.wished, "/wishes")
+        let event = Show.wished.id(8)
         let apart = #"{"user_id":"new @","pick":{"quantity":60,"together":false}}"#
         return switch endpoint {
         case .setWishes: [Call(endpoint, "many who wait", path, #"{"offer_seconds":@}"#)]

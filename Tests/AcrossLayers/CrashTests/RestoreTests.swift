@@ -51,7 +51,9 @@ private struct Story {
             for _ in 0..<8 { try perform(anyDeed()) }
             let lost = past[sale.random.next(in: 0...past.count - 1)...]
             try sale.restore(lost[lost.startIndex].files)
-            (sale.listsRefunds, remembered, past) = (listsRefunds, try sale.refunded(), [])
+            remembered = try sale.refunded()
+            sale.listsRefunds = listsRefunds
+            past = []
             var deeds = lost.map(\.deed)
             if chance(2) { deeds.reverse() }
             for deed in deeds where !chance(6) { try perform(chance(2) ? deed : varied(deed)) }

@@ -108,7 +108,8 @@ struct RestoredSale {
     // MARK: the provider
 
     mutating func pay(_ payment: PaymentDetails) throws {
-        let (id, token) = (payment.id.text, "pm_card_visa")
+        let id = payment.id.text
+        let token = "pm_card_visa"
         let terms = PaymentTerms(id: id, amount: payment.amount, currency: "EUR", token: token)
         let reference = try ask(.create(terms), key: id).reference
         let confirmation = PaymentConfirmation(reference: reference, id: id, token: token)

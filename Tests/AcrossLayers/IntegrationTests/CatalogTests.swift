@@ -105,7 +105,8 @@ extension ClusterTests {
                 let whole = try cluster.send(.get("/events"), to: 1)
                 #expect(ids(whole) == expected)
                 #expect(whole.header("Cache-Control") == "public, max-age=30")
-                var (read, path) = ([] as [String], "/events?limit=3")
+                var read = [] as [String]
+                var path = "/events?limit=3"
                 for (count, hasMore) in [(3, true), (1, false)] {
                     let page = try cluster.send(.get(path), to: 1)
                     #expect(ids(page).count == count)

@@ -17,7 +17,8 @@ private struct Newcomer {
     var url: String { "http://127.0.0.1:\(httpPort)" }
 
     init(_ id: Int, of cluster: TestCluster) throws {
-        let (files, ports) = (cluster.files, try freePorts(2))
+        let files = cluster.files
+        let ports = try freePorts(2)
         self.cluster = cluster
         self.id = id
         httpPort = ports[0]
@@ -32,7 +33,8 @@ private struct Newcomer {
             .replacing(":\(files.raftPort(of: 1))\"", with: ":\(ports[1])\"")
         try files.folder.write(original, to: "node-1/config.json")
         try files.folder.write(text, to: "node-\(id)/config.json")
-        (config, log) = (files.config(of: id), files.log(of: id))
+        config = files.config(of: id)
+        log = files.log(of: id)
     }
 
     func initialise(_ options: [String]) throws -> Program.Result {
@@ -114,7 +116,8 @@ extension ClusterTests {
             let client = try TestClient()
             var processes: [ChildProcess] = []
             for (node, options) in [(2, ["--join"]), (1, [])] {
-                let (config, log) = (files.config(of: node), files.log(of: node))
+                let config = files.config(of: node)
+                let log = files.log(of: node)
                 let result = try Program.run(["init"] + options + ["--config", config])
                 #expect(result.exitCode == 0, "\(result.errors)")
                 processes.append(

@@ -65,7 +65,8 @@ extension ClusterTests {
                     }
                 }
                 // Only prefixes are logged, because a whole id lets a reader act on it.
-                let (order, lineHold) = (line["order_id"]?.text, line["hold_id"]?.text)
+                let order = line["order_id"]?.text
+                let lineHold = line["hold_id"]?.text
                 #expect(lineHold.map { hold.hasPrefix($0) && $0 != hold } == true, "\(line)")
                 #expect(order.map { pending["order_id"]?.text?.hasPrefix($0) == true } == true)
                 #expect(line["payment_id"]?.text?.hasPrefix("pay_") == true, "\(line)")

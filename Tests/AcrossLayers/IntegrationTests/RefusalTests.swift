@@ -20,8 +20,12 @@ private struct BadMessage: Sendable {
         _ bytes: String, _ status: String, _ code: String, _ title: String, _ detail: String,
         path: String? = nil
     ) {
-        (self.bytes, self.status, self.code) = (bytes, status, code)
-        (self.title, self.detail, self.path) = (title, detail, path)
+        self.bytes = bytes
+        self.status = status
+        self.code = code
+        self.title = title
+        self.detail = detail
+        self.path = path
     }
 
     static func malformed(_ bytes: String, _ detail: String, path: String? = nil) -> BadMessage {

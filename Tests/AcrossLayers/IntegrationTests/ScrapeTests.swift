@@ -80,7 +80,8 @@ extension ClusterTests {
                 _ = try cluster.digestsWhenEqual(Array(cluster.nodes))
                 let before = try cluster.metrics(of: leader)
                 for node in cluster.nodes {
-                    let (scrape, status) = (try cluster.metrics(of: node), try cluster.status(node))
+                    let scrape = try cluster.metrics(of: node)
+                    let status = try cluster.status(node)
                     #expect(scrape["holdfast_raft_term"] == Double(status.term))
                     #expect(scrape["holdfast_raft_commit_index"] == Double(status.commitIndex))
                     #expect(scrape["holdfast_raft_applied_index"] == Double(status.appliedIndex))

@@ -9,7 +9,8 @@ extension ClusterTests {
                 let sale = try Sale(
                     in: cluster, terms: #","on_sale_at":"2029-01-01T10:00:00Z""#, rows: 2,
                     seatsPerRow: 4)
-                let (event, path) = ("/events/\(sale.event)", "/events/\(sale.event)/wishes")
+                let event = "/events/\(sale.event)"
+                let path = "/events/\(sale.event)/wishes"
                 func ask(_ call: Call) throws -> Answer { try cluster.persist(call.asAdmin) }
                 func read(_ path: String) throws -> Answer {
                     try ask(.get(path + "?consistency=linearizable"))

@@ -50,7 +50,8 @@ import Testing
             whole.orders(ofEvent: $0.event, skipping: 0, status: nil, limit: 1_000)?.orders ?? []
         }
         for money in orders {
-            let (order, event) = (money.order, money.order.event.content.event.event)
+            let order = money.order
+            let event = money.order.event.content.event.event
             try expectSame {
                 $0.order(order.id)
             } needs: {
@@ -125,7 +126,8 @@ import Testing
         "UPDATE shelved_events SET order_count = order_count + 1",
     ])
     func bothChecksFindDamage(_ statement: String) throws {
-        let (files, coldOrders) = (stage.coldFiles, ColdOrderStore(directory: stage.coldFiles.path))
+        let files = stage.coldFiles
+        let coldOrders = ColdOrderStore(directory: stage.coldFiles.path)
         func checkInSteps() throws {
             var check = ColdOrderCheck()
             while try coldOrders.advance(&check, in: Sale.shard) {}
@@ -138,7 +140,8 @@ import Testing
     }
 
     @Test func purgingEverythingEmptiesTheShelf() throws {
-        var (sale, inventory) = (stage.repertoire.sale, stage.restarted)
+        var sale = stage.repertoire.sale
+        var inventory = stage.restarted
         let files = stage.coldFiles
         sale.commands = []
         sale.finish(stage.repertoire.shows.map(\.event))

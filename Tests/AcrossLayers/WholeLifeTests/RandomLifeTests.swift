@@ -41,7 +41,8 @@ private struct RandomLife {
         random = PRNG(seed: seed)
         level = seed.isMultiple(of: 3) ? .v8 : .current
         let repertoire = Repertoire(level: level, phases: [.onSale, .coming])
-        (sale, shows) = (repertoire.sale, repertoire.shows)
+        sale = repertoire.sale
+        shows = repertoire.shows
         files = try Files()
     }
 

@@ -4,7 +4,8 @@ import Testing
 /// A role that failed to reach its state would prove nothing.
 @Test func everyRoleReachesItsState() {
     let repertoire = Repertoire(level: .current, phases: [.onSale])
-    let (inventory, show) = (repertoire.sale.inventory, repertoire.shows[0])
+    let inventory = repertoire.sale.inventory
+    let show = repertoire.shows[0]
     let found = Role.allCases.map { role in
         let holds = show.requests.compactMap { request -> HoldView? in
             guard request.role == role, case .hold(let hold) = request.command else { return nil }

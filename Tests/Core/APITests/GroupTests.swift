@@ -70,9 +70,8 @@ func theGroupParameterMustNameThisGroup(number: String, status: Int?) throws {
 
 @Test func anErasureMustNameItsGroup() throws {
     var client = groupOne()
-    let (method, target) = (
-        "\(Endpoint.erasePersonalData.method.name)", sampleTarget(of: .erasePersonalData)
-    )
+    let method = "\(Endpoint.erasePersonalData.method.name)"
+    let target = sampleTarget(of: .erasePersonalData)
     #expect(try client.refusal(method, target)?.blamed == ["group"])
     #expect(try client.refusal(method, target + "?group=1")?.status == nil)
 }

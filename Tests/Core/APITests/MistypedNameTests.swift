@@ -15,7 +15,10 @@ private struct Call: CustomTestStringConvertible {
     var testDescription: String { "\(method) \(path) \(fields)" }
 
     init(_ method: String, _ path: String, _ body: String, _ fields: [String]) {
-        (self.method, self.path, self.body, self.fields) = (method, path, body, fields)
+        self.method = method
+        self.path = path
+        self.body = body
+        self.fields = fields
     }
 }
 

@@ -187,7 +187,8 @@ struct JSONReaderTests {
 
 @Test(arguments: ["\u{301}\u{316}", #"\u0301\u0316"#, "\u{301}\u{200B}"])
 func aLetterWithHundredsOfAccentsIsRefused(marks: String) throws {
-    let (letter, heap) = ("a" + marks, "a" + String(repeating: marks, count: 200))
+    let letter = "a" + marks
+    let heap = "a" + String(repeating: marks, count: 200)
     _ = try JSONValue(parsing: Array(#""\#(String(repeating: letter, count: 999))""#.utf8))
     for text in [#""\#(heap)""#, #"{"\#(heap)":1}"#] {
         let error = #expect(throws: JSONError.self) { try JSONValue(parsing: Array(text.utf8)) }

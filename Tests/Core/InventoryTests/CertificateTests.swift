@@ -51,7 +51,8 @@ import Testing
             event: event, seats: seats.map(SeatIndex.init), target: .blocked, allotment: "fans")
         world.apply(.shard(event.shard, .setBlocked(block)))
         var terms = SetAllotment(event: event, name: "fans")
-        (terms.code, terms.opensAt) = ("F4N", World.start)
+        terms.code = "F4N"
+        terms.opensAt = World.start
         world.apply(.shard(event.shard, .setAllotment(terms)))
     }
 

@@ -81,7 +81,10 @@ struct LobbyTests {
         world.change(event) { $0.status = .paused }
         world.setWishes(event, nil, value: value)
         world.change(event) { $0.offSaleAt = opensAt + Milliseconds(1) }
-        world.change(event) { ($0.offSaleAt, $0.status) = (.some(nil), .onSale) }
+        world.change(event) {
+            $0.offSaleAt = .some(nil)
+            $0.status = .onSale
+        }
         try world.catchUp(event, restarting: true)
         #expect(try world.inventory.wishes(of: event).ballot?.decided == 0)
     }

@@ -6,8 +6,10 @@ import Testing
 @Suite struct WorkloadTests {
     private static func sale(seed: UInt64) -> RandomSale {
         var plan = RandomSale.Plan(seed: seed, operationCount: 2_000)
-        (plan.clientCount, plan.seatCount) = (6, 30)
-        (plan.maxSeatsPerUser, plan.foreignPercent) = (3, 20)
+        plan.clientCount = 6
+        plan.seatCount = 30
+        plan.maxSeatsPerUser = 3
+        plan.foreignPercent = 20
         plan.pauseMicroseconds = 20...400_000
         plan.isAudited = true
         return RandomSale(plan)

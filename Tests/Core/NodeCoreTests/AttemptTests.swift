@@ -150,7 +150,8 @@ import Wire
     /// Its successor may be carrying out another attempt of the call.
     @Test func leaderWithoutAMajorityReplaysNoAnswer() throws {
         var shop = Shop()
-        let (old, attempt) = (shop.checkout.leader, try shop.attempt(ofCall: 1))
+        let old = shop.checkout.leader
+        let attempt = try shop.attempt(ofCall: 1)
         #expect(shop.give(to: "bob", as: attempt) == "bob")
         shop.checkout.cluster.isolate(old)
         #expect(shop.give(to: "bob", as: attempt, at: old) == nil)

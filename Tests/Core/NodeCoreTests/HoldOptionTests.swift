@@ -116,7 +116,9 @@ import Testing
         let pick = Self.hold(sale, key: "k") { $0.pick = SeatPick(quantity: 2, accessibleCount: 1) }
         #expect(cluster.answer(to: pick).summary == "membersAreOlder")
         var change = AmendEvent(event: sale.event)
-        (change.name, change.endsAt, change.ticketTypes) = ("Sent back", .some(nil), [])
+        change.name = "Sent back"
+        change.endsAt = .some(nil)
+        change.ticketTypes = []
         #expect(cluster.answer(to: .amendEvent(change)).summary == "event")
         change.ticketTypes = [TicketType(id: "adult", name: "Adult")]
         #expect(cluster.answer(to: .amendEvent(change)).summary == "membersAreOlder")

@@ -24,7 +24,8 @@ import Testing
         var clock = confirmedClock()
         var last = clock.stamp(at: at(0))
         for tick in stride(from: 10, through: 10_000, by: 10) as StrideThrough<Int64> {
-            let (now, target) = (at(UInt64(tick)), WallTime(1_000_000 + tick + lead))
+            let now = at(UInt64(tick))
+            let target = WallTime(1_000_000 + tick + lead)
             clock.confirm(WallTime(1_000_000 + majority(tick)), at: now)
             clock.aim(at: target...target, now: now)
             #expect(clock.stamp(at: now) >= last)
@@ -234,7 +235,8 @@ import Testing
 
     @Test func timeOfMajorityCountsSilentVotersAsBehind() throws {
         var samples = try Self.samples(5)
-        let (now, ahead) = (Self.now(0), Self.now(3_600_000).wall)
+        let now = Self.now(0)
+        let ahead = Self.now(3_600_000).wall
         samples.record(ahead, from: NodeID(2), at: now.monotonic)
         #expect(samples.timeOfMajority(at: now) == nil)
         samples.record(ahead, from: NodeID(3), at: now.monotonic)

@@ -68,7 +68,8 @@ import Testing
         var change = AmendEvent(event: sale.event)
         let summaries = [NodeCluster.epoch + .seconds(600), nil, nil].enumerated().map {
             step, time in
-            (change.cancelAt, change.name) = (.some(time), "Show \(step)")
+            change.cancelAt = .some(time)
+            change.name = "Show \(step)"
             return cluster.answer(to: .amendEvent(change)).summary
         }
         #expect(summaries == ["event", "event", "memoryFull"])

@@ -13,7 +13,8 @@ struct MoveStepTests {
     /// An order with two seats, and a hold at another event for three seats in their place.
     init() throws {
         checkout.commit()
-        let (shardCount, shard) = (checkout.cluster.shardCount, checkout.sale.event.shard)
+        let shardCount = checkout.cluster.shardCount
+        let shard = checkout.sale.event.shard
         other = try #require(
             (0..<30).map { NodeSale(shardCount: shardCount, key: "other \($0)") }
                 .first { $0.event.shard != shard })

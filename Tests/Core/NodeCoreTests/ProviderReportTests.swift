@@ -116,7 +116,10 @@ import Testing
     /// The buyer has the money twice, which the ledger or an operator must learn.
     @Test(arguments: [(FeatureLevel.v10, false), (.current, false), (.current, true)])
     func providersRefundAfterAPayoutIsRecordedOrKept(level: FeatureLevel, isRestored: Bool) {
-        var checkout = Checkout { ($0.featureLevel, $0.beganWithBackup) = (level, isRestored) }
+        var checkout = Checkout {
+            $0.featureLevel = level
+            $0.beganWithBackup = isRestored
+        }
         checkout.cluster.run(for: .seconds(6))
         checkout.commit()
         let payment = checkout.sale.paymentID(2)

@@ -75,7 +75,8 @@ import Testing
         season.cluster.timings.providerMicroseconds = 1_000_000...1_000_000
         season.cancel(season.sales[..<2])
         season.cluster.run(for: Milliseconds(500))
-        let (sale, number) = (season.sales[2], 2 * NodeSale.seatCount + 1)
+        let sale = season.sales[2]
+        let number = 2 * NodeSale.seatCount + 1
         let cancellation = WriteOperation.cancelOrder(sale.orderID(number), refundBits: 1)
         #expect(season.cluster.answer(to: cancellation).summary == "order cancelled")
         season.cluster.run(for: .seconds(30))

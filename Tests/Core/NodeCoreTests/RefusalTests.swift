@@ -27,7 +27,8 @@ import Testing
         #expect(
             cluster.answer(to: sale.purchase(sale.holdID(1), key: "c", number: 2)).summary
                 == "order confirmed")
-        let (shard, group) = (sale.event.shard, GroupID(7))
+        let shard = sale.event.shard
+        let group = GroupID(7)
         let hold = HoldID(group: group, shard: shard, bits: sale.holdID(1).bits)
         let order = OrderID(group: group, shard: shard, bits: sale.orderID(2).bits)
         let event = EventID(group: group, shard: shard, bits: sale.event.bits)

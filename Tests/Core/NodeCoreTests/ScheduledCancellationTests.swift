@@ -29,7 +29,9 @@ struct ScheduledCancellationTests {
         let time = NodeCluster.epoch + .seconds(600)
         #expect(cluster.answer(to: Self.change(sale, to: time)).summary == "membersAreOlder")
         var sentBack = AmendEvent(event: sale.event)
-        (sentBack.name, sentBack.endsAt, sentBack.cancelAt) = ("Other", .some(nil), .some(nil))
+        sentBack.name = "Other"
+        sentBack.endsAt = .some(nil)
+        sentBack.cancelAt = .some(nil)
         #expect(cluster.answer(to: .amendEvent(sentBack)).summary == "event")
         let past = cluster.answer(to: Self.change(sale, to: .zero))
         guard case .outcome(.refused(.eventInvalid(.cancellationInThePast)))? = past else {

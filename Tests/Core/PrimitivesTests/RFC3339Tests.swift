@@ -27,7 +27,9 @@ func timesAndTextsAgree(milliseconds: Int64, expected: String) {
 
 /// Walks the calendar by its own rules, a day at a time, through one of its cycles of 400 years.
 @Test func theEdgesOfEveryMonthRoundTrip() {
-    var (year, month, day) = (1970, 1, 1)
+    var year = 1970
+    var month = 1
+    var day = 1
     for dayNumber in 0..<Int64(146_097) {
         let isLeap = year.isMultiple(of: 400) || year.isMultiple(of: 4) && !year.isMultiple(of: 100)
         let lastDay = [31, isLeap ? 29 : 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31][month - 1]

@@ -95,7 +95,8 @@ struct PreVoteTests {
 
     @Test func followersOfADisconnectedLeaderCampaignOneAfterTheOther() throws {
         var bench = try Bench(voters: [1, 2, 3, 4, 5], term: 1) {
-            ($0.id, $0.disconnectTicks) = (NodeID(4), 3)
+            $0.id = NodeID(4)
+            $0.disconnectTicks = 3
         }
         bench.receive(.heartbeat(1), from: 2)
         bench.raft.peerDidDisconnect(NodeID(2))

@@ -18,7 +18,8 @@ struct RaftChaos: Sendable {
         let voterSets = Self.voterSets(&random)
         // Small limits: every window fills, every cache overflows.
         let inflight = random.next(in: 1...4)
-        let (bytes, tail) = (random.next(in: 40...400), random.next(in: 1...600))
+        let bytes = random.next(in: 40...400)
+        let tail = random.next(in: 1...600)
         cluster = RaftCluster(ClusterMembership(voterSets), joining: [NodeID(8)], seed: seed) {
             $0.heartbeatTicks = 1
             $0.electionTicksMin = 4

@@ -14,7 +14,8 @@ struct CostTests {
     private func requireOneShortError(_ text: String, _ reason: String) throws {
         let errors = errorMessages(text)
         try #require(errors.count == 1)
-        let (bytes, hasReason) = (errors[0].utf8.count, errors[0].contains(reason))
+        let bytes = errors[0].utf8.count
+        let hasReason = errors[0].contains(reason)
         #expect(bytes < 600 && hasReason, "\(errors[0].suffix(200))")
     }
 
@@ -38,7 +39,8 @@ struct CostTests {
             #"{"zones": [{"rows": [\#(list(2_000) { _ in "0" })]}]}"#,
         ]
         for errors in files.map({ errorMessages($0) }) {
-            let (count, last) = (errors.count, errors.last)
+            let count = errors.count
+            let last = errors.last
             #expect(count == 1_001 && last == "there may be more errors; correct these first")
         }
     }

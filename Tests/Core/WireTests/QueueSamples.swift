@@ -46,11 +46,17 @@ extension CommandSamples {
                 $0.beacon = DrawBeacon(chain: "drand-quicknet", round: 34_800_000)
             },
             "beaconValue": { $0.beaconValue = Digest256(high: 5, low: 6) },
-            "rejoin": { ($0.state, $0.allowsRejoin) = (.open, true) },
+            "rejoin": {
+                $0.state = .open
+                $0.allowsRejoin = true
+            },
             "no rejoin": { $0.allowsRejoin = false },
             "everything": {
-                ($0.state, $0.hasDraw, $0.ratePerSecond) = (.paused, true, 1)
-                ($0.activeMax, $0.sessionSeconds) = (0, 2)
+                $0.state = .paused
+                $0.hasDraw = true
+                $0.ratePerSecond = 1
+                $0.activeMax = 0
+                $0.sessionSeconds = 2
                 $0.beacon = DrawBeacon(chain: "", round: 0)
                 $0.beaconValue = .zero
             },

@@ -50,7 +50,8 @@ func gossipKeepsEachOfItsOptionalParts(memory: MemoryReport?, log: LogReport?) t
         memberList: MemberList(sentAt: .zero, index: .zero, members: []), memory: memory,
         settings: settings, log: log)
     let seed = FrameSeed(cluster: ClusterID(1), group: .first)
-    var (bytes, reader) = ([UInt8](), FrameReader(seed: seed))
+    var bytes = [UInt8]()
+    var reader = FrameReader(seed: seed)
     FrameEncoder(seed: seed).encode(gossip, sentAt: .zero, into: &bytes)
     reader.feed(bytes)
     #expect(try reader.next()?.content == .complete(.gossip(gossip)))

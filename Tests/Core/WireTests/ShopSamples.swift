@@ -20,9 +20,15 @@ extension CommandSamples {
         let forms: [[Sample]] = [
             CommandForms("6a18edf", "setShop", Shop(of: nil), system: { .setShop($0) }).with([
                 "everything": { shop in
-                    (shop.organization, shop.name, shop.contact, shop.color) = ("o", "n", "c", "#")
-                    (shop.termsURL, shop.privacyURL, shop.logoURL) = ("/t", "/p", "/l")
-                    (shop.priceNote, shop.requiresEmail) = ("VAT", true)
+                    shop.organization = "o"
+                    shop.name = "n"
+                    shop.contact = "c"
+                    shop.color = "#"
+                    shop.termsURL = "/t"
+                    shop.privacyURL = "/p"
+                    shop.logoURL = "/l"
+                    shop.priceNote = "VAT"
+                    shop.requiresEmail = true
                 }
             ]),
             CommandForms("772d743", "setShop", Shop(of: nil), system: { .setShop($0) })

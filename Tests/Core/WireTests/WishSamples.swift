@@ -9,8 +9,11 @@ extension CommandSamples {
             { .feature(.wishes(.set($0))) }
         ).with([
             "for a ballot": {
-                ($0.state, $0.order, $0.offerSeconds) = (.closed, .lot, 60)
-                ($0.beacon, $0.beaconValue) = (DrawBeacon(chain: "dice", round: 7), .zero)
+                $0.state = .closed
+                $0.order = .lot
+                $0.offerSeconds = 60
+                $0.beacon = DrawBeacon(chain: "dice", round: 7)
+                $0.beaconValue = .zero
             }
         ]),
         CommandForms(

@@ -57,7 +57,8 @@ struct OptionalFieldTests {
     func aVagueRefusalLeavesOutEverythingOptionalButNeverOurID(parameter: String) throws {
         let error = #"{"error":{"type":"invalid_request_error","param":"\#(parameter)"}}"#
         var conversation = driver.adapter.conversation(for: create(), key: "", at: driver.now)
-        var (step, form) = (conversation.begin(), JSONValue.null)
+        var step = conversation.begin()
+        var form = JSONValue.null
         while case .call(let call) = step {
             form = try FormTree(call.request.body[...]).value
             #expect(form["metadata"]?["holdfast_attempt"]?.text == "pay_1")

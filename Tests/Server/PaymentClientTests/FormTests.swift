@@ -65,9 +65,8 @@ struct FormTests {
         let stub = try StubServer(loop: loop) { _ in .json(.serviceUnavailable, "") }
         let client = try ClientFixture(to: stub, loop: loop)
         var payment = PaymentDetails.sample(reference: "pi_1")
-        (payment.event, payment.eventName) = (
-            EventID(group: .first, shard: ShardID(3), bits: 7), "Concert"
-        )
+        payment.event = EventID(group: .first, shard: ShardID(3), bits: 7)
+        payment.eventName = "Concert"
         payment.shopReference = "basket-7"
         for address in ["ann@example.com", nil] {
             payment.receiptAddress = address

@@ -27,8 +27,10 @@ import Testing
     let store = try openShard(directory)
     var rows = (0..<3).map { CheckInRow(eventNumber: 1, seat: SeatIndex($0), orderNumber: 7) }
     rows[0].checkIns = [CheckIn(at: WallTime(5), gate: nil, scanID: "")]
-    (rows[1].orderNumber, rows[1].voids) = (0, [CheckIn(at: WallTime(6), gate: "Süd", scanID: "1")])
-    (rows[2].checkIns, rows[2].voids) = (rows[0].checkIns, rows[1].voids + rows[1].voids)
+    rows[1].orderNumber = 0
+    rows[1].voids = [CheckIn(at: WallTime(6), gate: "Süd", scanID: "1")]
+    rows[2].checkIns = rows[0].checkIns
+    rows[2].voids = rows[1].voids + rows[1].voids
     try store.write([delta(1) { $0.features.checkIns = rows }])
     #expect(store.format == 18)
     #expect(try openShard(directory, mode: .existing).load().features.checkIns == rows)

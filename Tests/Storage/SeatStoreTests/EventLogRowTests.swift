@@ -11,10 +11,11 @@ import Testing
         var row = EventLogRow(eventNumber: 1, at: WallTime(5), owner: nil, action: action)
         row.number = UInt64(index + 1)
         guard index % 2 == 0 else { return row }
-        (row.owner, row.command, row.subject) = ("globe\u{1F}ann", [0, 255], "u-2")
-        (row.order, row.seats) = (
-            OrderID(group: .first, shard: sampleShard, bits: 4), [SeatIndex(2)]
-        )
+        row.owner = "globe\u{1F}ann"
+        row.command = [0, 255]
+        row.subject = "u-2"
+        row.order = OrderID(group: .first, shard: sampleShard, bits: 4)
+        row.seats = [SeatIndex(2)]
         return row
     }
     try store.write([delta(1) { $0.features.eventLogs.rows = rows }])

@@ -12,7 +12,9 @@ struct SaleModel {
 
     init(seed: UInt64) {
         var plan = RandomSale.Plan(seed: seed, operationCount: 1_000)
-        (plan.clientCount, plan.seatCount, plan.keepsDeltas) = (6, 40, true)
+        plan.clientCount = 6
+        plan.seatCount = 40
+        plan.keepsDeltas = true
         // Long enough for holds to lapse, and to be forgotten.
         plan.pauseMicroseconds = 20...1_000_000
         plan.replayWindowSeconds = 10

@@ -4,8 +4,13 @@ import Primitives
 extension RowSample {
     static let shops: [RowSample] = {
         var shop = Shop(of: "globe")
-        (shop.name, shop.contact, shop.color, shop.priceNote) = ("n", "c", "#7a1f2b", "VAT")
-        (shop.termsURL, shop.privacyURL, shop.logoURL) = ("/t", "/p", "/l")
+        shop.name = "n"
+        shop.contact = "c"
+        shop.color = "#7a1f2b"
+        shop.priceNote = "VAT"
+        shop.termsURL = "/t"
+        shop.privacyURL = "/p"
+        shop.logoURL = "/l"
         shop.requiresEmail = true
         let shops = RowSample("6a18edf shops", shard: .system) {
             $0.features.shops = [Shop(of: nil), shop]

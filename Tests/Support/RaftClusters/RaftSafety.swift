@@ -74,7 +74,8 @@ package struct RaftSafety: Sendable {
 
     /// A promise is on the sender's disk before it leaves.
     mutating func sent(_ outbound: Outbound, by raft: Raft, disk: RaftDisk) {
-        let (node, synced) = (raft.id, disk.hardState)
+        let node = raft.id
+        let synced = disk.hardState
         switch outbound.message {
         case .voteRequest(let request):
             guard request.kind != .preVote else { return }

@@ -160,7 +160,8 @@ package struct RandomSale {
 
     /// Records new offers, and hands most of them to any client.
     private mutating func recordOffers() {
-        let (time, first) = (History.Instant(nanoseconds: now), feedPosition)
+        let time = History.Instant(nanoseconds: now)
+        let first = feedPosition
         history.operations += Self.recorder.offers(in: inventory, after: &feedPosition) { _ in
             time...time
         }

@@ -131,7 +131,8 @@ struct LetterTests {
 
     @Test func theFileOfStartsDropsDamagedLinesAndPastShows() throws {
         var disk = PosixDisk()
-        let (folder, now) = (try TemporaryDirectory(), WallTime(9_000_000_000))
+        let folder = try TemporaryDirectory()
+        let now = WallTime(9_000_000_000)
         let lines = "past 1 - shown\nhuge \(Int64.max) - shown\ncut \(now.rawValue) - sho"
         try disk.writeFile("starts", in: folder.file(""), Array(lines.utf8))
         var file = try KnownStartsFile(folder.file("starts"), at: now)

@@ -40,7 +40,9 @@ struct RandomEvening {
     static let names = ["Ann", "Bob", "Cyd"]
 
     init(seed: UInt64) throws {
-        (theatre, random, sharesUser) = (try Theatre(), PRNG(seed: seed), seed % 2 == 0)
+        theatre = try Theatre()
+        random = PRNG(seed: seed)
+        sharesUser = seed % 2 == 0
         openShows = theatre.shows
     }
 
@@ -77,7 +79,8 @@ struct RandomEvening {
     }
 
     private mutating func correct(_ order: JSONValue) throws {
-        let (id, first) = (order.string("order_id"), #""seat_ids":["\#(order.seatIDs[0])"]"#)
+        let id = order.string("order_id")
+        let first = #""seat_ids":["\#(order.seatIDs[0])"]"#
         let guest = next(after: id)
         switch random.next(below: 8) {
         case 0, 1:
@@ -144,7 +147,8 @@ struct RandomEvening {
     /// refund a won dispute renews.
     private mutating func recordDebts(areRenewed: Bool) throws {
         for change in try theatre.changes(after: &cursor) where change.type == "refund.due" {
-            let (document, refund) = (change.document, try #require(change.document["refund"]))
+            let document = change.document
+            let refund = try #require(change.document["refund"])
             let order = document["refunded_order_id"] ?? document["order"]?["order_id"]
             let named = document["creditor"]?["holder"]?.string("name")
             debts[refund.string("refund_id")] = Debt(

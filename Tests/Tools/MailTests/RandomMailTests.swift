@@ -8,7 +8,8 @@ struct RandomMailTests {
     /// The mail is written after every step, after every fifth, or after all of them.
     @Test(arguments: 1...12 as ClosedRange<UInt64>)
     func lettersTellEverybodyTheirOwnTicketsAndMoney(seed: UInt64) throws {
-        var (evening, readers) = (try RandomEvening(seed: seed), Readers())
+        var evening = try RandomEvening(seed: seed)
+        var readers = Readers()
         let pace = [1, 5, 50][Int(seed % 3)]
         for step in 1...50 {
             if step == 40 { try evening.cancelShow() } else { try evening.step() }

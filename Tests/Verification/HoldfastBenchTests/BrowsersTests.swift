@@ -19,7 +19,8 @@ struct BrowsersTests {
         var bytes: [UInt8] = []
         _ = load.next(on: connection, to: &bytes)
         let lines = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline)
-        let (prefix, body) = ("Authorization: Bearer ", Array(try #require(lines.last).utf8))
+        let prefix = "Authorization: Bearer "
+        let body = Array(try #require(lines.last).utf8)
         #expect(lines.contains("Content-Length: \(body.count)"))
         let field = try #require(lines.first { $0.hasPrefix(prefix) })
         return (field.dropFirst(prefix.count), try JSONValue(parsing: body))

@@ -125,7 +125,9 @@ struct CrowdTests {
         let crowd = joined(8)
         crowd.draw(try draw)
         var options = CrowdOptions()
-        (options.people, options.stayingCount, options.listeners) = (8, 6, 0)
+        options.people = 8
+        options.stayingCount = 6
+        options.listeners = 0
         options.pollInterval = Milliseconds(20)
         let line = WaitingLine(
             loop: loop, edges: ClusterNodes([node.address]), crowd: crowd, options: options,

@@ -7,10 +7,12 @@ import Testing
 @Suite struct BruteForceTests {
     private static func history(seed: UInt64, operationCount: Int) -> History {
         var plan = RandomSale.Plan(seed: seed, operationCount: operationCount)
-        (plan.clientCount, plan.seatCount) = (Int(seed % 3) + 1, 3)
+        plan.clientCount = Int(seed % 3) + 1
+        plan.seatCount = 3
         // Long enough for holds to lapse.
         plan.pauseMicroseconds = 1_000...1_500_000
-        (plan.lostPercent, plan.foreignPercent) = (20, 40)
+        plan.lostPercent = 20
+        plan.foreignPercent = 40
         return RandomSale(plan).history
     }
 

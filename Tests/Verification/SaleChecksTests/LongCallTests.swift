@@ -86,8 +86,11 @@ import Testing
     @Test(arguments: 0..<20 as Range<UInt64>)
     func aHistoryOfLongerCallsIsLinearizableToo(seed: UInt64) {
         var plan = RandomSale.Plan(seed: seed, operationCount: 500)
-        (plan.clientCount, plan.seatCount) = (12, 40)
-        (plan.foreignPercent, plan.lateDecisionPercent, plan.lostPercent) = (0, 0, 2)
+        plan.clientCount = 12
+        plan.seatCount = 40
+        plan.foreignPercent = 0
+        plan.lateDecisionPercent = 0
+        plan.lostPercent = 2
         var history = RandomSale(plan).history
         var random = PRNG(seed: seed)
         for index in history.operations.indices where random.next(below: 10) == 0 {

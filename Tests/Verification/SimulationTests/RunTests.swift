@@ -25,7 +25,11 @@ import Testing
 
     /// The seeds are worth something only if things happen in them.
     @Test func theSeedsAreNotIdle() {
-        var (served, leaderships, restarts, charges, refunds) = (0, 0, 0, 0, 0)
+        var served = 0
+        var leaderships = 0
+        var restarts = 0
+        var charges = 0
+        var refunds = 0
         for seed in 1...20 as ClosedRange<UInt64> {
             var run = SimulationRun(Self.scenario(seed))
             let report = run.run()
@@ -44,7 +48,8 @@ import Testing
 
     @Test func buyersBringProofsFromTheProvidersWindow() {
         var scenario = Self.scenario(6)
-        (scenario.plan, scenario.clientLoad) = (FaultPlan(), ClientLoad())
+        scenario.plan = FaultPlan()
+        scenario.clientLoad = ClientLoad()
         var run = SimulationRun(scenario)
         #expect(run.run().violations == [])
         #expect(run.cluster.provider.log.contains { $0.proof != nil })

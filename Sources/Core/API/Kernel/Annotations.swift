@@ -199,12 +199,16 @@ private struct HolderBody: RequestBody {
     /// Whether earlier versions accepted this address: a name, one `@`, and two or more labels
     /// between dots.
     private static func passesOldAddressRule(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
-        var (isInDomain, hasDot, isPartEmpty) = (false, false, true)
+        var isInDomain = false
+        var hasDot = false
+        var isPartEmpty = true
         for byte in text {
             switch Unicode.Scalar(byte) {
             case "@" where !isInDomain, "." where isInDomain:
                 if isPartEmpty { return false }
-                (hasDot, isInDomain, isPartEmpty) = (isInDomain, true, true)
+                hasDot = isInDomain
+                isInDomain = true
+                isPartEmpty = true
             case "@", " ", "<", ">", ",", ";": return false
             default: isPartEmpty = false
             }

@@ -30,7 +30,8 @@ extension RouteGroup {
                 if lacksAfter, let cursor = try? query.text("cursor"),
                     FeedCursor.position(cursor, in: group) != nil
                 {
-                    (after, request.hasFeedCursor) = (cursor, true)
+                    after = cursor
+                    request.hasFeedCursor = true
                 }
                 return try request.read(.changes(try query.feedQuery(after, in: group)), query)
             }

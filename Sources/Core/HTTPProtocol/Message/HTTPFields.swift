@@ -88,7 +88,9 @@ extension HTTPFields {
     /// Each `name=value` of a line, without its parameters, quotes and the blanks outside quotes.
     private func preferences(in line: ArraySlice<UInt8>) -> [[UInt8]] {
         var preferences: [[UInt8]] = [[]]
-        var (isQuoted, isEscaped, isParameter) = (false, false, false)
+        var isQuoted = false
+        var isEscaped = false
+        var isParameter = false
         for byte in line {
             switch byte {
             case _ where isEscaped:

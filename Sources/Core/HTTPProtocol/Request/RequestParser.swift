@@ -120,7 +120,10 @@ package struct RequestParser {
         buffer.append(first: fieldScanner.cursor, to: &bytes)
         let fields = HTTPFields(bytes: bytes, lines: fieldScanner.lines)
         let head = try RequestHead(line: line, fields: fields)
-        if bytes.count <= SpareArrays.bytesMax { (spare.head, spare.lines) = (bytes, fields.lines) }
+        if bytes.count <= SpareArrays.bytesMax {
+            spare.head = bytes
+            spare.lines = fields.lines
+        }
         buffer.drop(fieldScanner.cursor)
         fieldScanner = FieldScanner(from: 0)
         lineScanner = RequestLineScanner()

@@ -70,7 +70,8 @@ extension AddedFieldVisitor {
 extension ExtensibleRow {
     /// The added fields' part of the row's hash. Zero if there are none.
     var addedFieldsHash: UInt64 {
-        var (row, sum) = (self, AddedFieldsSum(table: Self.table, key: rowKey))
+        var row = self
+        var sum = AddedFieldsSum(table: Self.table, key: rowKey)
         row.visitAddedFields(&sum)
         return sum.value
     }
@@ -79,7 +80,8 @@ extension ExtensibleRow {
 extension FieldValue {
     /// A hash of all fields. Two values have the same digest if their fields have the same bytes.
     var fieldsDigest: UInt64 {
-        var (value, hash) = (self, FieldHash(StableHash(seed: 61)))
+        var value = self
+        var hash = FieldHash(StableHash(seed: 61))
         value.visit("", &hash)
         return hash.state.value
     }

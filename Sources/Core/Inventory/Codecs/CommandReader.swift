@@ -102,7 +102,9 @@ package struct CommandReader: FieldVisitor, NumberedFieldVisitor {
         guard let kind = CommandKind(rawValue: head.kind) else {
             throw .unknownCommand(kind: head.kind)
         }
-        (self.kind, group, shard) = (kind, GroupID(head.group), ShardID(head.shard))
+        self.kind = kind
+        group = GroupID(head.group)
+        shard = ShardID(head.shard)
         hasID = false
         try require(shard.isSystem == kind.isOfSystemShard)
     }

@@ -22,7 +22,8 @@ package enum FieldFallback {
 extension CommandRecord {
     /// The command without the fields that are `omitted` at this level.
     package func readable(at level: FeatureLevel) -> Self {
-        var (record, omission) = (self, Omission(level: level))
+        var record = self
+        var omission = Omission(level: level)
         record.visitAddedFields(&omission)
         return record
     }

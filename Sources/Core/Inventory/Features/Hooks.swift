@@ -366,7 +366,8 @@ extension EventShard {
 
     func describe(_ row: FeedRow, ofEvent index: EventIndex, in change: inout FeedChange) {
         if row.kind == .wishOffered {
-            (change.offer, change.seats) = (features.wishes.offer(in: row), [])
+            change.offer = features.wishes.offer(in: row)
+            change.seats = []
         } else {
             // In a change of an event, the feed's `amount` field has the allotment's number.
             change.allotment = features.allotments.allotmentName(

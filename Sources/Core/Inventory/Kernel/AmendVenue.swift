@@ -64,7 +64,8 @@ extension Inventory {
     package func venues(
         skipping skipped: Int, limit: Int, in organization: String? = nil
     ) -> (venues: [VenueView], next: Int?) {
-        var (found, next) = ([VenueView](), skipped)
+        var found = [VenueView]()
+        var next = skipped
         for id in system.venueOrder.dropFirst(skipped).prefix(Self.venuesScannedMax) {
             if let venue = venue(id), Owner.isVisible(venue.content.owner, to: organization) {
                 if found.count == limit { break }

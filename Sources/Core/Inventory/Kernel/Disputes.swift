@@ -165,14 +165,16 @@ extension EventShard {
             updateRefund(index) { $0.renewed += amount }
         }
         for (index, amount) in parts.reversed() {
-            let (old, order) = (refunds[index].row, beneficiary(ofRefund: index))
+            let old = refunds[index].row
+            let order = beneficiary(ofRefund: index)
             let bits = KeyDigest.of(.correction, "\(old.id.text)-\(old.renewed)")
             var row = RefundRow(
                 number: refunds.endIndex.number,
                 id: freeRefundID(of: RefundID(beside: old.id, bits: bits)),
                 paymentNumber: payment.number, amount: amount, status: .due, reason: old.reason,
                 createdAt: now, settledAt: nil, reference: "")
-            (row.beneficiary, row.original) = (order.number, old.original ?? old.number)
+            row.beneficiary = order.number
+            row.original = old.original ?? old.number
             // After an exchange between events, this payment makes the other event's refunds, and
             // `passedRefunds` lists its refunds for each. The new refund joins the old one's list.
             if let passed = orders[order].row.terms?.passedRefunds

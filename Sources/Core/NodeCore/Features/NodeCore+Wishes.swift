@@ -48,14 +48,16 @@ extension NodeCore {
         guard isOurs(wish.event), let layout = inventory.layout(ofEvent: wish.event) else {
             return .refuse(.notFound(.event))
         }
-        var (command, sections) = (wish, Set(wish.pick.sections))
+        var command = wish
+        var sections = Set(wish.pick.sections)
         for (position, name) in wish.sectionNames.enumerated() {
             guard let section = layout.section(lookingLike: name) else {
                 return .refuse(.optionRefused(.unknownSection(position)))
             }
             sections.insert(UInt32(section))
         }
-        (command.pick.sections, command.sectionNames) = (sections.sorted(), [])
+        command.pick.sections = sections.sorted()
+        command.sectionNames = []
         // While a member runs an older version, drop the name of the ticket holder. That version
         // would ignore it in a request, too.
         if members.featureLevel < command.featureLevel { command.holder = nil }

@@ -75,7 +75,8 @@ package struct ForcedElection: Hashable, Sendable {
     /// The candidate's last entry.
     package var lastKept: LogPosition
     package init(term: Term, lastKept: LogPosition) {
-        (self.term, self.lastKept) = (term, lastKept)
+        self.term = term
+        self.lastKept = lastKept
     }
 
     /// Records an election whose winner had every entry up to the end of `keptTerm`.
@@ -100,7 +101,8 @@ package struct DoubtMarks: Hashable, Sendable {
     /// Oldest first.
     package var forcedElections: [ForcedElection]
     package init(isEndInDoubt: Bool = false, forcedElections: [ForcedElection] = []) {
-        (self.isEndInDoubt, self.forcedElections) = (isEndInDoubt, forcedElections)
+        self.isEndInDoubt = isEndInDoubt
+        self.forcedElections = forcedElections
     }
 }
 

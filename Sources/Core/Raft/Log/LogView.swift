@@ -122,7 +122,8 @@ struct EntryTail: Sendable {
     /// As many entries from `from` on as fit, but at least one. Empty at the end of the log.
     func batch(from: LogIndex, bytesMax: Int) -> [Entry] {
         let start = slot(of: from)
-        var (stop, size) = (start, 0)
+        var stop = start
+        var size = 0
         while stop < slots.count {
             size += slots[stop].bytes
             if size > bytesMax, stop > start { break }

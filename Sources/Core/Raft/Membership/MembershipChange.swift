@@ -50,7 +50,8 @@ extension ClusterMembership {
     }
 
     private func adding(_ new: Member) throws(MembershipChangeError) -> ClusterMembership {
-        var (members, voters) = (members, voterSets.voters)
+        var members = members
+        var voters = voterSets.voters
         if let slot = members.firstIndex(where: { $0.id == new.id }) {
             members[slot].contact = new.contact ?? members[slot].contact
             // The node was wiped. It loses its vote until it has caught up again.
@@ -104,7 +105,8 @@ extension ClusterMembership {
     /// The membership after a learner becomes a voter. Nil if it should stay a learner.
     func promoting(_ id: NodeID) -> ClusterMembership? {
         guard let slot = members.firstIndex(where: { $0.id == id }) else { return nil }
-        var (members, voters) = (members, voterSets.voters + [id])
+        var members = members
+        var voters = voterSets.voters + [id]
         switch members[slot].pendingPromotion {
         case .none: return nil
         case .voter: members[slot].pendingPromotion = .none

@@ -80,7 +80,9 @@ extension ClusterMembership {
             guard instance.node.rawValue > 0 else { return nil }
             bootstrapNode = instance
         }
-        var (members, voters, outgoingVoters): ([Member], [NodeID], [NodeID]) = ([], [], [])
+        var members: [Member] = []
+        var voters: [NodeID] = []
+        var outgoingVoters: [NodeID] = []
         for _ in 0..<(try reader.u8()) {
             let id = NodeID(try reader.u16())
             guard id.rawValue > 0, let status = VotingStatus(rawValue: try reader.u8()) else {
@@ -89,7 +91,8 @@ extension ClusterMembership {
             if status == .voter || status == .bothVoters { voters.append(id) }
             if status == .outgoingVoter || status == .bothVoters { outgoingVoters.append(id) }
             var member = Member(id: id, incarnation: Incarnation(try reader.u64()))
-            let (promotion, predecessor) = (try reader.u8(), NodeID(try reader.u16()))
+            let promotion = try reader.u8()
+            let predecessor = NodeID(try reader.u16())
             // 0 is no promotion, 1 a promotion to voter, and 2 one that replaces `predecessor`.
             guard promotion <= 2 else { return nil }
             if promotion == 1 { member.pendingPromotion = .voter }

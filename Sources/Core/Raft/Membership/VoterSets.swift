@@ -54,7 +54,10 @@ package struct VoterSets: Hashable, Sendable {
     }
 
     private init() {
-        (voters, outgoingVoters, learners, members) = ([], [], [], [])
+        voters = []
+        outgoingVoters = []
+        learners = []
+        members = []
         quorumRule = .majority
     }
 

@@ -208,7 +208,10 @@ struct ElectionTimer: Sendable {
 
     var isShortened: Bool { shorterTimeout != nil }
 
-    mutating func restart() { (elapsed, shorterTimeout) = (0, nil) }
+    mutating func restart() {
+        elapsed = 0
+        shorterTimeout = nil
+    }
 
     /// Makes the timer run out after this many more ticks, unless it would do so anyway.
     mutating func shorten(to ticks: Int) {

@@ -16,9 +16,10 @@ package struct Incident: Hashable, Sendable {
     package var since: WallTime
 
     package init(code: String, organization: String?, detail: String, since: WallTime) {
-        (self.code, self.organization, self.detail, self.since) = (
-            code, organization, detail, since
-        )
+        self.code = code
+        self.organization = organization
+        self.detail = detail
+        self.since = since
     }
 }
 
@@ -34,7 +35,9 @@ package struct HealthReport: Hashable, Sendable {
         package var name: String
 
         package init(program: String, organization: String? = nil, name: String) {
-            (self.program, self.organization, self.name) = (program, organization, name)
+            self.program = program
+            self.organization = organization
+            self.name = name
         }
     }
 
@@ -49,7 +52,8 @@ package struct HealthReport: Hashable, Sendable {
     private static let textBytesMax = 1_024
 
     package init(from source: Source, age: Milliseconds = .zero, _ incidents: [Incident]) {
-        (self.source, self.age) = (source, age)
+        self.source = source
+        self.age = age
         self.incidents = Array(incidents.prefix(Self.incidentsMax))
     }
 
@@ -73,7 +77,9 @@ package struct HealthReport: Hashable, Sendable {
         let source = try Source(program: text() ?? "", organization: text(), name: text() ?? "")
         var report = HealthReport(from: source, age: Milliseconds(Int64(try reader.u32())), [])
         while reader.remaining > 0, report.incidents.count < incidentsMax {
-            let (code, organization, detail) = try (text(), text(), text())
+            let code = try text()
+            let organization = try text()
+            let detail = try text()
             guard let code, let detail, let since = WallTime(encoded: try reader.i64()) else {
                 return nil
             }

@@ -65,7 +65,8 @@ package struct MemberList: Hashable, Sendable {
         var members: [Entry] = []
         for _ in 0..<(try reader.u8()) {
             let (id, incarnation) = (NodeID(encoded: try reader.u16()), try reader.u64())
-            let (echoed, age) = (try reader.u64(), try reader.u32())
+            let echoed = try reader.u64()
+            let age = try reader.u32()
             // A time of 0 means that there is no echo, and then the age must be 0, too.
             guard let id, echoed > 0 || age == 0 else { return nil }
             let echo = Echo(

@@ -15,8 +15,10 @@ package struct RetentionTimes: Hashable, Sendable {
         liveEventSeconds: UInt32, eventSeconds: UInt32, changeSeconds: UInt32,
         endedHoldSeconds: UInt32
     ) {
-        (self.liveEventSeconds, self.eventSeconds) = (liveEventSeconds, eventSeconds)
-        (self.changeSeconds, self.endedHoldSeconds) = (changeSeconds, endedHoldSeconds)
+        self.liveEventSeconds = liveEventSeconds
+        self.eventSeconds = eventSeconds
+        self.changeSeconds = changeSeconds
+        self.endedHoldSeconds = endedHoldSeconds
     }
 
     /// The longer one of each time.
@@ -44,7 +46,9 @@ package struct SharedSettings: Hashable, Sendable {
     static let tag = UInt8.max
 
     package init(times: RetentionTimes, lacksTimes: Bool, digests: [UInt64]) {
-        (self.times, self.lacksTimes, self.digests) = (times, lacksTimes, digests)
+        self.times = times
+        self.lacksTimes = lacksTimes
+        self.digests = digests
     }
 
     func encode(into writer: inout ByteWriter) {

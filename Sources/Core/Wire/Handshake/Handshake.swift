@@ -314,7 +314,8 @@ private struct Proofs {
         }
         acceptor = code("holdfast handshake, acceptor:")
         initiator = code("holdfast handshake, initiator:")
-        let (cluster, group) = (challenge.from.cluster, challenge.from.group)
+        let cluster = challenge.from.cluster
+        let group = challenge.from.group
         protection =
             challenge.version < ProtocolVersionRange.authenticated
             ? .checksum(FrameSeed(cluster: cluster, group: group))

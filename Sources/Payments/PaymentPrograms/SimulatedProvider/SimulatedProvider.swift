@@ -166,7 +166,8 @@ struct SimulatedProvider<Store: Disk> {
                     reference: reference, paymentReference: terms.paymentReference, amount: amount),
                 at: now)
             // Even if only a part was missing, report the id and amount that the node asked for.
-            (made.id, made.amount) = (terms.id, terms.amount)
+            made.id = terms.id
+            made.amount = terms.amount
             return .refund(made)
         }
     }

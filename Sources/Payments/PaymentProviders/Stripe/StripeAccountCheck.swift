@@ -27,7 +27,8 @@ extension StripeAdapter {
             "amount": "2000", "currency": "usd", "description": "holdfast-payments --check",
         ]
         methods.add(to: &terms)
-        let (intents, refunds) = ("Payment Intents", "Charges and Refunds")
+        let intents = "Payment Intents"
+        let refunds = "Charges and Refunds"
         let created = try probe(intents, post(.createPayment, "/v1/payment_intents", terms))
         if let id = StripeIntent(created)?.id {
             let cancel = "/v1/payment_intents/\(percentEncoded(id))/cancel"

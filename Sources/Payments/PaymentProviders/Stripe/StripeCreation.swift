@@ -31,7 +31,8 @@ struct StripeCreation {
     /// same key.
     /// - Parameter amount: in Stripe's units.
     init(_ terms: PaymentTerms, amount: Int64, _ adapter: StripeAdapter) {
-        (self.terms, self.adapter) = (terms, adapter)
+        self.terms = terms
+        self.adapter = adapter
         required = [
             "amount": "\(amount)", "currency": terms.currency.lowercased(),
             "metadata[\(StripeIntent.ourIDField)]": terms.id,

@@ -145,7 +145,8 @@ struct StripeRefundObject: Hashable, Sendable {
         var refund = ProviderRefund(
             id: terms?.id ?? ourID, reference: id, paymentReference: intent,
             amount: terms?.amount ?? amount, status: status)
-        (refund.lacksFunds, refund.isDisputed) = (lacksFunds, isDisputed)
+        refund.lacksFunds = lacksFunds
+        refund.isDisputed = isDisputed
         return refund
     }
 }

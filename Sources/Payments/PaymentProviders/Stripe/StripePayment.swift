@@ -90,7 +90,8 @@ struct StripePayment: Conversation {
             reference = known
             return fetch()
         case .confirm(let confirmation):
-            (reference, receiptAddress) = (confirmation.reference, confirmation.receiptAddress)
+            reference = confirmation.reference
+            receiptAddress = confirmation.receiptAddress
             // The node sends no token once the buyer has acted at their bank.
             if confirmation.token.isEmpty { return fetch(.fetchingActed) }
             let isLegacyToken = confirmation.token.hasPrefix("tok_")
@@ -322,7 +323,8 @@ struct StripePayment: Conversation {
         // so that is safe.
         case .fetchingToRetry(let rejection, let token)
         where intent.reportableStatus == .requiresConfirmation:
-            (self.rejection, receiptAddress) = (rejection, nil)
+            self.rejection = rejection
+            receiptAddress = nil
             if !key.isEmpty { key += ":no-receipt" }
             return confirm(token)
         // Earlier versions of this program created intents that wait for a second confirm.

@@ -16,7 +16,8 @@ extension StripeAdapter {
 
     /// The cards are those of docs.stripe.com/testing.
     package var testCases: [ProviderTestCase] {
-        let (new, paid) = ("requires_confirmation", "succeeded \(ProviderTestCase.amount)")
+        let new = "requires_confirmation"
+        let paid = "succeeded \(ProviderTestCase.amount)"
         let disputes = get(.listEvents, "/v1/events", ["types[]": "charge.dispute.created"])
         let declines = [
             ("visa_chargeDeclined", "declined"),

@@ -14,8 +14,11 @@ final class RoundTrip {
         request: HTTPRequest, timeout: Milliseconds, deadline: MonotonicTime, stream: BodyStream?,
         completion: @escaping (Result<ClientResponse, HTTPClientError>) -> Void
     ) {
-        (self.request, self.timeout, self.deadline) = (request, timeout, deadline)
-        (self.stream, self.completion) = (stream, completion)
+        self.request = request
+        self.timeout = timeout
+        self.deadline = deadline
+        self.stream = stream
+        self.completion = completion
     }
 
     func fail(_ error: HTTPClientError) { completion(.failure(error)) }

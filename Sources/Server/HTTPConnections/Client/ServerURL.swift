@@ -44,7 +44,9 @@ package struct ServerURL: Sendable {
     }
 
     private init(_ url: HTTPURL, _ route: Route) {
-        (self.route, host, target) = (route, url.authority, url.target)
+        self.route = route
+        host = url.authority
+        target = url.target
     }
 }
 

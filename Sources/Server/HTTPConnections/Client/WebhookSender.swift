@@ -19,7 +19,9 @@ package final class WebhookSender {
             body: [UInt8], sign: @escaping () throws -> HeaderBlock,
             retryDelay: @escaping (Result<ClientResponse, HTTPClientError>, Int) -> Milliseconds?
         ) {
-            (self.body, self.sign, self.retryDelay) = (body, sign, retryDelay)
+            self.body = body
+            self.sign = sign
+            self.retryDelay = retryDelay
         }
     }
 

@@ -78,7 +78,8 @@ struct NodeList {
     /// Records which node answers at an address. A new node may take over the address of a dead
     /// one. If the former node is still healthy, the address must be a load balancer's.
     private mutating func identify(_ index: Int, by status: JSONValue) {
-        let (former, node) = (addresses[index].node, status["node_id"]?.text)
+        let former = addresses[index].node
+        let node = status["node_id"]?.text
         let isFormerHealthy = Self.members(in: status).contains { $0.id == former && $0.isHealthy }
         if former != node, isFormerHealthy { addresses[index].isBalancer = true }
         addresses[index].node = node

@@ -31,7 +31,10 @@ package final class NodeListWatch {
         authorization: HTTPHeaderValue? = nil, program: String, setting: String,
         warn: @escaping (String) -> Void
     ) {
-        (self.loop, self.nodes, self.authorization, self.warn) = (loop, nodes, authorization, warn)
+        self.loop = loop
+        self.nodes = nodes
+        self.authorization = authorization
+        self.warn = warn
         query = group.map { "?group=\($0)" } ?? ""
         describe = { $0.advice(to: program, toChange: setting) }
         list = NodeList(nodes.map(\.host.text))

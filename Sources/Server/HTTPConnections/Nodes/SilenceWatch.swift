@@ -27,7 +27,9 @@ package final class SilenceWatch {
 
     /// - Parameter mayGiveUp: whether there is another node to ask.
     package init(loop: EventLoop, server: ServerURL, mayGiveUp: @escaping () -> Bool = { true }) {
-        (self.loop, self.server, self.mayGiveUp) = (loop, server, mayGiveUp)
+        self.loop = loop
+        self.server = server
+        self.mayGiveUp = mayGiveUp
     }
 
     /// Whether the node was given up recently, and hasn't been heard since.
@@ -40,7 +42,9 @@ package final class SilenceWatch {
     func shouldGiveUp(isWaiting: Bool) -> Bool {
         quietSweeps = isWaiting ? quietSweeps + 1 : 0
         if quietSweeps >= Self.quietSweepsMax, mayGiveUp() {
-            (quietSweeps, gaveUpAt, prober) = (0, loop.now, nil)
+            quietSweeps = 0
+            gaveUpAt = loop.now
+            prober = nil
             return true
         }
         if isWaiting, quietSweeps.isMultiple(of: Self.probeIntervalSweeps) { probe() }

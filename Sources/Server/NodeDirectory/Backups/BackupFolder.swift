@@ -26,7 +26,8 @@ package struct BackupFolder: Sendable {
         package let path: String
         package let manifest: SnapshotManifest
         package init(path: String, manifest: SnapshotManifest) {
-            (self.path, self.manifest) = (path, manifest)
+            self.path = path
+            self.manifest = manifest
         }
 
         package var moment: LogMoment {
@@ -99,7 +100,8 @@ package struct BackupFolder: Sendable {
         let names = try failing(as: BackupError.disk) { () throws(DiskError) in
             try Self.names(in: path)
         }
-        var (firstFile, foreignFile) = ("", String?.none)
+        var firstFile = ""
+        var foreignFile = String?.none
         for name in names {
             let file = "\(path)/\(name)"
             guard let found = try add(name, at: file) else { continue }

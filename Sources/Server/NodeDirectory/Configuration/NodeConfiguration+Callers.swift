@@ -49,9 +49,8 @@ extension NodeConfiguration {
             api.corsOrigins.append(origin)
         }
         for var object in try root.objects("buyer_tokens") {
-            let (id, organization) = (
-                try object.text("kid"), try object.optionalText("organization")
-            )
+            let id = try object.text("kid")
+            let organization = try object.optionalText("organization")
             for (key, name) in [("kid", id), ("organization", organization ?? id)]
             where !TokenSecret.isName(name) {
                 throw object.error(key, .badForm(expected: "1 to 128 bytes of printable text"))

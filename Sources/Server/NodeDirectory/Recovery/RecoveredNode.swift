@@ -121,7 +121,8 @@ package struct RecoveredNode<D: Disk> {
     /// Refuses to start if `feature_level_max` is below the cluster's feature level, because the
     /// node would halt at the next entry.
     private func checkLevel(_ configuration: NodeConfiguration) throws(StartError) {
-        let (reached, allowed) = (inventory.appliedLevel, configuration.core.featureLevel)
+        let reached = inventory.appliedLevel
+        let allowed = configuration.core.featureLevel
         guard reached > allowed else { return }
         throw .configuration(
             configuration.error(

@@ -201,7 +201,8 @@ extension DataDirectory {
         try failing(as: StartError.store) { () throws(StoreError) in
             try SeatStore.adopt(directory: shardDirectory, by: identity.store)
         }
-        let (position, now) = (manifest.position, SystemClock.wallNow())
+        let position = manifest.position
+        let now = SystemClock.wallNow()
         var digest = manifest.digest
         var restoration = Restoration(
             summary: manifest.summary, index: position.index, time: manifest.clock)

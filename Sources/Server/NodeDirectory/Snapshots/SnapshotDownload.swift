@@ -58,7 +58,8 @@ package struct SnapshotDownload<D: Disk> {
         case .fetching(let manifest, var file, var offset):
             var parts: [(part: SnapshotPart, bytes: Int)] = []
             while parts.count < count, file < manifest.files.count {
-                let (shard, size) = (manifest.files[file].shard, manifest.files[file].bytes)
+                let shard = manifest.files[file].shard
+                let size = manifest.files[file].bytes
                 let bytes = min(SnapshotPiece.bytesMax, size - offset)
                 parts.append(
                     (.file(shard, snapshot: manifest.position.index, offset: offset), bytes))

@@ -75,7 +75,8 @@ extension Node {
         // history (the id of the cluster's life since it was founded or restored) may still be that
         // of the backup it was restored from.
         guard core.staleness != nil else { return backup.refuse(.nothingYet) }
-        let (applied, history) = (core.appliedIndex, core.inventory.history)
+        let applied = core.appliedIndex
+        let history = core.inventory.history
         let after = query.after ?? applied
         // Refuse a backup that is ahead of the leader's log. A leader has every committed entry, so
         // its disk must have been rolled back.
@@ -94,7 +95,8 @@ extension Node {
     /// restore this log up to `saved`.
     func recordBackup(upTo saved: LogIndex) {
         guard let staleness = core.staleness else { return }
-        let (now, isFirstRequest) = (loop.instant, !backupLag.hasBegun)
+        let now = loop.instant
+        let isFirstRequest = !backupLag.hasBegun
         let confirmedAt = now.wall + (.zero - staleness)
         let present = (core.appliedIndex, confirmedAt)
         guard let time = backupLag.record(saved, present: present) else { return }

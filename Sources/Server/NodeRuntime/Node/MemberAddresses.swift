@@ -93,7 +93,9 @@ extension Node {
     }
 
     private func resolveMemberAddresses() {
-        let (targets, number, inbox) = (addresses.targets(of: membership), membershipNumber, inbox)
+        let targets = addresses.targets(of: membership)
+        let number = membershipNumber
+        let inbox = inbox
         if let endpoints = MemberAddresses.numeric(targets) { return take(endpoints, of: number) }
         let thread = try? Thread.start(name: "holdfast-names") {
             _ = inbox.offer(.resolved(MemberAddresses.resolve(targets), membership: number))

@@ -43,7 +43,8 @@ extension Node {
     /// unavailable name server can't delay a node's startup or its heartbeats.
     func resolveProviderAddress() {
         guard let provider else { return }
-        let (text, inbox) = (provider.address, inbox)
+        let text = provider.address
+        let inbox = inbox
         if let address = SocketAddress(text) { return post([.useAddresses([address])]) }
         _ = try? Thread.start(name: "holdfast-names") {
             let found = Result { () throws(AddressError) in try SocketAddress.resolve(text) }

@@ -90,7 +90,8 @@ extension Node {
             }
             return
         }
-        let (applied, last) = (core.appliedIndex, core.raft.lastPosition.index)
+        let applied = core.appliedIndex
+        let last = core.raft.lastPosition.index
         // Without a leader's confirmation, the backup also takes the entries that aren't applied
         // yet.
         let hasContent = applied > .zero || (!isConfirmed && last > .zero)

@@ -202,7 +202,9 @@ final class OutgoingLink {
             queue = SendQueue(session.protection, version: session.version, limits: context.limits)
             if session.hasReceipts { awaitReceipts() }
             lastAddress = untried[0]
-            (untried, failures, reportedFailures) = ([], [], [])
+            untried = []
+            failures = []
+            reportedFailures = []
             context.receiver.peerConnected(session, .sending)
         case .failed(let error):
             fail(error)

@@ -82,6 +82,8 @@ final class OutgoingLinks {
 
     func close() {
         for link in members + nonMembers { link.close() }
-        (members, nonMembers, inbound) = ([], [], [:])
+        members = []
+        nonMembers = []
+        inbound = [:]
     }
 }

@@ -91,7 +91,8 @@ package final class DevClock {
     func drive(_ node: Node) {
         host.didIterate(isReady: node.core.isReadyToLead)
         while let handler = node.handler, let advance = advances.first {
-            let (request, isDone) = (advance.request, proceed(&advances[0], node))
+            let request = advance.request
+            let isDone = proceed(&advances[0], node)
             guard isDone || node.loop.now >= advance.deadline else { return }
             advances.removeFirst()
             if isDone {
@@ -127,7 +128,8 @@ package final class DevClock {
         if !advance.hasJumped, loop.wallLead != advance.lead {
             // Refunds that are due already must begin before the jump, or they would end after it.
             guard settleProvider(&advance, node) else { return false }
-            (advance.hasJumped, advance.hasPolledProvider) = (true, false)
+            advance.hasJumped = true
+            advance.hasPolledProvider = false
         }
         // Jump from stop to stop. Usually the first stop is the goal. But a waiting room admits at
         // most one second's worth of buyers per jump, so `nextClockStop` then returns a stop for

@@ -16,7 +16,8 @@ extension RequestHandler {
             // Renew the stamp, because the term may have changed. It is nil if the client has hung
             // up.
             guard let stamp = stamp(for: request.incoming, from: request.origin) else {
-                let (incoming, start) = (request.incoming, request.startedAt)
+                let incoming = request.incoming
+                let start = request.startedAt
                 return finish(incoming.withdrawnResponse, incoming, request.origin, since: start)
             }
             request.attempt?.stamp = stamp

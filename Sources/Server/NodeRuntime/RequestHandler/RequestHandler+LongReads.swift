@@ -94,7 +94,8 @@ extension RequestHandler {
     /// slot.
     func releaseSlot(of request: consuming PendingRequest, _ answer: (PendingRequest) -> Void) {
         request.hasSlot = false
-        let (lane, start) = (request.lane, loop.exactNow)
+        let lane = request.lane
+        let start = loop.exactNow
         answer(request)
         scheduler.spend(from: start, to: loop.exactNow, in: lane)
         scheduler.end(in: lane)
@@ -106,7 +107,8 @@ extension RequestHandler {
         guard let operation = read.operation else { return releaseSlot(of: request, sendMetrics) }
         if defersOrRefusesStream(request) { return scheduler.end(in: request.lane) }
         request.hasSlot = true
-        let (lane, start) = (request.lane, loop.exactNow)
+        let lane = request.lane
+        let start = loop.exactNow
         if let group = read.group { sharedLists.close(group) }
         submit(operation, for: request, sharedWith: read.group)
         scheduler.spend(from: start, to: loop.exactNow, in: lane)

@@ -27,7 +27,7 @@ import Wire
 package final class RequestHandler {
     let loop: EventLoop
     let decoder: RequestDecoder
-    private let description: LazyDescription
+    let description: LazyDescription
     var pages: WebPages
     // Exclusivity isn't checked, because these values can't call back into this class.
     @exclusivity(unchecked) var renderer: ResponseRenderer
@@ -36,7 +36,7 @@ package final class RequestHandler {
     let limiter: CallLimiter?
     let memory: MemoryBudget
     let health: SharedHealth
-    private let logger: Logger?
+    let logger: Logger?
     /// Nil if no request is logged.
     let requestLog: RequestLog?
     /// A fast request whose status is below this is never logged, so it skips the log's other
@@ -123,10 +123,16 @@ package final class RequestHandler {
         decoder = RequestDecoder(configuration.api)
         tokens = TokenVerifier(configuration.api.tokenSecrets)
         renderer = ResponseRenderer(configuration.api)
-        (description, pages) = (shared.fixed.description, shared.fixed.pages)
-        (metrics, logger, health) = (shared.metrics, shared.logger, shared.health)
-        (limiter, memory, streams) = (shared.limiter, shared.memory, shared.streams)
-        (keySecrets, requestLog) = (shared.keySecrets, shared.requestLog)
+        description = shared.fixed.description
+        pages = shared.fixed.pages
+        metrics = shared.metrics
+        logger = shared.logger
+        health = shared.health
+        limiter = shared.limiter
+        memory = shared.memory
+        streams = shared.streams
+        keySecrets = shared.keySecrets
+        requestLog = shared.requestLog
         loggedStatusMin = configuration.requestLog == .all ? 0 : HTTPStatus.tooManyRequests.rawValue
         requestTimeout = configuration.server.requestTimeout
         self.node = node
@@ -164,138 +170,6 @@ package final class RequestHandler {
 
     /// Begins to serve peers that forward their clients' requests.
     func serve(_ peers: any ForwardingPeers) { self.peers = peers }
-
-    // MARK: requests
-
-    /// Decodes an admitted request whose body has arrived, and acts on it.
-    /// - Parameter start: when the request arrived.
-    /// - Parameter isRepeated: the core has seen it before, and it already counts towards the
-    ///   quota.
-    func take(
-        _ incoming: consuming Incoming, _ body: [UInt8], from origin: Origin,
-        since start: MonotonicTime, isRepeated: Bool = false
-    ) {
-        // Only a key that was issued through the API can have been revoked since the head arrived.
-        if incoming.issued != nil, refusesRevokedKey(incoming, from: origin, since: start) {
-            return
-        }
-        if incoming.endpoint == .purchase { gate.recordPurchase(at: loop.now) }
-        // `wallTime` and `realTime` differ only in `holdfast dev`, where a test can set the clock
-        // forward. A new API key's expiry follows that clock, but tokens and signatures use the
-        // real time.
-        let now = incoming.endpoint == .issueKey ? wallTime : realTime
-        guard !decodesInBackground(incoming, body, from: origin, at: now, isRepeated: isRepeated)
-        else {
-            return
-        }
-        let decision =
-            if incoming.endpoint == .issueKey, let call = incoming.callID(body: body) {
-                decodeNewKey(&incoming, body, call: call, from: origin)
-            } else {
-                decoder.decode(&incoming, body: body, at: now, random: { random.nextUInt128() })
-            }
-        guard isRepeated || isWithinQuota(decision, incoming, origin) else { return }
-        act(on: decision, incoming, body, origin, since: start)
-    }
-
-    /// Continues after a body was decoded on another thread.
-    func resume(
-        with decision: Decision, _ incoming: Incoming, _ body: [UInt8], _ origin: Origin,
-        isRepeated: Bool, keeping memory: MemoryBudget.Grant
-    ) {
-        guard isRepeated || isWithinQuota(decision, incoming, origin) else { return }
-        act(on: decision, incoming, body, origin, since: loop.now, keeping: [memory])
-    }
-
-    private func act(
-        on decision: Decision, _ incoming: Incoming, _ body: [UInt8], _ origin: Origin,
-        since start: MonotonicTime, keeping memory: [MemoryBudget.Grant] = []
-    ) {
-        // If the client has given the call an id, it may retry it. The stamp records that the
-        // client still waits for this attempt, and is nil if it has hung up.
-        var attempt: Attempt?
-        if let call = incoming.callID(body: body) {
-            guard let stamp = stamp(for: incoming, from: origin) else {
-                return finish(incoming.withdrawnResponse, incoming, origin, since: start)
-            }
-            attempt = Attempt(call: call, stamp: stamp)
-        }
-        switch decision {
-        case .respond(let response):
-            finish(response, incoming, origin, since: start)
-        case .metrics:
-            let request = PendingRequest(
-                incoming: incoming, origin: origin, body: [], startedAt: start)
-            schedule(LongRead(operation: nil, request: request))
-        case .description:
-            finish(description.value.response(to: incoming), incoming, origin, since: start)
-        case .page:
-            finish(pages.response(to: incoming), incoming, origin, since: start)
-        // With a report, another program such as the backup posts its own health. Without one, the
-        // caller reads the cluster's health.
-        case .health(let report?):
-            health.use { $0.post(report, isFirstHand: true, at: loop.instant) }
-            finish(incoming.reportAcceptedResponse, incoming, origin, since: start)
-        case .health(nil):
-            let board = health.use { $0 }
-            finish(incoming.health(board, at: loop.now), incoming, origin, since: start)
-        case .kill:
-            respond(
-                to: PendingRequest(incoming: incoming, origin: origin, body: [], startedAt: start),
-                with: .outcome(.done))
-            // `scripts/cluster` starts a node again when it reads this line.
-            logger?.warn("killed on request")
-            // In a later iteration, because the answer is sent at the end of this one.
-            loop.schedule(after: Milliseconds(1)) { killProcess() }
-        case .advanceClock(let span):
-            let request = PendingRequest(
-                incoming: incoming, origin: origin, body: [], startedAt: start, attempt: attempt)
-            guard let refusal = devClock?.begin(advancingBy: span, for: request) else { return }
-            finish(refusal, incoming, origin, since: start)
-        case .backup(let query):
-            backUp(query, incoming, origin)
-        case .submit(let operation):
-            if let response = renderer.cachedResponse(to: incoming, at: loop.now) {
-                metrics.seatMaps[.cache].add()
-                return finish(response, incoming, origin, since: start)
-            }
-            if incoming.endpoint == .readiness, case .leaving = state {
-                return finish(incoming.shuttingDownResponse, incoming, origin, since: start)
-            }
-            var request = PendingRequest(
-                incoming: incoming, origin: origin, body: body, startedAt: start, memory: memory,
-                attempt: attempt)
-            if SharedLists.mayShare(incoming) { return scheduleOrJoinRead(operation, for: request) }
-            guard takesSeats(of: operation, for: &request) else { return }
-            ask(request.seats?.limiting(operation) ?? operation, for: request)
-        }
-    }
-
-    /// Submits an operation to the core. A long read first waits for the scheduler.
-    func ask(_ operation: Operation, for request: PendingRequest) {
-        if case .read = operation, request.incoming.endpoint.isScheduled,
-            !request.incoming.hasUnconfirmedKey
-        {
-            return schedule(LongRead(operation: operation, request: request))
-        }
-        submit(operation, for: request)
-    }
-
-    func submit(
-        _ operation: Operation, for request: PendingRequest,
-        sharedWith group: SharedLists.Group? = nil
-    ) {
-        // After draining, the node may end before there is an answer.
-        if case .drained = state {
-            for other in group?.requests ?? [] { respond(to: other, with: .unavailable(.noLeader)) }
-            return respond(to: request, with: .unavailable(.noLeader))
-        }
-        request.incoming.enter(.core, at: loop.now)
-        let id = pending.insert(request)
-        if let group { sharedLists.inFlight[id] = group }
-        let attributed = request.attributed(operation)
-        node.submit(ClientRequest(id: id, operation: attributed, attempt: request.attempt))
-    }
 
     // MARK: replies
 

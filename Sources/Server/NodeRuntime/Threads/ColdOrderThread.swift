@@ -22,7 +22,9 @@ struct ColdOrderThread {
     private var check = (shard: 0, progress: ColdOrderCheck())
 
     private init(files: ColdOrderStore, shardCount: Int, mailboxes: NodeMailboxes) {
-        (self.files, self.shardCount, self.mailboxes) = (files, shardCount, mailboxes)
+        self.files = files
+        self.shardCount = shardCount
+        self.mailboxes = mailboxes
     }
 
     /// After each step, the check pauses for this many times as long as the step took.
@@ -67,7 +69,9 @@ struct ColdOrderThread {
     /// Answers the queries. Stops early once the answers have as many orders as the node can handle
     /// at once. The node asks for the rest again.
     private func read(_ queries: [ColdOrderQuery]) {
-        var (answers, failed, orderCount) = ([ColdOrderAnswer](), [ColdOrderQuery](), 0)
+        var answers = [ColdOrderAnswer]()
+        var failed = [ColdOrderQuery]()
+        var orderCount = 0
         for query in queries where orderCount < ColdOrderQuery.ordersMax {
             do throws(StoreError) {
                 let answer = try files.answer(query)
@@ -85,7 +89,8 @@ struct ColdOrderThread {
 
     /// Does one step of the check for damage, and returns the time until the next step.
     private mutating func advanceCheck() -> Milliseconds {
-        let (shard, began) = (ShardID(UInt8(check.shard)), SystemClock.monotonicNow())
+        let shard = ShardID(UInt8(check.shard))
+        let began = SystemClock.monotonicNow()
         var hasMore = false
         do throws(StoreError) {
             hasMore = try files.advance(&check.progress, in: shard)

@@ -136,7 +136,8 @@ struct LogThread {
         if let refusal = FileLoss.ofAccess(to: layout) {
             loss = refusal
         } else if !hasIdentity, !FileSystem.exists(layout.identityFile) {
-            (loss, wereFilesDeleted) = (.identity, true)
+            loss = .identity
+            wereFilesDeleted = true
         } else if log.lacksFiles() {
             loss = (try? log.rewriteMissingFiles()) == nil ? .log : .repaired
             wereFilesDeleted = true
@@ -268,7 +269,8 @@ struct LogThread {
 
     private mutating func compact(_ compaction: LogCompaction) throws(WALError) {
         removableIndex = compaction.safeIndex
-        let (base, bytesMax) = (log.base, space.bytesMax)
+        let base = log.base
+        let bytesMax = space.bytesMax
         try attemptBackgroundWrite { (log) throws(WALError) in
             try log.compact(
                 targetIndex: compaction.targetIndex, safeIndex: compaction.safeIndex,

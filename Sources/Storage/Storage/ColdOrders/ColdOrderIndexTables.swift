@@ -110,7 +110,8 @@ enum ColdOrderIndexTables: TableGroup {
         """,
         blank: ColdOrderTotals(number: 0)
     ) { row, column throws(StoreError) in
-        var (digest, figures) = (Int64(bitPattern: row.digest), row.figures)
+        var digest = Int64(bitPattern: row.digest)
+        var figures = row.figures
         var seal = Int64(bitPattern: row.checksum)
         try column("event_no", &row.number, .key)
         try column("order_count", &row.orderCount)
@@ -229,7 +230,8 @@ enum ColdOrderIndexTables: TableGroup {
         let rows = try connection.prepare(
             "SELECT row_no FROM present_rows WHERE table_name = ? ORDER BY 1")
         rows.bind(text: table.keys.table)
-        var (pieces, numbers) = ([KeyRange](), [Int64]())
+        var pieces = [KeyRange]()
+        var numbers = [Int64]()
         while try rows.step() {
             numbers.append(rows.int64())
             guard numbers.count == rowsMax else { continue }

@@ -60,7 +60,8 @@ final class ColdOrderReader {
     private let statements: PreparedStatements
 
     init(_ connection: Connection, shard: ShardID) {
-        (self.connection, self.shard) = (connection, shard)
+        self.connection = connection
+        self.shard = shard
         statements = PreparedStatements(connection)
     }
 
@@ -97,7 +98,8 @@ extension ColdOrderReader: ColdOrderFile {
     /// Finds the orders that have the search's key, such as a user or a seat, sorted by their
     /// *rank* under that key and then by number.
     func cursors(_ search: ColdOrderSearch) throws(StoreError) -> [ColdOrderCursor] {
-        let (key, first) = (search.key, search.first)
+        let key = search.key
+        let first = search.first
         // Ids of orders, payments and refunds are indexed by their own tables.
         if let sql = key.ownIndex { return try order(withID: key, sql) }
         let byKey = """

@@ -24,7 +24,8 @@ enum EventLogTable: TableGroup {
         onConflict: .fail,
         blank: EventLogRow(eventNumber: 0, at: .zero, owner: nil, action: .eventCreated)
     ) { row, column throws(StoreError) in
-        var (action, order) = (row.action.rawValue, row.order?.text)
+        var action = row.action.rawValue
+        var order = row.order?.text
         try column("event_no", &row.eventNumber, .key)
         try column("entry_no", &row.number, .key)
         try column("at_ms", &row.at)
@@ -36,7 +37,8 @@ enum EventLogTable: TableGroup {
         try column("order_id", &order)
         try column("seats", &row.seats)
         try column("subject", &row.subject)
-        (row.action, row.order) = (known ?? row.action, order.flatMap { OrderID($0) })
+        row.action = known ?? row.action
+        row.order = order.flatMap { OrderID($0) }
     }
 
     static func isNeeded(for changes: RowChanges) -> Bool { changes.features.eventLogs.count > 0 }

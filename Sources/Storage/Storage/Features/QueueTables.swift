@@ -148,7 +148,8 @@ enum QueueTables: TableGroup {
     static func load(into image: inout ShardImage, _ connection: Connection) throws(StoreError) {
         image.features.queues.rows = try queues.load(connection)
         try blocks.forEach(connection) { row, _ in
-            var (key, reader) = (row.first, ByteReader(row.bytes))
+            var key = row.first
+            var reader = ByteReader(row.bytes)
             while let ticketBits = try? reader.u128(), let user = try? reader.u128() {
                 image.features.queues.places.append(
                     QueuePlaceRow(

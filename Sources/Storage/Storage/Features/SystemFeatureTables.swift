@@ -24,7 +24,8 @@ enum KeyTable: TableGroup {
         """,
         order: "created_at_ms, key_id", blank: KeyRow(content: .blank, createdAt: .zero)
     ) { row, column throws(StoreError) in
-        var (id, digest) = (row.content.id, Optional(row.content.digest))
+        var id = row.content.id
+        var digest = Optional(row.content.digest)
         try column("key_id", &id, .key)
         try column("sha256", &digest)
         row.content.digest = digest ?? .zero

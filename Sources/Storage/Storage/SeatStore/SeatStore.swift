@@ -22,7 +22,8 @@ package final class SeatStore {
                     path: "\(directory)/\(shard.name).sqlite", shard: shard, identity: identity,
                     mode: mode))
         }
-        (self.shards, self.directory) = (shards, directory)
+        self.shards = shards
+        self.directory = directory
     }
 
     /// The shard's store; the shard must be one of this node's.

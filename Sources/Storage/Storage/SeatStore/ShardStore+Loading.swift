@@ -57,7 +57,8 @@ extension ShardStore {
     /// shard, which relies on undamaged rows.
     package func loadInPieces(rowsMax: Int = rowsPerPiece) throws(StoreError) -> ShardLoad {
         try read { image, check throws(StoreError) in
-            let (image, sums) = (image, try sums(of: image, rowsMax, &check))
+            let image = image
+            let sums = try sums(of: image, rowsMax, &check)
             // `RestoredShard` reads each table as a sequence of pieces. An iterator can't throw, so
             // it stores the first error and ends, and the error is thrown below.
             var failure: StoreError?

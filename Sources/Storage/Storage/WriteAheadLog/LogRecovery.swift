@@ -111,7 +111,8 @@ struct LogRecovery<D: Disk> {
         _ found: ArraySlice<OpenSegment>, into scan: inout LogScan
     ) throws(WALError) -> Newest? {
         for index in found.indices {
-            let (header, file) = (found[index].header, found[index].file)
+            let header = found[index].header
+            let file = found[index].file
             let size = try onDisk { () throws(DiskError) in try disk.size(file) }
             let bytes = try read(file, of: header.number, count: size)
             if index + 1 == found.endIndex {
@@ -151,7 +152,8 @@ struct LogRecovery<D: Disk> {
     /// - Returns: the size of the newest segment's file.
     mutating func makeDurable(_ newest: Newest, of scan: inout LogScan) throws(WALError) -> Int {
         let end = scan.segments[scan.segments.count - 1].end
-        let (oldest, syncedEnd) = (scan.segments[0].number, scan.syncedEnd)
+        let oldest = scan.segments[0].number
+        let syncedEnd = scan.syncedEnd
         let isEndInDoubt = scan.isEndInDoubt
         let endsCleanly = scan.isKnownSynced && newest.isBlank(from: end)
         if !endsCleanly {
@@ -168,7 +170,8 @@ struct LogRecovery<D: Disk> {
         // Write the mark records at the segment's end again, in case their sync failed. They are
         // empty, and only state that everything before them is synced, so they may be rewritten in
         // place.
-        let (start, records) = (scan.closingMarks, newest.bytes[scan.closingMarks..<end])
+        let start = scan.closingMarks
+        let records = newest.bytes[scan.closingMarks..<end]
         try onDisk { () throws(DiskError) in
             if !records.isEmpty { try disk.write(newest.file, at: start, Array(records)) }
             try disk.sync(newest.file)

@@ -10,7 +10,9 @@ package struct CommandTree {
         let commands: [Subcommand]
 
         package init(_ title: String, isFeatured: Bool = false, _ commands: [Subcommand]) {
-            (self.title, self.isFeatured, self.commands) = (title, isFeatured, commands)
+            self.title = title
+            self.isFeatured = isFeatured
+            self.commands = commands
         }
     }
 
@@ -23,13 +25,15 @@ package struct CommandTree {
         package init(
             _ name: String, _ summary: String, list: [(String, String)] = [], text: String = ""
         ) {
-            (self.name, self.summary) = (name, summary)
+            self.name = name
+            self.summary = summary
             let heading = name.uppercased().replacing("-", with: " ")
             self.text = HelpText.list(heading, list) + HelpText.paragraphs(text)
         }
 
         fileprivate init(listing groups: [Group]) {
-            (name, summary) = ("commands", "all commands, and what each one does")
+            name = "commands"
+            summary = "all commands, and what each one does"
             text = groups.map(\.list).joined(separator: "\n")
         }
     }
@@ -60,7 +64,9 @@ package struct CommandTree {
                 parameters: [.positional("[COMMAND…]")], examples: ["\(name) help commands"]
             ) { _ in ExitCode.success },
         ]
-        (self.name, self.title, self.groups) = (name, title, groups + [Group("other", builtIn)])
+        self.name = name
+        self.title = title
+        self.groups = groups + [Group("other", builtIn)]
         self.topics = [Topic(listing: self.groups)] + topics
     }
 
@@ -101,7 +107,9 @@ package struct CommandTree {
             return writeToStandardOutput(
                 "\(name) help \(topic.name): \(topic.summary)\n\n\(topic.text)")
         }
-        var (text, title, choices) = (firstScreen, name, commands)
+        var text = firstScreen
+        var title = name
+        var choices = commands
         for word in words where !choices.isEmpty {
             guard let command = choices.first(where: { $0.name == word }) else {
                 let names = choices.map(\.name) + (title == name ? topics.map(\.name) : [])

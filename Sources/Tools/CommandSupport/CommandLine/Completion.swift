@@ -9,7 +9,8 @@ extension CommandTree {
 
     /// - Parameter words: those after the program's name. The last one is being typed.
     func completions(of words: [String]) -> [String] {
-        let (typed, word) = (Array(words.dropLast()), words.last ?? "")
+        let typed = Array(words.dropLast())
+        let word = words.last ?? ""
         let path = typed.first == "help" ? Array(typed.dropFirst()) : typed
         guard let first = path.first else {
             let options = ["--help:print the help", "--version:print the version"]
@@ -40,7 +41,9 @@ extension Subcommand {
             $0.placeholder != nil
         }
         // Count the positional arguments. `pending` is an option whose value comes next.
-        var (pending, wordCount, areOptionsOver) = (Parameter?.none, 0, false)
+        var pending = Parameter?.none
+        var wordCount = 0
+        var areOptionsOver = false
         for argument in typed where pending.take() == nil {
             if areOptionsOver || !argument.hasPrefix("-") || argument == "-" {
                 wordCount += 1

@@ -24,7 +24,9 @@ package struct Parameter: Sendable {
     package var label: String { [name, placeholder].compactMap(\.self).joined(separator: " ") }
 
     private init(_ name: String?, _ placeholder: String?, _ help: [String]) {
-        (self.name, self.placeholder, self.help) = (name, placeholder, help.joined(separator: " "))
+        self.name = name
+        self.placeholder = placeholder
+        self.help = help.joined(separator: " ")
         let bare = placeholder?.filter(\.isLetter)
         kind = bare == "FILE" ? .file : bare == "DIR" ? .folder : .text
     }
@@ -46,7 +48,12 @@ package struct Parameter: Sendable {
     package var repeatable: Parameter { with { $0.isRepeatable = true } }
     /// Marks an option that has no effect and is hidden. It is accepted because an earlier version
     /// accepts it.
-    package var ignored: Parameter { with { ($0.isHidden, $0.variable) = (true, nil) } }
+    package var ignored: Parameter {
+        with {
+            $0.isHidden = true
+            $0.variable = nil
+        }
+    }
     package var file: Parameter { with { $0.kind = .file } }
 
     /// The values that the help lists and a shell offers. The command itself checks the value.

@@ -35,9 +35,14 @@ package struct Subcommand {
         parameters: [Parameter] = [], examples: [String] = [], verbs: [Subcommand] = [],
         action: Action? = nil
     ) {
-        (self.name, self.summary, self.forms) = (name, summary, forms)
-        (self.description, self.parameters, self.examples) = (description, parameters, examples)
-        (self.verbs, self.action) = (verbs, action)
+        self.name = name
+        self.summary = summary
+        self.forms = forms
+        self.description = description
+        self.parameters = parameters
+        self.examples = examples
+        self.verbs = verbs
+        self.action = action
     }
 
     /// An organizer's verb. It also has `Parameter.client`, and succeeds unless it throws.
@@ -71,9 +76,8 @@ package struct Subcommand {
     /// - Returns: the exit code.
     package func run(_ arguments: [String], of program: String = "holdfast") -> Int32 {
         let (verb, rest) = verb(in: arguments)
-        let (command, title) = (
-            verb ?? self, "\(program) \(name)" + (verb.map { " \($0.name)" } ?? "")
-        )
+        let command = verb ?? self
+        let title = "\(program) \(name)" + (verb.map { " \($0.name)" } ?? "")
         if asksForHelp(arguments) {
             writeToStandardOutput(command.help(title))
             return ExitCode.success
@@ -135,7 +139,8 @@ package struct Subcommand {
     package func parse(
         _ arguments: [String], _ defaults: inout ClusterDefaults
     ) throws(UsageError) -> ParsedArguments {
-        let (syntax, options) = (syntax, Set(parameters.compactMap(\.name)))
+        let syntax = syntax
+        let options = Set(parameters.compactMap(\.name))
         var reader = CommandLineReader<UsageError>(
             arguments, positionals: ["[WORD…]"], options: options)
         var given: Set<String> = []

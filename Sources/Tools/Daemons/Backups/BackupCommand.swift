@@ -113,7 +113,8 @@ package enum BackupCommand {
         guard !arguments.hasAny(["--to"]), !arguments.has("--replace") else {
             throw CommandError.misused("--follow can't be combined with --to or --replace")
         }
-        let (urls, days) = (try nodes(in: arguments), try keepDays(in: arguments))
+        let urls = try nodes(in: arguments)
+        let days = try keepDays(in: arguments)
         try Tunnel.requireLibrary(for: urls)
         for stop in [SIGTERM, SIGINT] {
             signal(stop) { _ in BackupCommand.isStopped.store(true, ordering: .relaxed) }

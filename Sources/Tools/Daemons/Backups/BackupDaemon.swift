@@ -151,7 +151,9 @@ struct BackupDaemon: ~Copyable {
         let result = Mailbox<Download>(capacity: 1, wakeup: try Wakeup())
         downloadCount += 1
         downloadBeganAt = SystemClock.monotonicNow()
-        let (file, keyFile, rate) = (folder.snapshotDraft(downloadCount), keyFile, bytesPerSecond)
+        let file = folder.snapshotDraft(downloadCount)
+        let keyFile = keyFile
+        let rate = bytesPerSecond
         let cluster = folder.source?.cluster
         // On the first attempt, tell the client about the other nodes, so that it gives up early on
         // a silent node. Later attempts wait, because the node may be busy copying its files.
@@ -186,8 +188,10 @@ struct BackupDaemon: ~Copyable {
         case .success(let manifest):
             try folder.addSnapshot(done.file, manifest, from: source)
             report("saved a snapshot of \(manifest.summary)")
-            (snapshotIncident, failedDownloads) = (nil, 0)
-            (snapshotAt, nextCleanupAt) = (SystemClock.wallNow(), .zero)
+            snapshotIncident = nil
+            failedDownloads = 0
+            snapshotAt = SystemClock.wallNow()
+            nextCleanupAt = .zero
         case .failure(let failure):
             // Each attempt makes a node copy all its files, so long attempts are repeated rarely.
             let now = SystemClock.monotonicNow()

@@ -66,7 +66,8 @@ struct FolderWriter: ~Copyable {
             try disk.remove("\(path)/\(name)")
         }
         let folder = try BackupFolder(path)
-        (source, newestSnapshot) = (source ?? folder.source, folder.snapshots.last)
+        source = source ?? folder.source
+        newestSnapshot = folder.snapshots.last
         // If the last file can't be read at all, it is written again.
         next =
             folder.logs.indices.last.map { (try? folder.log(at: $0).next) ?? folder.logs[$0].first }
@@ -111,7 +112,10 @@ struct FolderWriter: ~Copyable {
     /// Makes the page's entries durable. The page must begin at `next`, if that is set.
     mutating func append(_ page: LogFile) throws(DiskError) {
         // The log begins anew here, so its files are drafts until a snapshot has arrived.
-        if next == nil { (source, drafts) = (page.source, []) }
+        if next == nil {
+            source = page.source
+            drafts = []
+        }
         next = page.first
         guard !page.entries.isEmpty else { return }
         var open = if let file = file.take() { file } else { try beginFile(for: page) }

@@ -20,7 +20,10 @@ struct ChangePage {
         var cursor: String
 
         fileprivate init(id: String, type: String, document: JSONValue, cursor: String) {
-            (self.id, self.type, self.document, self.cursor) = (id, type, document, cursor)
+            self.id = id
+            self.type = type
+            self.document = document
+            self.cursor = cursor
             at = document.time("at")
             guard let order = document["order"], order["order_id"]?.text != nil else {
                 relatedIDs = []

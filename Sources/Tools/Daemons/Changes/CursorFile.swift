@@ -45,7 +45,8 @@ enum ChangeCursor: Equatable {
         let fields = line.split(separator: " ").map(String.init)
         guard fields.count >= 3 else { return nil }
         // The line is `first ID`, `after END` or `after END since START`, and then a checksum.
-        let (value, start) = (fields[1], fields[fields.count - 2])
+        let value = fields[1]
+        let start = fields[fields.count - 2]
         // Encode each possible cursor and compare it with the line, which also verifies the
         // checksum.
         let forms = [Self.first(value), .after(value), .between(start, value)]

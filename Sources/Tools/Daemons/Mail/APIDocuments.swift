@@ -16,7 +16,8 @@ struct APIOrder {
         let isExternal: Bool
 
         fileprivate init(_ payment: JSONValue) {
-            (id, createdAt) = (payment["payment_id"]?.text, payment.time("created_at"))
+            id = payment["payment_id"]?.text
+            createdAt = payment.time("created_at")
             isExternal = payment.isExternal
         }
     }
@@ -71,15 +72,21 @@ struct APIOrder {
     let terms: [JSONValue]
 
     init(_ order: JSONValue) {
-        let (current, metadata) = (order["payment"], order["metadata"])
+        let current = order["payment"]
+        let metadata = order["metadata"]
         id = order["order_id"]?.text
-        (event, hold) = (order["event_id"]?.text, order["hold_id"]?.text)
-        (number, holder, seatIDs) = (order.line("number"), Holder(order), order.seatIDs)
+        event = order["event_id"]?.text
+        hold = order["hold_id"]?.text
+        number = order.line("number")
+        holder = Holder(order)
+        seatIDs = order.seatIDs
         fares = order.list("seats").map { ($0.line("ticket_type"), $0["amount"]?.integer) }
         tickets = order.list("tickets").map { ($0["seat_id"]?.text ?? "", $0.line("code") ?? "") }
         confirmedAt = order.time("confirmed_at")
-        (amount, refunded) = (order.money("amount"), order.money("refunded"))
-        (payment, payments) = (current.map(Payment.init), order.list("payments").map(Payment.init))
+        amount = order.money("amount")
+        refunded = order.money("refunded")
+        payment = current.map(Payment.init)
+        payments = order.list("payments").map(Payment.init)
         let listed = order.list("payments").first { $0["payment_id"] == current?["payment_id"] }
         paymentAmount = listed?.money("amount") ?? 0
         exchange = order["exchange"].map {
@@ -87,9 +94,12 @@ struct APIOrder {
                 formerOrder: $0["order_id"]?.text, seats: $0.seatIDs,
                 isReissue: $0["reissued"] != nil)
         }
-        (movedTo, hasMoved) = (order["moved_to"]?.text, order["moved_to"] != nil)
-        (wasExchanged, hasLostDispute) = (order.wasExchanged, order["dispute_lost"] != nil)
-        (hasHistory, refunds) = (order["refunds"] != nil, order.list("refunds").map(Refund.init))
+        movedTo = order["moved_to"]?.text
+        hasMoved = order["moved_to"] != nil
+        wasExchanged = order.wasExchanged
+        hasLostDispute = order["dispute_lost"] != nil
+        hasHistory = order["refunds"] != nil
+        refunds = order.list("refunds").map(Refund.init)
         removals = order.list("removals").map {
             Removal(at: $0.time("at"), seats: $0.seatIDs, movedTo: $0["moved_to"]?.text)
         }
@@ -112,7 +122,8 @@ struct APIOrderPage {
     let nextCursor: String?
 
     init(_ page: JSONValue) {
-        (orders, nextCursor) = (page.list("data").map(APIOrder.init), page["next_cursor"]?.text)
+        orders = page.list("data").map(APIOrder.init)
+        nextCursor = page["next_cursor"]?.text
     }
 }
 
@@ -122,7 +133,9 @@ struct APIHold {
     let holder: Holder
 
     init(_ hold: JSONValue) {
-        (event, status, holder) = (hold["event_id"]?.text, hold.holdStatus, Holder(hold))
+        event = hold["event_id"]?.text
+        status = hold.holdStatus
+        holder = Holder(hold)
     }
 }
 
@@ -134,8 +147,10 @@ struct APIWish {
     let expiresAt: WallTime?
 
     init(_ wish: JSONValue) {
-        (state, holder) = (wish.wishState, Holder(wish))
-        (seatIDs, expiresAt) = (wish.seatIDs, wish.time("expires_at"))
+        state = wish.wishState
+        holder = Holder(wish)
+        seatIDs = wish.seatIDs
+        expiresAt = wish.time("expires_at")
     }
 }
 
@@ -154,10 +169,13 @@ struct APIEvent {
         guard let venue = event["venue_id"]?.text, let start = event.time("starts_at") else {
             return nil
         }
-        (id, zone) = (event["event_id"]?.text, event["time_zone"]?.text)
-        (name, self.venue) = (event.line("name") ?? "", venue)
+        id = event["event_id"]?.text
+        zone = event["time_zone"]?.text
+        name = event.line("name") ?? ""
+        self.venue = venue
         (self.start, end) = (start, event.time("ends_at"))
-        (status, currency) = (event.eventStatus, event.currency)
+        status = event.eventStatus
+        currency = event.currency
         addressLines = event.lines("venue_address")
         let types = event.list("ticket_types").compactMap { type in
             type["id"]?.text.map { ($0, type.line("name") ?? "") }
@@ -175,7 +193,8 @@ struct APIVenue {
         let rows: [Row]
 
         fileprivate init(_ section: JSONValue) {
-            (id, name) = (section.nonEmptyText("id"), section.line("name"))
+            id = section.nonEmptyText("id")
+            name = section.line("name")
             standingCount = section["standing"]?.integer ?? 0
             rows = section.list("rows").map(Row.init)
         }
@@ -187,7 +206,8 @@ struct APIVenue {
         let seats: [(label: String?, isAccessible: Bool)]
 
         fileprivate init(_ row: JSONValue) {
-            (id, name) = (row.nonEmptyText("id"), row.line("id"))
+            id = row.nonEmptyText("id")
+            name = row.line("id")
             // A seat is an object, or only its label.
             seats = row.list("seats").map { (($0["id"] ?? $0).text, $0["accessible"] != nil) }
         }
@@ -197,7 +217,8 @@ struct APIVenue {
     let sections: [Section]
 
     init(_ venue: JSONValue) {
-        (name, sections) = (venue.line("name") ?? "", venue.list("sections").map(Section.init))
+        name = venue.line("name") ?? ""
+        sections = venue.list("sections").map(Section.init)
     }
 }
 
@@ -208,8 +229,10 @@ struct APIShop {
     let color: UInt32?
 
     init(_ shop: JSONValue) {
-        (name, contact) = (shop.line("name"), shop.lines("contact"))
-        (language, priceNote) = (shop.line("language"), shop.line("price_note"))
+        name = shop.line("name")
+        contact = shop.lines("contact")
+        language = shop.line("language")
+        priceNote = shop.line("price_note")
         color = shop.line("color").flatMap { UInt32($0.dropFirst(), radix: 16) }
     }
 }
@@ -247,11 +270,15 @@ struct APIChange {
         guard let at = change.time("at"),
             let event = (change["order"] ?? change["event"])?["event_id"]?.text
         else { return nil }
-        (type, self.at, self.event) = (change.changeType, at, event)
+        type = change.changeType
+        self.at = at
+        self.event = event
         subject = (change["order"]?["order_id"] ?? change["wish"]?["wish_id"])?.text
         order = change["order"].map(APIOrder.init)
-        (movedTo, hasNewTickets) = (change["moved_to"]?.text, change["tickets_changed"] != nil)
-        (wisher, creditor) = (change["wish"].map(Holder.init), change["creditor"].map(Holder.init))
+        movedTo = change["moved_to"]?.text
+        hasNewTickets = change["tickets_changed"] != nil
+        wisher = change["wish"].map(Holder.init)
+        creditor = change["creditor"].map(Holder.init)
         refund = change["refund"].map {
             ChangedRefund(
                 id: $0["refund_id"]?.text, createdAt: $0.time("created_at"),

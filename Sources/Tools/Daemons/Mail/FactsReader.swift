@@ -24,7 +24,9 @@ final class FactsReader {
         _ sender: MailSender, _ languages: Languages,
         read: @escaping (String) throws -> JSONValue?
     ) {
-        (self.read, self.sender, self.languages) = (read, sender, languages)
+        self.read = read
+        self.sender = sender
+        self.languages = languages
     }
 
     /// Empties the caches, so that venues and shops are read once in each pass of the daemon's

@@ -29,7 +29,8 @@ extension LocalTime {
 
     /// The time in the zone, or in UTC if this machine doesn't know the zone.
     init(_ time: WallTime, in zone: String?) {
-        var (seconds, parts) = (Int(time.rawValue / 1_000), tm())
+        var seconds = Int(time.rawValue / 1_000)
+        var parts = tm()
         let file = zone.flatMap(Self.file)
         if let file {
             // The C library has only one zone at a time, and only this thread uses it.

@@ -39,7 +39,8 @@ struct MailAccount {
     private static let outageGrace = Milliseconds.seconds(60)
 
     init(perMinuteMax: Int?, hasEverSent: Bool = true) {
-        (self.perMinuteMax, self.hasEverSent) = (perMinuteMax, hasEverSent)
+        self.perMinuteMax = perMinuteMax
+        self.hasEverSent = hasEverSent
     }
 
     /// Whether another message may be sent now.
@@ -57,7 +58,10 @@ struct MailAccount {
     }
 
     mutating func recordSuccess(after duration: Milliseconds, at now: MonotonicTime) {
-        (outage, sentAt, refusals, hasEverSent) = (nil, now, [], true)
+        outage = nil
+        sentAt = now
+        refusals = []
+        hasEverSent = true
         if duration < Self.timeoutMin { timeout = Self.timeoutMin }
     }
 

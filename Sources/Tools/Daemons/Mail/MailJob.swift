@@ -112,13 +112,15 @@ extension MailJob {
         case .eventChanged where change.eventStatus == .cancelled:
             // The event's id is the job's id, so that there is only one such job. If the daemon is
             // behind, the show's earlier changes have this status too.
-            (job.kind, job.id) = (.lostPayLater, change.event)
+            job.kind = .lostPayLater
+            job.id = change.event
         case .eventChanged where !change.hasNewStart:
             guard change.hasNewEndOrVenue else { return [] }
             job.kind = .newDetails
         case .eventChanged:
             guard let former = change.formerStart else { return [] }
-            (job.kind, job.number) = (.newDate, former.rawValue)
+            job.kind = .newDate
+            job.number = former.rawValue
         default: return []
         }
         // Skip an order without an address. A refund's job stays, because it may be owed to a
@@ -144,7 +146,8 @@ extension MailJob {
         job.kind = isDue ? kindIfDue : .settlement
         guard let refundedOrder = change.refundedOrder else { return [job] }
         var toPayer = job.copy(for: subject)
-        (toPayer.kind, toPayer.otherOrder) = (.payer, refundedOrder)
+        toPayer.kind = .payer
+        toPayer.otherOrder = refundedOrder
         job.subject = refundedOrder
         return [job, toPayer]
     }
@@ -195,6 +198,9 @@ extension MailJob {
         self.init(
             id: parts[0], kind: kind, event: parts[2], subject: optionals[3], at: WallTime(at),
             number: number)
-        if parts.count == 8 { (otherOrder, refund) = (optionals[6], optionals[7]) }
+        if parts.count == 8 {
+            otherOrder = optionals[6]
+            refund = optionals[7]
+        }
     }
 }

@@ -53,15 +53,13 @@ package enum OffsiteCommand {
             ]
         ) { arguments in
             let urls = try BackupCommand.nodes(in: arguments)
-            let (folder, remote) = (
-                try arguments.required("--follow"), try arguments.required("--to")
-            )
+            let folder = try arguments.required("--follow")
+            let remote = try arguments.required("--to")
             guard remote.contains(":") || remote.hasPrefix("/") else {
                 throw CommandError.misused("--to needs a remote with its colon, as in offsite:")
             }
-            let (state, days) = (
-                try arguments.required("--state"), try BackupCommand.keepDays(in: arguments)
-            )
+            let state = try arguments.required("--state")
+            let days = try BackupCommand.keepDays(in: arguments)
             let seconds: Int64 = try arguments.integer("--every", in: 1...300) ?? 60
             let machine = try BackupCommand.machine(in: arguments)
             try lock(state)

@@ -27,7 +27,8 @@ final class OffsiteCopier {
         throws
     {
         folder = OriginalFolder(path: path)
-        (self.stateFolder, self.machine) = (stateFolder, machine)
+        self.stateFolder = stateFolder
+        self.machine = machine
         rclone = try Rclone(stateFolder: stateFolder)
         site = Remote(name, through: rclone)
         remote = machine.map(site.folder(of:)) ?? site
@@ -66,7 +67,8 @@ final class OffsiteCopier {
     private func perform(_ step: OffsitePlanner.Step, _ originals: Originals) throws {
         switch step {
         case .list:
-            let (sizes, known) = (try remote.sizes(in: .now), memory.removed)
+            let sizes = try remote.sizes(in: .now)
+            let known = memory.removed
             memory.removed = Dictionary(
                 uniqueKeysWithValues: try remote.sizes(in: .removed).keys.map {
                     ($0, known[$0, default: nil])
@@ -194,7 +196,8 @@ final class OffsiteCopier {
                     continue
                 }
                 report("\(file.name) is damaged in the folder, so its copy stays", as: .warning)
-                (copy.time, copy.originalBytes) = (file.time, file.bytes)
+                copy.time = file.time
+                copy.originalBytes = file.bytes
                 copy.history = originals.history
                 memory.current[file.name] = copy
             }

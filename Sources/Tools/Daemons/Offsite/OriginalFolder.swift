@@ -41,7 +41,9 @@ struct OriginalFolder {
         var disk = PosixDisk(for: .reading)
         let file = try disk.open("\(path)/\(name)", mode: .existing)
         defer { disk.close(file) }
-        var (hash, offset, size) = (SHA256(), 0, try disk.size(file))
+        var hash = SHA256()
+        var offset = 0
+        let size = try disk.size(file)
         while offset < size {
             let piece = try disk.read(file, at: offset, count: min(size - offset, 1 << 20))
             hash.update(piece)

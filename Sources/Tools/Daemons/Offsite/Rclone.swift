@@ -56,7 +56,8 @@ final class Rclone {
         guard let program = ChildProcess.find("rclone") else {
             throw CommandError("rclone is not installed. Run `apt install rclone`")
         }
-        (self.program, self.stateFolder) = (program, stateFolder)
+        self.program = program
+        self.stateFolder = stateFolder
         // rclone prints local times.
         setenv("TZ", "UTC", 1)
     }

@@ -109,7 +109,9 @@ struct WebhookOptions {
         else {
             throw UsageError("--after-restore: must be stop or continue")
         }
-        (self.url, self.start, continuesAfterRestore) = (url, start, choice == .continue)
+        self.url = url
+        self.start = start
+        continuesAfterRestore = choice == .continue
         startsAtRestore = arguments.value("--from") == "restore"
         atOnce = try arguments.integer("--at-once", in: 1...1_000) ?? 1
         isStandby = arguments.has("--standby")

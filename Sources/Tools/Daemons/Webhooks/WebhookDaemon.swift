@@ -38,7 +38,8 @@ final class WebhookDaemon {
         shorten: @escaping @Sendable (Milliseconds) -> Milliseconds = { $0 }
     ) throws {
         let options = try WebhookOptions(arguments)
-        (secretFile, self.shorten) = (options.secretFile, shorten)
+        secretFile = options.secretFile
+        self.shorten = shorten
         saveInterval = options.atOnce > 1 ? Milliseconds(100) : .zero
         reader = try ChangeReader(arguments)
         // Read the secret once now, so that a bad file is reported at startup.
@@ -109,7 +110,8 @@ final class WebhookDaemon {
     private static func makeFeedCaller(
         _ arguments: ParsedArguments, shorten: @escaping (Milliseconds) -> Milliseconds
     ) throws -> (ChangeCursor) throws -> Dispatcher.Reading {
-        let (options, reader) = (try WebhookOptions(arguments), try ChangeReader(arguments))
+        let options = try WebhookOptions(arguments)
+        let reader = try ChangeReader(arguments)
         reader.shorten = shorten
         var previous: ChangePage?
         var announcedMoment: String?

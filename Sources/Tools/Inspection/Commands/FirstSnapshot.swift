@@ -20,7 +20,8 @@ struct FirstSnapshot {
         var progressAt = SystemClock.monotonicNow()
         var reportedBytes: Int?
         while let bytes = draftBytes {
-            let (now, isRunning) = (SystemClock.monotonicNow(), isProgramRunning)
+            let now = SystemClock.monotonicNow()
+            let isRunning = isProgramRunning
             if isRunning, bytes != reportedBytes {
                 say("waiting for the first snapshot: \(bytes) bytes so far\n")
                 (reportedBytes, progressAt) = (bytes, now)

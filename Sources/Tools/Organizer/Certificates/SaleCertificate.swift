@@ -39,7 +39,9 @@ struct SaleCertificate {
         guard parts.count == 2, text.hasPrefix("holdfast_certificate 1\n") else {
             throw CommandError("this isn't a certificate that this version can read")
         }
-        (self.text, head, list) = (text, parts[0], parts[1])
+        self.text = text
+        head = parts[0]
+        list = parts[1]
         orders = try list.pieces("\n").dropFirst().map { line throws(CommandError) in
             guard let order = Order(line) else { throw CommandError("not an order: \(line)") }
             return order
@@ -115,7 +117,8 @@ struct SaleCertificate {
             return parts.isEmpty ? "" : "; seats: \(parts.joined(separator: ", "))"
         }
         let seats = Int(self["seats"]) ?? 0
-        let (overLimit, outOfTurn) = (buyersOverLimit, ordersOutOfTurn)
+        let overLimit = buyersOverLimit
+        let outOfTurn = ordersOutOfTurn
         return [
             opening(of: seats),
             .init(

@@ -85,7 +85,8 @@ struct BeaconFetcher {
     }
 
     private mutating func findDraws() throws(CommandError) {
-        let (now, groups) = (SystemClock.wallNow(), cluster.groups)
+        let now = SystemClock.wallNow()
+        let groups = cluster.groups
         let query = [("listed", "any"), ("from", now.text)]
         var events = groups.count > 1 ? [] : try cluster.list("/events", query)
         // A group that is down must not hold up the others' draws.
@@ -216,7 +217,8 @@ private struct RelayedRound {
         guard let signature = (answer?["signature"]?.text).flatMap({ Hex.decode($0.utf8) }),
             let round = answer?["round"]?.integer
         else { return nil }
-        (self.round, value) = (round, Hex.encode(SHA256.digest(signature).bytes))
+        self.round = round
+        value = Hex.encode(SHA256.digest(signature).bytes)
         guard value == answer?["randomness"]?.text else { return nil }
     }
 }

@@ -38,7 +38,9 @@ struct ImportFence {
 
         init(_ event: JSONValue) {
             let state = EventState(event)
-            (document, id, status) = (event, state.id, state.status)
+            document = event
+            id = state.id
+            status = state.status
             (onSaleAt, offSaleAt) = (event.time("on_sale_at"), event.time("off_sale_at"))
             end = event.time("ends_at") ?? event.time("starts_at") ?? .zero
             isCancellationScheduled = event.value("cancel_at") != nil
@@ -65,7 +67,8 @@ struct ImportFence {
 
     /// Reads what earlier imports have left, and changes nothing.
     init(_ client: OrganizerClient, _ event: JSONValue, _ hall: HallSeats) throws {
-        (self.client, self.event) = (client, Event(event))
+        self.client = client
+        self.event = Event(event)
         eventPath = path("/events", self.event.id)
         allotments = AllotmentState.all(
             in: try client.read(eventPath + "/allotments?consistency=linearizable").document)
@@ -222,7 +225,8 @@ struct ImportFence {
     /// Throws if the event can't take orders, or if resuming it would let buyers in while it is
     /// meant to be paused.
     func checkEvent(at now: WallTime) throws(CommandError) {
-        let (id, status) = (event.id, event.status)
+        let id = event.id
+        let status = event.status
         guard takesOrders else {
             throw CommandError("the event is \(status), so it takes no orders")
         }

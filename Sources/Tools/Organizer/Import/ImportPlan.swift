@@ -142,7 +142,8 @@ struct ImportPlan {
         var counts: [String: Int] = [:]
         for order in sale.orders { counts[order.user, default: 0] += order.seats.count }
         for order in orders {
-            let (count, user) = (order.tickets.count, order.user ?? order.paymentReference)
+            let count = order.tickets.count
+            let user = order.user ?? order.paymentReference
             counts[user, default: 0] += count
             if count > sale.seatsPerOrderMax {
                 report(

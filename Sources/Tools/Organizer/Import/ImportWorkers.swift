@@ -27,7 +27,10 @@ final class ImportWorkers: Sendable {
     private let event: String
     private let progress = Mutex(Progress())
 
-    init(_ jobs: [Job], event: String) { (self.jobs, self.event) = (jobs, event) }
+    init(_ jobs: [Job], event: String) {
+        self.jobs = jobs
+        self.event = event
+    }
 
     /// Returns once every order is booked. After a failure, no further order is begun.
     func run(like client: OrganizerClient) throws {

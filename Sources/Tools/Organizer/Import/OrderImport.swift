@@ -314,9 +314,8 @@ struct OrderImport {
     }
 
     private func printSummary(_ plan: ImportPlan, _ currency: Currency) {
-        let (seats, amount) = (
-            plan.orders.sum { Int64($0.tickets.count) }, plan.orders.sum(\.amount)
-        )
+        let seats = plan.orders.sum { Int64($0.tickets.count) }
+        let amount = plan.orders.sum(\.amount)
         guard options.form == .text else {
             let summary: JSONValue = .fields([
                 "dry_run": .boolean(options.isDryRun), "orders": .integer(Int64(plan.orders.count)),

@@ -37,7 +37,8 @@ enum OrderUnimport {
 
     private static func run(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
-        let (id, names) = (arguments.positionals[0], Set(arguments.positionals.dropFirst()))
+        let id = arguments.positionals[0]
+        let names = Set(arguments.positionals.dropFirst())
         let eventPath = path("/events", id)
         let event = try client.read(eventPath + "?consistency=linearizable").document ?? .null
         guard EventState(event).status.isOnSaleOrPaused else {

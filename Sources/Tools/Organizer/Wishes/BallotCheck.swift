@@ -25,7 +25,8 @@ struct BallotCheck {
         func lines(_ text: [UInt8]) -> [String] {
             text.split(separator: UInt8(ascii: "\n")).map { String(decoding: $0, as: UTF8.self) }
         }
-        (self.draw, self.layout) = (draw, layout)
+        self.draw = draw
+        self.layout = layout
         self.entries = lines(entries).map { $0.split(separator: " ") }
         let hall = HallRow(hall)
         hallDigest = Hex.encode(hall.publicDigest.bytes)

@@ -42,7 +42,8 @@ extension StripeAccount {
             amount: amount, currency: intent.currency, metadata: metadata,
             reason: parameters.text("reason"), createdAt: call.time, state: .succeeded)
         if lacksFunds {
-            (refund.state, refund.lacksFunds) = (.pending, true)
+            refund.state = .pending
+            refund.lacksFunds = true
         } else if case .pays(let refunds) = method.behaviour {
             switch refunds {
             case .succeed: break

@@ -94,7 +94,8 @@ extension StripeAccount {
             throw StripeProblem(400, "Test helpers need a test key.")
         }
         var token = StripeConfirmationToken(id: ids.next("ctoken", at: call.time), method: method)
-        (token.methodTypes, token.createdAt) = (nil, call.time)
+        token.methodTypes = nil
+        token.createdAt = call.time
         confirmationTokens[token.id] = token
         return token.json(at: call.time)
     }

@@ -13,7 +13,8 @@ extension EventRow {
     func cancellationFlaws(
         after before: EventRow?, at clock: WallTime, _ facts: EntryFacts
     ) -> [Violation] {
-        let (status, cancelAt) = (terms?.status ?? .onSale, scheduledCancellation?.at)
+        let status = terms?.status ?? .onSale
+        let cancelAt = scheduledCancellation?.at
         let formerCancelAt = before?.scheduledCancellation?.at
         let wasDue = formerCancelAt.map { $0 <= clock } ?? false
         var flaws: [String] = []

@@ -108,7 +108,8 @@ struct QueueAudit {
         _ delta: ShardDelta, _ events: [UInt32: EventRow], _ changed: [UInt32: TermsChange],
         _ holds: [HoldChange], _ facts: EntryFacts, _ terms: TermsAudit
     ) -> [Violation] {
-        let (changes, clock) = (delta.changes, delta.clock)
+        let changes = delta.changes
+        let clock = delta.clock
         defer { for row in changes.orders { orders[row.number] = row } }
         guard changes.features.queues.count > 0 || !rooms.isEmpty else { return [] }
         var violations: [Violation] = []
@@ -312,7 +313,8 @@ extension EntryDraw {
     /// swaps.
     func order(of lines: [[UInt8]], secret: Digest256) -> [Int] {
         let parts = [secret, SHA256.digest(Array(lines.joined())), beacon?.value].compactMap { $0 }
-        let (key, count) = (SHA256.digest(parts.flatMap(\.bytes)).bytes, lines.count)
+        let key = SHA256.digest(parts.flatMap(\.bytes)).bytes
+        let count = lines.count
         var order = Array(0..<count)
         guard count > 0 else { return order }
         for round in 0..<64 as Range<UInt8> {

@@ -58,7 +58,10 @@ struct ExchangeAudit {
         let changes = delta.changes
         for row in changes.events { events[rowKey(UInt64(row.number))] = row }
         for row in changes.terms.holds { terms[rowKey(row.holdNumber)] = row }
-        for row in changes.orders { (orders[row.id], orderIDs[rowKey(row.number)]) = (row, row.id) }
+        for row in changes.orders {
+            orders[row.id] = row
+            orderIDs[rowKey(row.number)] = row.id
+        }
         for row in changes.payments where row.isMoved {
             standIns[rowKey(row.orderNumber)] = row
         }

@@ -95,7 +95,9 @@ struct AuditedLine {
 
     mutating func take(_ entry: Entry, _ offers: [HoldRow]) -> [Violation] {
         violations = []
-        let (former, formerCount, formerEvent) = (row, wishes.count, event)
+        let former = row
+        let formerCount = wishes.count
+        let formerEvent = event
         if event.terms != entry.event.terms { ballot?.isDisturbed = true }
         let didSeatLimitChange =
             event.content.maxSeatsPerUser != entry.event.content.maxSeatsPerUser
@@ -207,7 +209,8 @@ struct AuditedLine {
         // The user's earlier offer must have ended. That isn't checked if the entry reports a
         // payment, because a late payment may revive the offer.
         let hold = entry.facts.hasPaymentReports ? nil : offered[other].flatMap { entry.holds[$0] }
-        let (wish, former) = (wishes[index], wishes[other])
+        let wish = wishes[index]
+        let former = wishes[other]
         expect(
             !waits(former, at: entry.clock) && hold?.isLive(at: entry.clock) != true, .oneWishAUser,
             "\(wish) after \(former)")
@@ -272,7 +275,8 @@ struct AuditedLine {
         expect(
             !entry.isSteady || [formerPrices, hall.prices].contains(priced.prices),
             .firstWishServed, "\(found) has other prices")
-        (ballot, record) = (Ballot(hall: priced, left: free, isDisturbed: !entry.isSteady), nil)
+        ballot = Ballot(hall: priced, left: free, isDisturbed: !entry.isSteady)
+        record = nil
     }
 
     private mutating func endBallot(after former: WishListRow, at clock: WallTime) {
@@ -302,7 +306,8 @@ struct AuditedLine {
         var free = Set(
             states.indices.filter { states[$0] == .available }.map { SeatIndex(UInt32($0)) })
         var record = entry.rows.halls.last { $0.eventNumber == event.number }
-        var (offers, previousHold) = (offers, UInt64(0))
+        var offers = offers
+        var previousHold = UInt64(0)
         beginBallot(&record, free, entry)
         for change in changes {
             let isHeld = change.before.state == .available && change.after.state == .held
@@ -352,7 +357,9 @@ struct AuditedLine {
         guard let (index, wish) = served.first(where: { $1.hold == offer.id }) else {
             return expect(false, .offerAsWished, "nobody asked or waited for \(offer)")
         }
-        (served[index], wishes[index], offered[index]) = (nil, wish, offer.number)
+        served[index] = nil
+        wishes[index] = wish
+        offered[index] = offer.number
         expect(offer.user == wish.user, .offerAsWished, "\(offer) is for \(wish)")
         if entry.isSteady {
             let content = event.content

@@ -159,7 +159,8 @@ extension Command {
         guard case .shard(let shard, .beginPayment(var payment)) = self,
             payment.provider != PaymentRow.external
         else { return self }
-        (payment.provider, payment.token) = (NodeSale.provider, "")
+        payment.provider = NodeSale.provider
+        payment.token = ""
         return .shard(shard, .beginPayment(payment))
     }
 }
@@ -172,7 +173,9 @@ extension HoldSeats {
         if let move = options.move {
             options.exchange = SeatExchange(order: move.order.id, seats: move.seats)
         }
-        (options.move, options.inherited, options.exchangedTypes) = (nil, nil, [])
+        options.move = nil
+        options.inherited = nil
+        options.exchangedTypes = []
         // A fare without a ticket type is the leader's copy of a price that the seller has set.
         options.fares.removeAll { $0.type == nil }
         hold.options = options == HoldOptions() ? nil : options

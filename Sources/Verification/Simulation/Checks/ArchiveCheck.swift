@@ -47,9 +47,13 @@ struct ArchiveCheck {
         guard let ages else { return [] }
         var flaws = earlySteps(of: commands, ages)
         // Excuses the early steps. The excuse is used up, unless the cluster still has one member.
-        if !flaws.isEmpty, excusesEarlyStep { (flaws, excusesEarlyStep) = ([], hasOneMember) }
+        if !flaws.isEmpty, excusesEarlyStep {
+            flaws = []
+            excusesEarlyStep = hasOneMember
+        }
         for row in deltas.flatMap(\.changes.events) {
-            let (id, now) = (row.content.event, inventory.clock)
+            let id = row.content.event
+            let now = inventory.clock
             // Records when a pause stops keeping an overdue event, unless the event got a new date.
             if let before = rows.updateValue(row, forKey: id), level >= .v12,
                 paused.contains(id), !row.isPaused, before.isOverdue(ages, at: now),

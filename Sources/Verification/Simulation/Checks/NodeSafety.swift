@@ -98,7 +98,9 @@ package struct NodeSafety {
         at time: UInt64
     ) {
         now = time
-        let (id, before, summary) = (machine.id, process.summary, process.present)
+        let id = machine.id
+        let before = process.summary
+        let summary = process.present
         guard summary != before else { return }
         process.summary = summary
         if summary.term < before.term || summary.commit < before.commit {

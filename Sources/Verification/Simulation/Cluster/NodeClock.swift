@@ -29,7 +29,8 @@ package struct NodeClock: Sendable {
 
     /// From `time` on both clocks run this much too fast, in parts per million.
     mutating func drift(ppm: Int64, from time: UInt64) {
-        let (reading, gained) = (instant(at: time).monotonic, gain(at: time))
+        let reading = instant(at: time).monotonic
+        let gained = gain(at: time)
         drifted += gained
         monotonic = reading.nanoseconds
         since = time

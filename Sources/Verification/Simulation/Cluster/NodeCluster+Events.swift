@@ -236,7 +236,8 @@ extension NodeCluster {
     }
 
     private mutating func send(_ sender: NodeMachine) {
-        let (from, clock) = (sender.id, sender.clock.instant(at: time).wall)
+        let from = sender.id
+        let clock = sender.clock.instant(at: time).wall
         for outbound in effects.messages {
             safety.checkSending(outbound, sender)
             guard mayTravel(from, outbound.to), !hasWipedNodes || isMeant(outbound, sender) else {

@@ -18,7 +18,8 @@ extension NodeCluster {
         guard timings.logBytesMax != nil else { return }
         // Sometimes the snapshot is discarded, because a real node doesn't keep it for ever.
         if happens(permille: timings.snapshotsLostPermille) { machines[slot].snapshot = nil }
-        let (store, snapshot) = (machines[slot].store, machines[slot].snapshot)
+        let store = machines[slot].store
+        let snapshot = machines[slot].snapshot
         feed(.checkpointed(store.durableIndex, snapshot: snapshot?.position.index), slot)
     }
 

@@ -84,7 +84,8 @@ package struct SimulatedDisk: Disk, Sendable {
     package mutating func write(
         _ file: FileHandle, at offset: Int, _ bytes: [UInt8]
     ) throws(DiskError) {
-        let (path, size) = (opened(file).path, opened(file).content.count)
+        let path = opened(file).path
+        let size = opened(file).content.count
         try faults.step("write", path)
         // On a full disk, writes the bytes that fit, and then fails.
         let growth = max(0, offset + bytes.count - size)

@@ -17,7 +17,8 @@ struct Bank {
     private let disputesDebts: Bool
 
     init(_ random: PRNG, disputesDebts: Bool) {
-        (self.random, self.disputesDebts) = (random, disputesDebts)
+        self.random = random
+        self.disputesDebts = disputesDebts
     }
 
     /// Whether the nodes have acknowledged every notice.
@@ -25,7 +26,8 @@ struct Bank {
 
     mutating func act(_ cluster: inout NodeCluster) {
         let recent = cluster.provider.charges.suffix(20)
-        let (inventory, books) = (cluster.safety.sale.inventory, cluster.safety.sale.books)
+        let inventory = cluster.safety.sale.inventory
+        let books = cluster.safety.sale.books
         if inventory.appliedLevel.keepsLedger, !recent.isEmpty, notices.count < 4 {
             let subjects =
                 switch random.next(below: 8) {

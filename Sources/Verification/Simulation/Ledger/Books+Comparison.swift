@@ -17,7 +17,10 @@ extension Books {
     /// Compares the chains that an entry has changed. Call it after each entry.
     /// - Returns: the rules that the entry breaks.
     mutating func close(_ deltas: [ShardDelta], _ inventory: Inventory) -> [Violation] {
-        defer { (violations, changed) = ([], []) }
+        defer {
+            violations = []
+            changed = []
+        }
         for delta in deltas {
             for row in delta.changes.refunds.sorted(by: { $0.number < $1.number }) {
                 record(row, delta, inventory)
@@ -131,7 +134,8 @@ extension Books {
         let holders =
             account.formerHolders
             + [Person(user: account.user, holder: order.terms?.annotations.holder)]
-        var (open, forSeats): ([RefundID: Int64], Int64) = ([:], 0)
+        var open: [RefundID: Int64] = [:]
+        var forSeats: Int64 = 0
         for id in chain.refunds {
             guard let refund = refunds[id], refund.debt.order == order.id else { continue }
             let row = listed.first { $0.id == id }

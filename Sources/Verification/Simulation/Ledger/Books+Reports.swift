@@ -47,7 +47,8 @@ extension Books {
     private mutating func take(
         _ payout: Payout, of refund: inout Refund, _ report: ObserveRefund, _ owed: Int64?
     ) {
-        let (live, user) = (refund.payouts.first { $0.status != .failed }, refund.debt.user)
+        let live = refund.payouts.first { $0.status != .failed }
+        let user = refund.debt.user
         let slot = refund.payouts.firstIndex { $0.reference == report.reference }
         if report.payoutStatus == nil, let first = slot.map({ refund.payouts[$0] }) ?? live {
             // The sender of such a report pays after this answer, unless it has done so before.
@@ -119,7 +120,8 @@ extension Books {
         let named = inventory.order(order)?.payments.first {
             $0.status == .succeeded && !$0.reference.isEmpty && $0.reference == report.charge
         }
-        let (id, dispute) = (named?.id ?? report.payment, report.dispute)
+        let id = named?.id ?? report.payment
+        let dispute = report.dispute
         let former = disputes[id]?[dispute.reference]?.status
         guard former == nil || former != .won && dispute.status != .open else { return }
         disputes[id, default: [:]][dispute.reference] = dispute

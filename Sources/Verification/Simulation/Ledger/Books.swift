@@ -291,9 +291,8 @@ struct Books {
     }
 
     private mutating func check(_ order: OrderView, replacing former: OrderView) {
-        let (id, addresses) = (
-            order.id.text, [order, former].map(\.terms?.annotations.holder?.email)
-        )
+        let id = order.id.text
+        let addresses = [order, former].map(\.terms?.annotations.holder?.email)
         expect(
             holdsInheritingEmail[order.hold] == nil || addresses[0] == addresses[1],
             .correctionsStay,
@@ -379,7 +378,8 @@ struct Books {
             else { return }
             refunds[id]?.isPassedOn = true
             var debt = refund.debt
-            (debt.amount, debt.request) = (refund.row.amount, id)
+            debt.amount = refund.row.amount
+            debt.request = id
             debt.path.insert(step.order, at: 0)
             chains[chain]?.debts.append(debt)
             touch(step.order)

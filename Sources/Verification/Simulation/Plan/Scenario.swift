@@ -227,7 +227,8 @@ package struct NodeLimits: Hashable, Sendable {
         if isOwnAtFirst, !losesPaymentProgram || node.raft.id.rawValue % 2 == 0 {
             node.changeProvider(losingProgram: losesPaymentProgram)
         }
-        (node.paysInWindow, node.beganWithBackup) = (paysInWindow, beganWithBackup)
+        node.paysInWindow = paysInWindow
+        node.beganWithBackup = beganWithBackup
         node.buggify = Buggify(
             permille: buggifyPermille, seed: seed ^ UInt64(node.raft.id.rawValue))
     }

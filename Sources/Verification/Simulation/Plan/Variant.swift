@@ -100,10 +100,15 @@ extension Scenario {
     /// Changes the scenario as the variant requires.
     mutating func add(_ variant: Variant, _ random: inout PRNG) {
         switch variant {
-        case .crowds: (clientLoad.hasCrowds, limits.featureLevelAtFirst) = (true, .current)
+        case .crowds:
+            clientLoad.hasCrowds = true
+            limits.featureLevelAtFirst = .current
         case .eventChanges:
-            (clientLoad.changesEvents, limits.featureLevelAtFirst) = (true, .current)
-        case .boxOffice: (clientLoad.hasBoxOffice, limits.featureLevelAtFirst) = (true, .current)
+            clientLoad.changesEvents = true
+            limits.featureLevelAtFirst = .current
+        case .boxOffice:
+            clientLoad.hasBoxOffice = true
+            limits.featureLevelAtFirst = .current
         case .door: clientLoad.hasDoor = true
         case .agency:
             clientLoad.hasAgency = true
@@ -122,7 +127,9 @@ extension Scenario {
         case .exchangeChains: addExchangeChains()
         case .upgradeFromLevel11: limits.featureLevelAtFirst = .v11
         case .lostPaymentProgram: limits.losesPaymentProgram = true
-        case .providerWindow: (limits.paysInWindow, limits.featureLevelAtFirst) = (true, .current)
+        case .providerWindow:
+            limits.paysInWindow = true
+            limits.featureLevelAtFirst = .current
         case .restoredCluster: limits.beganWithBackup = true
         case .wishes:
             clientLoad.hasWishes = true
@@ -156,7 +163,8 @@ extension Scenario {
     }
 
     private mutating func addOwnCheckout(_ random: inout PRNG) {
-        (clientLoad.hasOwnCheckout, clientLoad.playsCalls) = (true, true)
+        clientLoad.hasOwnCheckout = true
+        clientLoad.playsCalls = true
         clientLoad.operationsPerSecond = 10
         clientLoad.saleInterval = .seconds(3)
         limits.featureLevelAtFirst = .current
@@ -168,7 +176,8 @@ extension Scenario {
     /// Adds a theatre's cashiers. There are few other buyers, so that the bank's disputes mostly
     /// hit the cashiers' sales.
     private mutating func addTills() {
-        (clientLoad.hasAgency, clientLoad.hasTills) = (true, true)
+        clientLoad.hasAgency = true
+        clientLoad.hasTills = true
         clientLoad.operationsPerSecond = 10
         clientLoad.webhookInterval = Milliseconds(250)
         // An order needs time for several changes before its event is archived.
@@ -182,9 +191,9 @@ extension Scenario {
     /// being purged.
     private mutating func addExchangeChains() {
         addTills()
-        (clientLoad.hasExchangeChainClient, clientLoad.hasAgency, clientLoad.blocksSeats) = (
-            true, false, false
-        )
+        clientLoad.hasExchangeChainClient = true
+        clientLoad.hasAgency = false
+        clientLoad.blocksSeats = false
         clientLoad.saleInterval = .seconds(1)
         limits.retirement = RetentionPolicy(
             archiveAge: .seconds(3), purgeAge: .seconds(3), stepMax: 3)

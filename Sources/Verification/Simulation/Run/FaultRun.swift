@@ -208,7 +208,10 @@ struct FaultRun {
 
     private mutating func reconcile(_ id: NodeID, _ cluster: inout NodeCluster) {
         let machine = cluster[id]
-        var (isDown, isPaused, isDiskStalled, isStoreStalled) = (false, false, false, false)
+        var isDown = false
+        var isPaused = false
+        var isDiskStalled = false
+        var isStoreStalled = false
         var syncDelay = Milliseconds.zero
         for case let fault? in active where fault.node == id {
             switch fault.fault {

@@ -224,7 +224,8 @@ struct Outage {
         for _ in 0..<span.rawValue / Self.step.rawValue where cluster.safety.violations.isEmpty {
             run(for: Self.step, &cluster)
             if cluster.hasWorkingLeader {
-                (waited, knew) = (.zero, .zero)
+                waited = .zero
+                knew = .zero
                 newestCameAt = .zero
                 hasHadLeader = true
                 cluster.safety.fallback = nil

@@ -122,7 +122,8 @@ extension BoxOffice {
         // In one event of eight, closes this allotment at a time long past, which puts its seats on
         // general sale.
         if terms.name == allotments.last, terms.opensAt == nil, sale.event.bits % 8 == 0 {
-            (terms.closesAt, terms.afterClosing) = (WallTime(1), .public)
+            terms.closesAt = WallTime(1)
+            terms.afterClosing = .public
         }
         return .setAllotment(terms)
     }
@@ -139,7 +140,8 @@ struct Usher {
         let sold = orders.filter { !$0.tickets.isEmpty }
         guard !sold.isEmpty else { return nil }
         let order = sold.pick(&random)
-        let (event, code) = (order.event.content.event.event, order.tickets.pick(&random).code.text)
+        let event = order.event.content.event.event
+        let code = order.tickets.pick(&random).code.text
         if random.next(below: 5) == 0 {
             return .feature(.door(.letOut(LetOut(event: event, code: code))))
         }

@@ -35,7 +35,9 @@ struct Organizer: Participant {
         case 6: change.cancelAt = now + Milliseconds(Int64(random.next(in: 0...2_000)))
         case 7...8: change.status = .onSale
         // Withdraws a scheduled cancellation.
-        case 9...10: (change.cancelAt, change.status) = (.some(nil), [nil, .onSale].pick(&random))
+        case 9...10:
+            change.cancelAt = .some(nil)
+            change.status = [nil, .onSale].pick(&random)
         case 11: change.maxSeatsPerUser = .some([nil, 2, 6].pick(&random))
         case 12:
             let number = random.next(below: 9)
@@ -79,7 +81,8 @@ struct Postponer: Participant {
         }) {
             var change = AmendEvent(event: sale.event)
             // The event's date passes a second later, while it is paused.
-            (change.startsAt, change.status) = (inventory.clock + .seconds(1), .paused)
+            change.startsAt = inventory.clock + .seconds(1)
+            change.status = .paused
             cluster.submit(.amendEvent(change), by: &random)
             postponed = sale.event
         }

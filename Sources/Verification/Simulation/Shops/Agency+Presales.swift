@@ -21,7 +21,9 @@ extension Agency {
         // past, so it closes the presale at once.
         (terms.opensAt, terms.closesAt) = (.some(nil), .some(nil))
         switch random.next(below: 16) {
-        case 0: (terms.closesAt, terms.afterClosing) = (WallTime(1), .public)
+        case 0:
+            terms.closesAt = WallTime(1)
+            terms.afterClosing = .public
         case 1...5: terms.closesAt = WallTime(1)
         // Only from feature level 13 on. Earlier levels let a hold take presale seats before their
         // opening if it also has a public seat, which the audit would report.

@@ -91,7 +91,8 @@ extension Agency {
         // Holds seats as a buyer, who may ask for the sellers' ticket type but must not get it.
         case (35, _, _, _):
             var hold = pricedHold(at: sale)
-            (hold.isBySeller, hold.amounts) = (false, nil)
+            hold.isBySeller = false
+            hold.amounts = nil
             let buyer = Requester(name: "site", maySell: false, mayOrganize: false)
             return [.write(.by(buyer, .hold(hold)))]
         case (_, _, _, _): writes = [.hold(pricedHold(at: sale))]
@@ -157,7 +158,9 @@ extension Agency {
         switch random.next(below: 6) {
         case 0: change.releaseSeats = [seat]
         case 1: change.addSeats = self.seats(count: 1)
-        case 2: (change.releaseSeats, change.addSeats) = ([seat], self.seats(count: 2))
+        case 2:
+            change.releaseSeats = [seat]
+            change.addSeats = self.seats(count: 2)
         case 3: change.amounts[seat] = anyPrice()
         default: change.tickets[seat] = (Self.types + [Self.guestType]).pick(&random)
         }

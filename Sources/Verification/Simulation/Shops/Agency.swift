@@ -24,7 +24,8 @@ struct Agency: Participant {
 
     init(_ random: PRNG, _ load: ClientLoad) {
         self.random = random
-        (hasTills, hasVariedTills) = (load.hasTills, load.hasVariedTills)
+        hasTills = load.hasTills
+        hasVariedTills = load.hasVariedTills
     }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {

@@ -29,7 +29,8 @@ struct ExchangeChainClient: Participant {
     /// purchase, and otherwise a new hold.
     private mutating func operation(after answer: Answer?, at sale: NodeSale) -> WriteOperation {
         // The source of this step's ids. Its range is far from those of other participants.
-        let (number, key) = (1 << 44 + step, "w\(step)")
+        let number = 1 << 44 + step
+        let key = "w\(step)"
         if case .outcome(.hold(let hold, _))? = answer {
             return sale.purchase(hold.id, key: key, number: number)
         }

@@ -33,7 +33,8 @@ extension NodeCluster {
     /// After the sale, staff refund by hand what the provider can't. They also release the seats
     /// that would otherwise wait for a report, or for hours.
     mutating func closeTills() {
-        let (inventory, node) = (safety.sale.inventory, leader ?? NodeID(1))
+        let inventory = safety.sale.inventory
+        let node = leader ?? NodeID(1)
         let bounced = safety.sale.bouncedRefunds
         for refund in inventory.dueRefunds() where !bounced.contains(refund.id) {
             // The refund waits for a dispute's result. If its event is purged, the webhook with

@@ -150,7 +150,8 @@ struct SaleAudit: Sendable {
         for (number, state) in map.states.enumerated() {
             let seat = SeatNumber(number)
             // No client is left, so a seat that is still held would stay held for ever.
-            let (isBookedOnMap, isInOrder) = (state == .booked, owners[seat] != nil)
+            let isBookedOnMap = state == .booked
+            let isInOrder = owners[seat] != nil
             guard state == .held || isBookedOnMap != isInOrder else { continue }
             findings.add(
                 "a seat map and the orders differ",

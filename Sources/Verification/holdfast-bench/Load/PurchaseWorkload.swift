@@ -26,7 +26,8 @@ final class PurchaseWorkload: Workload {
     private let payee: Payee
 
     init(_ holds: HoldWorkload, payee: Payee = .provider) {
-        (self.holds, self.payee) = (holds, payee)
+        self.holds = holds
+        self.payee = payee
     }
 
     func next(on connection: Int, to bytes: inout [UInt8]) -> Destination? {
@@ -106,7 +107,8 @@ struct HoldAnswer: Hashable {
 
     private mutating func read(_ bytes: UnsafeBufferPointer<UInt8>) {
         let quote = UInt8(ascii: "\"")
-        var (index, depth) = (0, 0)
+        var index = 0
+        var depth = 0
         // The value that follows `key`, if that key begins at `index` in the outermost object.
         func value(after key: StaticString, while belongs: (UInt8) -> Bool) -> String? {
             let key = UnsafeBufferPointer(start: key.utf8Start, count: key.utf8CodeUnitCount)

@@ -61,7 +61,8 @@ struct SeatSupply: Sendable {
     /// The next event and the first seat of a group, or nil if none is left.
     mutating func next() -> (event: Int, seat: SeatNumber)? {
         // A round sells out `atOnce` events, which take turns. A group is the seats of one hold.
-        let (groups, atOnce) = (onSale.holdsPerEvent, onSale.eventsAtOnce)
+        let groups = onSale.holdsPerEvent
+        let atOnce = onSale.eventsAtOnce
         let (round, position) = taken.quotientAndRemainder(dividingBy: groups * atOnce)
         var event = round * atOnce + position % atOnce
         if case .sameSeats = onSale.whenSoldOut { event = position % atOnce }

@@ -64,7 +64,8 @@ final class HoldWorkload: Workload {
         _ options: LoadOptions, eventIDs: [String], run: String, browsers: Browsers? = nil,
         key: AdminKey? = nil
     ) {
-        (self.eventIDs, self.browsers) = (eventIDs, browsers)
+        self.eventIDs = eventIDs
+        self.browsers = browsers
         supply = SeatSupply(options.seatsOnSale, eventCount: eventIDs.count)
         writer = HoldWriter(
             options.seatsOnSale, eventIDs: eventIDs, run: run, browsers: browsers, key: key)

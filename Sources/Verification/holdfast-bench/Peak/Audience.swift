@@ -67,7 +67,9 @@ final class Audience {
         connections: Int, now: @escaping () -> MonotonicTime = SystemClock.monotonicNow
     ) {
         let start = now()
-        (self.event, self.now, nextTick) = (event, now, start.nanoseconds / Self.tickNanoseconds)
+        self.event = event
+        self.now = now
+        nextTick = start.nanoseconds / Self.tickNanoseconds
         streams = VisitorStreams(
             loop: loop, nodes: nodes.addresses, event: event, connections: streamsMax)
         streams.handler = { [unowned self] in handleStreamEvent($1, for: $0) }
@@ -120,7 +122,8 @@ final class Audience {
         let time = now()
         for number in visitors.indices { recordMapAge(of: number, at: time) }
         var all = figures
-        (all.streams, all.streamBytesByNode) = (streams.followingCount, streams.bytesByNode)
+        all.streams = streams.followingCount
+        all.streamBytesByNode = streams.bytesByNode
         all.busiestSecondBytes = streams.busiestSecondBytes
         for read in pools.flatMap(\.unanswered) {
             all.polls.recordUnanswered(Nanoseconds(from: read.dueAt, to: time))
@@ -143,7 +146,8 @@ final class Audience {
     }
 
     private func readAnswered(_ read: Read, _ status: UInt16, tag: String) {
-        let (number, time) = (read.visitor, now())
+        let number = read.visitor
+        let time = now()
         let verdict = AnswerVerdict(status, isGood: status == 200 || status == 304)
         figures.polls.record(verdict, status, Nanoseconds(from: read.dueAt, to: time))
         guard case .map = read.resource else { return }

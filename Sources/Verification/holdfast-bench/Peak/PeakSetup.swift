@@ -61,7 +61,8 @@ struct PeakSetup {
         _ onSale: SeatsOnSale, _ loop: EventLoop, _ nodes: ClusterNodes
     ) throws(BenchError) -> (holds: HoldWorkload, browsers: Browsers) {
         var options = options
-        (options.seatsOnSale, options.length) = (onSale, .count(holdCount))
+        options.seatsOnSale = onSale
+        options.length = .count(holdCount)
         guard let file = options.tokenSecretFile else { throw .usage("--browser is required") }
         let driver = Driver(loop: loop, nodes: nodes, key: try AdminKey.read(options.keyFile))
         var browsers = try driver.browsers(secretFile: file)

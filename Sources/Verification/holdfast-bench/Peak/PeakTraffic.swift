@@ -91,9 +91,14 @@ final class PeakTraffic {
         smallHall: HoldWorkload? = nil, browsers: Browsers, connections: Int,
         now: @escaping () -> MonotonicTime = SystemClock.monotonicNow
     ) {
-        (self.loop, self.nodes, self.workload) = (loop, nodes, workload)
-        (self.mix, self.smallHall) = (mix, smallHall)
-        (self.browsers, self.connections, self.now) = (browsers, connections, now)
+        self.loop = loop
+        self.nodes = nodes
+        self.workload = workload
+        self.mix = mix
+        self.smallHall = smallHall
+        self.browsers = browsers
+        self.connections = connections
+        self.now = now
     }
 
     var isCalling: Bool {

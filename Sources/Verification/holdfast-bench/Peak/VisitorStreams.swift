@@ -35,7 +35,8 @@ final class VisitorStreams {
     private var askCount = 0
 
     init(loop: EventLoop, nodes: [SocketAddress], event: String, connections: Int) {
-        (self.loop, self.nodes) = (loop, nodes)
+        self.loop = loop
+        self.nodes = nodes
         recentByNode = nodes.map { _ in (0, 0) }
         streams = EventStreams(loop: loop, event: event, subscribers: connections)
         uses = Array(repeating: .free, count: connections)
@@ -107,7 +108,8 @@ final class VisitorStreams {
     /// which only makes a map seem older.
     private static func lastID(in bytes: UnsafeRawBufferPointer) -> String? {
         guard let base = bytes.baseAddress else { return nil }
-        var (start, id) = (0, Range<Int>?.none)
+        var start = 0
+        var id = Range<Int>?.none
         while let lineFeed = memchr(base + start, 10, bytes.count - start) {
             let end = UnsafeRawPointer(lineFeed) - base
             // A line that ends in a carriage return was cut off by the end of a chunk.

@@ -80,7 +80,8 @@ struct SeatMap: Hashable, Sendable {
         let statedCount = bytes[8..<headBytes].reversed().reduce(0) { $0 << 8 | Int($1) }
         guard statedCount == seatCount else { return nil }
         states = (0..<seatCount).map { seat in
-            let (byte, shift) = (bytes[headBytes + seat / 4], UInt8(seat % 4 * 2))
+            let byte = bytes[headBytes + seat / 4]
+            let shift = UInt8(seat % 4 * 2)
             let bits = (byte >> shift) & 0b11
             return State.allCases[Int(bits)]
         }

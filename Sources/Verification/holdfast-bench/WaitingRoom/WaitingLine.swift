@@ -148,7 +148,8 @@ final class WaitingLine: VisitorSource {
         }
         if polledInRound == round.count, age >= options.pollInterval.rawValue {
             (round, nextRound) = (nextRound, [])
-            (polledInRound, roundBeganAt) = (0, now)
+            polledInRound = 0
+            roundBeganAt = now
         }
         loop.schedule(after: Self.tickInterval) { [weak self] in self?.tick() }
     }

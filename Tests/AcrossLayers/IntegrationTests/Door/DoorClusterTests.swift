@@ -63,7 +63,8 @@ extension ClusterTests {
             try withCluster(.one, settings: ["open_sales": "false"]) { cluster in
                 let globe = try Tenant("globe", in: cluster)
                 let key = try cluster.issue("gate", "door", by: globe.admin.text).text
-                let (event, order) = ("/events/\(globe.event)", try globe.sell(1))
+                let event = "/events/\(globe.event)"
+                let order = try globe.sell(1)
                 for path in [event, "/events?listed=any", "/venues/\(globe.venue)"] {
                     try globe.ask(.get(path), as: key).expect(200)
                 }

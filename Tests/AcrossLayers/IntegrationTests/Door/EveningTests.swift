@@ -47,7 +47,8 @@ extension ClusterTests {
                     try globe.ask(Call(.patch, "/orders/\(order)", notes)).expect(200)
                 }
                 try globe.ask(.post("/orders/\(orders[0])/cancel", "{}"))
-                let (admin, scope) = (globe.admin.text, #","event_id":"\#(globe.event)""#)
+                let admin = globe.admin.text
+                let scope = #","event_id":"\#(globe.event)""#
                 let key = try cluster.issue("gate", "door", scope, by: admin).text
                 let search = "/events/\(globe.event)/admissions/search?q="
                 func found(_ text: String) throws -> [String?] {

@@ -33,7 +33,8 @@ private struct Belongings {
     /// For each route with an id, a request that the owner may make. Destructive requests come
     /// last.
     var calls: [(route: String, call: Call)] {
-        let (event, hold) = ("/events/\(tenant.event)", "/reservations/\(hold)")
+        let event = "/events/\(tenant.event)"
+        let hold = "/reservations/\(hold)"
         let paid = #""paid":{"method":"cash","reference":"r","amount":1000,"currency":"EUR"}"#
         let seats = Array(repeating: "[1,1]", count: 20).joined(separator: ",")
         let drawing = "/venues/\(tenant.venue)/drawing"

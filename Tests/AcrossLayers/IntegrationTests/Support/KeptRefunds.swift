@@ -49,7 +49,8 @@ extension TestCluster {
         if status == "ended" || status == "cancelled" || isArchived { return }
         try send(.patch, "/events/\(event)", past).expect(200)
         for order in try rows("/events/\(event)/orders") {
-            let (path, payment) = ("/orders/\(order["order_id"]?.text ?? "")", order["payment"])
+            let path = "/orders/\(order["order_id"]?.text ?? "")"
+            let payment = order["payment"]
             if order["status"]?.text == "pending", payment?["reservation"] != nil {
                 let report = "/payments/\(payment?["payment_id"]?.text ?? "")"
                 try send(.post, report, #"{"status":"failed"}"#).expect(200)

@@ -6,7 +6,12 @@ import Testing
 /// Years pass in minutes, because the nodes' settings decide when shows are over.
 final class Theatre {
     struct Tally: CustomStringConvertible {
-        var (shows, orders, changes, restarts, lostDisks, restores) = (0, 0, 0, 0, 0, 0)
+        var shows = 0
+        var orders = 0
+        var changes = 0
+        var restarts = 0
+        var lostDisks = 0
+        var restores = 0
         var description: String {
             "\(shows) shows, \(orders) orders, \(changes) changes of them, \(restarts) restarts, "
                 + "\(lostDisks) lost disks, \(restores) restores"

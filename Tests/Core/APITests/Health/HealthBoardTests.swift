@@ -69,7 +69,8 @@ private func second(_ count: Int64) -> Instant {
                 report.healthReport(by: caller, of: nil), isFirstHand: true, at: second(Int64(time))
             )
         }
-        (report.cursor, report.age) = ("1", .seconds(999))
+        report.cursor = "1"
+        report.age = .seconds(999)
         #expect(board.standbys(of: own, at: second(1_000).monotonic) == [report])
         #expect(incidents(at: 3).isEmpty)
     }

@@ -74,7 +74,8 @@ extension ScriptedNodes {
 
     /// `extend HOLD SECONDS`
     private func extend(_ command: inout ScriptCommand) throws -> WriteOperation {
-        let (hold, seconds) = (try holdID(&command), try command.number("seconds"))
+        let hold = try holdID(&command)
+        let seconds = try command.number("seconds")
         return .amendHold(
             HoldAmendment(
                 hold: hold, extendSeconds: UInt32(seconds), releaseSeats: [], key: nil))

@@ -45,9 +45,15 @@ extension ScriptedNodes {
     /// `provider reverses PAYMENT`: a declined payment succeeds after all.
     mutating func setProvider(_ command: inout ScriptCommand) throws {
         switch try command.word("down, mute, up or reverses") {
-        case "down": (cluster.provider.isDown, cluster.timings.answersLostPermille) = (true, 0)
-        case "mute": (cluster.provider.isDown, cluster.timings.answersLostPermille) = (false, 1_000)
-        case "up": (cluster.provider.isDown, cluster.timings.answersLostPermille) = (false, 0)
+        case "down":
+            cluster.provider.isDown = true
+            cluster.timings.answersLostPermille = 0
+        case "mute":
+            cluster.provider.isDown = false
+            cluster.timings.answersLostPermille = 1_000
+        case "up":
+            cluster.provider.isDown = false
+            cluster.timings.answersLostPermille = 0
         case "reverses":
             cluster.provider.reverse(sale.paymentID(try command.number("a payment's number")))
         case let word: throw ScriptError("`provider` can't be `\(word)`")

@@ -35,7 +35,8 @@ extension ScriptedRafts {
     }
 
     mutating func change(_ command: inout ScriptCommand) throws {
-        let (verb, id) = (command.verb, try command.node(cluster.ids))
+        let verb = command.verb
+        let id = try command.node(cluster.ids)
         step { cluster in
             if verb == "campaign" {
                 cluster.campaign(id)
@@ -86,7 +87,8 @@ extension ScriptedRafts {
 
     /// `transfer FROM TO`
     mutating func transfer(_ command: inout ScriptCommand) throws {
-        let (id, target) = (try command.node(cluster.ids), try command.node(cluster.ids))
+        let id = try command.node(cluster.ids)
+        let target = try command.node(cluster.ids)
         var outcome = Trace.line("\(id)", "hands over", "to \(target)")
         step { cluster in
             cluster.step(id) { raft, effects in

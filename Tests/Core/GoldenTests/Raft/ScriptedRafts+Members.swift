@@ -11,7 +11,8 @@ extension ScriptedRafts {
 
     /// `add NODE [at=NODE] [replacing=NODE]`, `remove NODE [at=NODE]`: by default at the leader.
     mutating func changeMembers(_ command: inout ScriptCommand) throws {
-        let (verb, id) = (command.verb, try command.node(cluster.ids))
+        let verb = command.verb
+        let id = try command.node(cluster.ids)
         let proposer = try command.setting("at").map { try ScriptCommand.node($0, cluster.ids) }
         guard let proposer = proposer ?? cluster.leader else { throw ScriptError("nobody leads") }
         let replaced = try command.setting("replacing").map {

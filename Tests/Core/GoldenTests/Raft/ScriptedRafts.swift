@@ -113,7 +113,8 @@ struct ScriptedRafts: ScriptedCluster {
         from start: Int = 0, count: Int = .max,
         where isLost: (RaftCluster.Envelope) -> Bool
     ) {
-        var (position, left) = (start, count)
+        var position = start
+        var left = count
         while position < cluster.network.count, left > 0 {
             let envelope = cluster.network[position]
             guard isLost(envelope) else {

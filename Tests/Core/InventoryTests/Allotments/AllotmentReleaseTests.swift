@@ -14,7 +14,9 @@ import Testing
             event: event, seats: [0, 1, 2].map(SeatIndex.init), target: .blocked, allotment: "fans")
         _ = world.apply(.shard(event.shard, .setBlocked(block)))
         var terms = SetAllotment(event: event, name: "fans")
-        (terms.opensAt, terms.closesAt, terms.afterClosing) = (World.start, closesAt, .public)
+        terms.opensAt = World.start
+        terms.closesAt = closesAt
+        terms.afterClosing = .public
         _ = world.apply(.shard(event.shard, .setAllotment(terms)))
     }
 

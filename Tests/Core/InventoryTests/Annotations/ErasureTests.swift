@@ -59,7 +59,9 @@ struct ErasureTests {
     }
 
     @Test mutating func erasureReachesHoldsAndOrdersInEveryState() throws {
-        let (kept, cancelled, others) = (try order(0), try order(1), try order(2, user: "v"))
+        let kept = try order(0)
+        let cancelled = try order(1)
+        let others = try order(2, user: "v")
         _ = world.cancel(cancelled)
         let (held, released) = (try #require(hold(3).hold), try #require(hold(4).hold))
         _ = world.release(released.id)

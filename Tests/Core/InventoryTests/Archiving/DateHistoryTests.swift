@@ -12,7 +12,8 @@ import Testing
     private static func day(_ number: Int64) -> WallTime { World.start + days(number) }
 
     init() throws {
-        (world.level, world.signer) = (.v10, "owner")
+        world.level = .v10
+        world.signer = "owner"
         world.makeVenue()
         let show = world.newEvent("e", startsAt: Self.day(50))
         event = show.event
@@ -57,7 +58,10 @@ import Testing
         move(on: 35, to: -315)
         #expect(try stage(on: 35) == .live)
         world.level = .current
-        change(on: 40) { ($0.name, $0.startsAt) = ("The same date", Self.day(-315)) }
+        change(on: 40) {
+            $0.name = "The same date"
+            $0.startsAt = Self.day(-315)
+        }
         try expectLife(archivedOn: 65, forgottenOn: 435)
     }
 
@@ -76,7 +80,10 @@ import Testing
         world.level = level
         change(on: 49) { $0.status = .paused }
         world.level = max(level, later)
-        change(on: 60) { ($0.name, $0.status) = ("Postponed", .paused) }
+        change(on: 60) {
+            $0.name = "Postponed"
+            $0.status = .paused
+        }
         try expectLife(archivedOn: 450, forgottenOn: 480)
     }
 
@@ -99,7 +106,10 @@ import Testing
     @Test mutating func postponedShowIsArchivedAfterItsNewDate() throws {
         change(on: 49) { $0.status = .paused }
         #expect(try stage(on: 100) == .live)
-        change(on: 100) { ($0.startsAt, $0.status) = (Self.day(120), .onSale) }
+        change(on: 100) {
+            $0.startsAt = Self.day(120)
+            $0.status = .onSale
+        }
         try expectLife(archivedOn: 150, forgottenOn: 520)
     }
 
@@ -152,7 +162,8 @@ import Testing
     }
 
     @Test mutating func olderPauseThatTheEventsLogLacksKeepsTheShow() throws {
-        (world.level, world.signer) = (.v10, nil)
+        world.level = .v10
+        world.signer = nil
         change(on: 49) { $0.status = .paused }
         try expectLife(archivedOn: 450, forgottenOn: 480)
     }

@@ -12,13 +12,17 @@ import Testing
     }
 
     @Test mutating func draftIsNotSoldUntilItIsPublished() throws {
-        (creation.terms.isPaused, creation.terms.isListed) = (true, false)
+        creation.terms.isPaused = true
+        creation.terms.isListed = false
         #expect(world.apply(creation).tag == "event")
         let draft = try #require(world.content(creation.event))
         #expect(draft.status == .paused && !draft.isListed)
         #expect(!world.hold(creation.event, [0]).isEffect)
 
-        world.change(creation.event) { ($0.status, $0.isListed) = (.onSale, true) }
+        world.change(creation.event) {
+            $0.status = .onSale
+            $0.isListed = true
+        }
         // A late retry of the first request must not pause the sale again.
         #expect(!world.apply(creation).isEffect)
         #expect(world.hold(creation.event, [0]).isEffect)

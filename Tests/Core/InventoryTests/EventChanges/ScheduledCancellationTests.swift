@@ -15,7 +15,10 @@ struct ScheduledCancellationTests {
 
     @discardableResult
     private mutating func send(_ time: WallTime??, _ status: EventStatus? = nil) -> String {
-        world.change(event) { ($0.cancelAt, $0.status) = (time, status) }.tag
+        world.change(event) {
+            $0.cancelAt = time
+            $0.status = status
+        }.tag
     }
 
     @discardableResult
@@ -83,7 +86,10 @@ struct ScheduledCancellationTests {
 
     @Test mutating func endedEventChangesNothingButItsCancellation() {
         send(nil, .ended)
-        let renamed = world.change(event) { [time] in ($0.cancelAt, $0.name) = (time, "Other") }
+        let renamed = world.change(event) { [time] in
+            $0.cancelAt = time
+            $0.name = "Other"
+        }
         #expect(renamed.refusal == .eventInvalid(.final(.ended)))
         #expect(send(time, .ended) == "event")
         #expect(takeBack(.onSale).hasPrefix("refused"))
@@ -120,7 +126,10 @@ struct ScheduledCancellationTests {
     @Test mutating func schedulingCountsAsAChangeForIfMatch() {
         let seen = world.inventory.event(event)?.revision
         send(time)
-        let stale = world.change(event) { ($0.seen, $0.cancelAt) = (seen, .some(nil)) }
+        let stale = world.change(event) {
+            $0.seen = seen
+            $0.cancelAt = .some(nil)
+        }
         #expect(stale.refusal == .eventInvalid(.changedSince))
     }
 

@@ -76,7 +76,8 @@ private func list(_ prices: KeyValuePairs<String, Int64>) -> [SectionPrice] {
         set(["*": 500, "S-A-2": 100])
         let (shard, index) = try #require(world.inventory.locate(event))
         var state = world.inventory.eventShards[shard].events[index]
-        var (matcher, budget) = (WishMatcher(sections: [], .current), WishBudget.ofEntry)
+        var matcher = WishMatcher(sections: [], .current)
+        var budget = WishBudget.ofEntry
         // The matcher measures the free seats after a wish has failed.
         for _ in 0..<2 { _ = matcher.seats(for: SeatPick(quantity: 6), in: &state, &budget) }
         #expect(matcher.cheapest[1...6] == [100, 500, 500, 500, 500, .max])

@@ -7,8 +7,11 @@ import Testing
 @Test(arguments: [WishOrder.arrival, .lot], 1...2 as ClosedRange<UInt64>)
 func randomWishesKeepEveryRuleWithAndWithoutRestarts(order: WishOrder, seed: UInt64) {
     var plan = RandomSale.Plan(seed: seed, operationCount: 700)
-    (plan.clientCount, plan.seatCount, plan.maxSeatsPerUser) = (6, 14, 4)
-    (plan.pauseMicroseconds, plan.wishOrder) = (20...400_000, order)
+    plan.clientCount = 6
+    plan.seatCount = 14
+    plan.maxSeatsPerUser = 4
+    plan.pauseMicroseconds = 20...400_000
+    plan.wishOrder = order
     let undisturbed = RandomSale(plan)
     plan.isAudited = true
     let sale = RandomSale(plan)

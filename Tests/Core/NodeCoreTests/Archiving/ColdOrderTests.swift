@@ -16,7 +16,8 @@ import Testing
         cluster = NodeCluster(nodes: 3) {
             $0.retirement = RetentionPolicy(
                 archiveAge: .seconds(10), purgeAge: .seconds(40), stepMax: 2)
-            ($0.coldOrders.cachedBytesMax, $0.coldOrders.stepMax) = (0, 2)
+            $0.coldOrders.cachedBytesMax = 0
+            $0.coldOrders.stepMax = 2
         }
         sale = cluster.openSale()
         for seat in 0..<5 {
@@ -48,7 +49,8 @@ import Testing
     }
 
     @Test mutating func aUsersOrdersArePagedFromTheFile() throws {
-        var (found, query) = ([OrderID](), OrderQuery(user: "ann", after: nil, limit: 2))
+        var found = [OrderID]()
+        var query = OrderQuery(user: "ann", after: nil, limit: 2)
         repeat {
             let answer = cluster.answer(to: .read(.orders(query), .local), at: leader)
             guard case .orders(let page)? = answer else {
@@ -118,11 +120,12 @@ import Testing
 @Test func cacheOfColdOrdersCountsTheirMetadata() throws {
     var cluster = NodeCluster(nodes: 1) {
         $0.retirement = RetentionPolicy(archiveAge: .seconds(3), purgeAge: .seconds(99), stepMax: 9)
-        ($0.coldOrders.cachedBytesMax, $0.coldOrders.stepMax, $0.coldOrders.idleTime) = (
-            12 << 10, 1, .seconds(99)
-        )
+        $0.coldOrders.cachedBytesMax = 12 << 10
+        $0.coldOrders.stepMax = 1
+        $0.coldOrders.idleTime = .seconds(99)
     }
-    let (sale, node) = (cluster.openSale(), NodeID(1))
+    let sale = cluster.openSale()
+    let node = NodeID(1)
     let text = String(repeating: "x", count: 100)
     let notes = Annotations(metadata: (10..<30).map { MetadataEntry(key: "\($0)", value: text) })
     for seat in 0..<5 {

@@ -113,7 +113,8 @@ import Wire
     /// Mail and webhooks would never deliver these changes.
     @Test func startWithAWrongClockKeepsTheFeed() throws {
         var cluster = NodeCluster(nodes: 1)
-        let (sale, node) = (cluster.openSale(), NodeID(1))
+        let sale = cluster.openSale()
+        let node = NodeID(1)
         let hold = try #require(cluster.answer(to: sale.hold([0], key: "k", number: 0))?.hold)
         _ = cluster.answer(to: sale.purchase(hold.id, key: "k", number: 0))
         for skew in [Milliseconds(40 * Self.day.rawValue), .zero] {

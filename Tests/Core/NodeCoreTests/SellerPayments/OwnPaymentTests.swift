@@ -43,10 +43,14 @@ import Testing
     @Test(arguments: [FeatureLevel.v11, .current])
     func withOwnASeatThatOvertakesAFreeCommitIsNeitherBookedNorLocked(_ level: FeatureLevel) throws
     {
-        var checkout = Checkout { ($0.paymentProvider, $0.featureLevel) = (PaymentRow.own, level) }
+        var checkout = Checkout {
+            $0.paymentProvider = PaymentRow.own
+            $0.featureLevel = level
+        }
         let hold = try freeHold(in: &checkout)
         var change = HoldAmendment(hold: hold, extendSeconds: nil, releaseSeats: [], key: nil)
-        (change.addSeats, change.seatsMax) = ([NodeSale.seat(6)], 10)
+        change.addSeats = [NodeSale.seat(6)]
+        change.seatsMax = 10
         checkout.cluster.submit(.amendHold(change), to: checkout.leader)
         #expect(
             checkout.cluster.answer(to: purchase(hold, .token("x"))).summary

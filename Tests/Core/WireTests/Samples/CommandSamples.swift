@@ -44,7 +44,9 @@ struct CommandForms<Content> {
         _ release: String, _ kind: String, _ content: Content,
         _ command: @escaping (Content) -> ShardCommand
     ) {
-        (self.release, self.kind, self.content) = (release, kind, content)
+        self.release = release
+        self.kind = kind
+        self.content = content
         self.command = { .shard(CommandSamples.shard, command($0)) }
     }
 
@@ -52,7 +54,9 @@ struct CommandForms<Content> {
         _ release: String, _ kind: String, _ content: Content,
         system command: @escaping (Content) -> SystemCommand
     ) {
-        (self.release, self.kind, self.content) = (release, kind, content)
+        self.release = release
+        self.kind = kind
+        self.content = content
         self.command = { .system(command($0)) }
     }
 

@@ -7,7 +7,10 @@ extension CommandSamples {
         CommandForms("15d7e71", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
             .only([
                 "ends_at": { $0.endsAt = WallTime(10) }, "no ends_at": { $0.endsAt = .some(nil) },
-                "ticket types": { ($0.name, $0.ticketTypes) = ("n", ticketTypes) },
+                "ticket types": {
+                    $0.name = "n"
+                    $0.ticketTypes = ticketTypes
+                },
                 "no ticket types": { $0.ticketTypes = [] },
             ]),
         CommandForms("15d7e71", "createEvent", festival, { .createEvent($0) }).only([
@@ -29,7 +32,10 @@ extension CommandSamples {
         CommandForms("6a18edf", "amendEvent", AmendEvent(event: id(1)), { .amendEvent($0) })
         .only([
             "cancel_at": { $0.cancelAt = WallTime(10) },
-            "no cancel_at": { ($0.endsAt, $0.cancelAt) = (.some(nil), .some(nil)) },
+            "no cancel_at": {
+                $0.endsAt = .some(nil)
+                $0.cancelAt = .some(nil)
+            },
         ])
 
     private static let ticketTypes = [

@@ -55,7 +55,12 @@ extension CommandSamples.Release {
                 method: "Überweisung", reference: "R-17", amount: .max, currency: "EUR"),
             { .bookPaid($0) }
         ).with([
-            "no texts": { ($0.key, $0.method, $0.reference, $0.currency) = ("", "", "", "") }
+            "no texts": {
+                $0.key = ""
+                $0.method = ""
+                $0.reference = ""
+                $0.currency = ""
+            }
         ]),
         forms(
             "trackPayment",
@@ -78,7 +83,10 @@ extension CommandSamples.Release {
     private static let tickets: [[CommandSamples.Sample]] = [
         forms("hold with a ticket", hold, { .hold($0) }).only([
             "no amounts": { $0.ticketBits = 7 },
-            "amounts": { ($0.ticketBits, $0.amounts) = (.max, amounts) },
+            "amounts": {
+                $0.ticketBits = .max
+                $0.amounts = amounts
+            },
         ])
     ]
 
@@ -101,11 +109,15 @@ extension CommandSamples.Release {
             "on sale": { $0.status = .onSale }, "paused": { $0.status = .paused },
             "ended": { $0.status = .ended }, "cancelled": { $0.status = .cancelled },
             "everything": {
-                ($0.seen, $0.name, $0.startsAt) = (Revision(1), "", .zero)
+                $0.seen = Revision(1)
+                $0.name = ""
+                $0.startsAt = .zero
                 ($0.onSaleAt, $0.offSaleAt) = (.some(.zero), .some(.zero))
-                ($0.prices, $0.maxSeatsPerUser) = ([SectionPrice(section: "*", amount: 0)], 0)
+                $0.prices = [SectionPrice(section: "*", amount: 0)]
+                $0.maxSeatsPerUser = 0
                 $0.ttl = HoldTTL(minSeconds: 1, defaultSeconds: 2, maxSeconds: 3)
-                ($0.isListed, $0.status) = (true, .onSale)
+                $0.isListed = true
+                $0.status = .onSale
             },
         ])
     ]
@@ -137,7 +149,9 @@ extension CommandSamples.Release {
                 $0.options = HoldOptions(
                     pick: SeatPick(quantity: 2), allotment: AllotmentKey(name: "f", code: ""),
                     exchange: SeatExchange(order: Samples.id(9), seats: []))
-                ($0.ttlSeconds, $0.ticketBits, $0.amounts) = (nil, 5, amounts)
+                $0.ttlSeconds = nil
+                $0.ticketBits = 5
+                $0.amounts = amounts
             },
         ])
     ]
@@ -148,13 +162,24 @@ extension CommandSamples.Release {
             AmendHold(
                 hold: Samples.id(7), extendSeconds: 3, releaseSeats: Samples.seats,
                 addSeats: Samples.seats, seatsMax: 10, key: "k"), { .amendHold($0) }
-        ).with(["only seats": { ($0.extendSeconds, $0.releaseSeats, $0.key) = (nil, [], nil) }]),
+        ).with([
+            "only seats": {
+                $0.extendSeconds = nil
+                $0.releaseSeats = []
+                $0.key = nil
+            }
+        ]),
         forms(
             "setBlocked",
             SetBlocked(
                 event: Samples.id(3), seats: Samples.seats, target: .blocked, allotment: "é"),
             { .setBlocked($0) }
-        ).with(["empty name": { ($0.seats, $0.allotment) = ([], "") }]),
+        ).with([
+            "empty name": {
+                $0.seats = []
+                $0.allotment = ""
+            }
+        ]),
     ]
 
     private static let handovers: [[CommandSamples.Sample]] = [

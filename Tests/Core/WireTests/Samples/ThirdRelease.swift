@@ -26,7 +26,10 @@ extension CommandSamples {
     private static let sellers: [[CommandSamples.Sample]] = [
         forms("hold", Release.hold, { .hold($0) }).only([
             "by a seller": { $0.isBySeller = true },
-            "by a seller, with amounts": { ($0.isBySeller, $0.amounts) = (true, Release.amounts) },
+            "by a seller, with amounts": {
+                $0.isBySeller = true
+                $0.amounts = Release.amounts
+            },
             "that takes another's seats": {
                 var exchange = Release.exchange
                 exchange.changesHands = true
@@ -49,7 +52,9 @@ extension CommandSamples {
         ).only([
             "by a seller": { $0.isBySeller = true },
             "by a seller, with seats": {
-                ($0.isBySeller, $0.addSeats, $0.seatsMax) = (true, seats, 10)
+                $0.isBySeller = true
+                $0.addSeats = seats
+                $0.seatsMax = 10
             },
         ]),
     ]

@@ -34,7 +34,8 @@ extension CommandSamples {
         hold.options?.move = MoveSource(
             order: otherOrder, seats: [SeatIndex(1)], names: ["A-2"], worth: 900, holder: "u")
         var change = AmendHold(hold: id(7), extendSeconds: nil, releaseSeats: [], key: nil)
-        (change.fares, change.annotations) = (fares, Annotations(reference: "", metadata: []))
+        change.fares = fares
+        change.annotations = Annotations(reference: "", metadata: [])
         var payment = BeginPayment(
             hold: id(7), key: "k", token: "t", provider: "p", payment: id(8), order: id(9),
             deadline: .seconds(1))

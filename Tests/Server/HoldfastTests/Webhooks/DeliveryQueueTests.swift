@@ -26,7 +26,8 @@ struct DeliveryQueueTests {
 
     /// The changes that are in flight together, if the receiver accepts them all at once.
     private func rounds(atOnce: Int = 8, _ subjects: String...) throws -> [[Int]] {
-        var (queue, rounds) = (try queue(atOnce: atOnce, subjects), [[Int]]())
+        var queue = try queue(atOnce: atOnce, subjects)
+        var rounds = [[Int]]()
         while case let round = queue.beginAttempts(at: .zero).map(\.number), !round.isEmpty {
             for number in round { _ = queue.accept(number) }
             rounds.append(round)

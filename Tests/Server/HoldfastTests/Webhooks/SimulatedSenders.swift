@@ -40,7 +40,8 @@ struct SimulatedSenders {
     private(set) var accepted: [Int: Int] = [:]
     private(set) var restoreMessageCount = 0
     private var now = MonotonicTime.zero
-    private var (serial, stepCount) = (0, 0)
+    private var serial = 0
+    private var stepCount = 0
     /// For each earlier history, how many of its changes the current one has.
     private var formerHistories: [Int] = []
 
@@ -144,14 +145,16 @@ struct SimulatedSenders {
 
     mutating func crash(_ index: Int) {
         machines[index].dispatcher = nil
-        (machines[index].inFlight, machines[index].reading) = ([], nil)
+        machines[index].inFlight = []
+        machines[index].reading = nil
     }
 
     /// - Parameter event: happens before each half of a second.
     mutating func run(seconds: Int, _ event: (inout Self) -> Void = { _ in }) {
         for _ in 0..<2 * seconds {
             event(&self)
-            (now, stepCount) = (now + Milliseconds(500), stepCount + 1)
+            now = now + Milliseconds(500)
+            stepCount += 1
             for index in machines.indices { step(index) }
         }
     }
@@ -190,7 +193,9 @@ struct SimulatedSenders {
         machine.dispatcher = dispatcher
         if dispatcher.isFinished, let own = dispatcher.standbyReport(at: now) {
             if machine.reachesBoard { _ = exchange(own) }
-            (machine.dispatcher, machine.reading, machine.ending) = (nil, nil, dispatcher.ending)
+            machine.dispatcher = nil
+            machine.reading = nil
+            machine.ending = dispatcher.ending
         }
     }
 

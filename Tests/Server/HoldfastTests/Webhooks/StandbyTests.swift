@@ -55,7 +55,8 @@ struct StandbyTests {
         for index in 0..<3 { site.crash(index) }
         site.sell(20)
         // The new machine finds neither a file nor a report, until an old machine is back.
-        (site.board, site.machines[2].file) = ([], nil)
+        site.board = []
+        site.machines[2].file = nil
         site.launch(2)
         site.run(seconds: 30) { $0.sell() }
         site.launch(1)
@@ -123,12 +124,14 @@ struct StandbyTests {
     @Test(arguments: 1...UInt64(36))
     func noFaultsMakeStandbysSkipOrReorderAChange(seed: UInt64) {
         var site = SimulatedSenders(seed: seed)
-        (site.atOnce, site.start) = ([1, 3, 16][Int(seed % 3)], seed % 4 == 0 ? .latest : .oldest)
+        site.atOnce = [1, 3, 16][Int(seed % 3)]
+        site.start = seed % 4 == 0 ? .latest : .oldest
         site.statuses = Array(repeating: 200, count: 80) + Array(repeating: 500, count: 12) + [410]
         site.run(seconds: 400) { $0.misbehave() }
         site.statuses = [200]
         for index in 0..<3 {
-            (site.machines[index].reachesBoard, site.machines[index].reachesReceiver) = (true, true)
+            site.machines[index].reachesBoard = true
+            site.machines[index].reachesReceiver = true
         }
         let restart = { (site: inout SimulatedSenders) in
             for index in 0..<3 where site.machines[index].dispatcher == nil { site.launch(index) }

@@ -14,7 +14,9 @@ import Testing
         var scheduler = ReadScheduler<Int>(limits: [8, 8])
         scheduler.spend(from: Self.at(0), to: Self.at(10), in: 0)
         for number in 0..<300 { _ = scheduler.wait(number, in: 0, at: Self.at(10)) }
-        var (now, served, refused) = (Int64(10), [Int](), [Int]())
+        var now = Int64(10)
+        var served = [Int]()
+        var refused = [Int]()
         while scheduler.waitingCount > 0 {
             let next = scheduler.next(at: Self.at(now))
             #expect(next.begun.count <= 1)

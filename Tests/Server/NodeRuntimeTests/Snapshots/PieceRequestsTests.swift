@@ -24,7 +24,8 @@ struct PieceRequestsTests {
         var requests = PieceRequests()
         var arrivals: [Int64] = []
         var (asked, taken) = (0, 0)
-        var (now, lineIsFreeAt) = (Int64(0), Int64(0))
+        var now = Int64(0)
+        var lineIsFreeAt = Int64(0)
         var transfer = Transfer()
         while taken < pieces {
             if taken < arrivals.count, arrivals[taken] <= now {

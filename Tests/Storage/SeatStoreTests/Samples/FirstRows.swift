@@ -10,7 +10,10 @@ extension RowSample {
             [
                 "the other optional fields": { $0 = event(2, seats: 5) },
                 "no prices": { $0.content.prices = [] },
-                "texts": { ($0.content.name, $0.content.owner) = ("Łódź 'n' \"🎟\"", "") },
+                "texts": {
+                    $0.content.name = "Łódź 'n' \"🎟\""
+                    $0.content.owner = ""
+                },
                 "archived": { $0.archivedAt = WallTime(1_800_000_000_000) },
             ]),
         [
@@ -52,7 +55,11 @@ extension RowSample {
                     $0.settledAt = WallTime(1_795_343_402_500)
                 },
                 "declined": { $0.status = .declined }, "cancelled": { $0.status = .cancelled },
-                "texts": { ($0.key, $0.token, $0.provider) = ("é", "", "") },
+                "texts": {
+                    $0.key = "é"
+                    $0.token = ""
+                    $0.provider = ""
+                },
             ]),
         forms(
             "bb6ec39 refund", \.refunds, refund(1, payment: 2),
@@ -65,8 +72,11 @@ extension RowSample {
         [
             RowSample("bb6ec39 retired numbers") {
                 var numbers = RetiredNumbers()
-                (numbers.event, numbers.hold, numbers.order) = (1, 2, 3)
-                (numbers.payment, numbers.refund) = (4, 5)
+                numbers.event = 1
+                numbers.hold = 2
+                numbers.order = 3
+                numbers.payment = 4
+                numbers.refund = 5
                 $0.retired = numbers
             }
         ],
@@ -88,7 +98,10 @@ extension RowSample {
             "amended": {
                 $0.amendments = [AmendmentRecord(keyHash: .max, bodyHash: 9)]
             },
-            "texts": { ($0.user, $0.key) = (String(repeating: "Zoë", count: 40), "'\"\\") },
+            "texts": {
+                $0.user = String(repeating: "Zoë", count: 40)
+                $0.key = "'\"\\"
+            },
         ])
 
     private static let system: [RowSample] = {
@@ -131,7 +144,8 @@ extension RowSample {
                         bodyHash: 3),
                     createdAt: WallTime(8), publishedIndex: LogIndex(1))
                 row.amendment = VenueAmendment(index: LogIndex(2), at: WallTime(9))
-                ($0.venueParts, $0.venues) = ([part(0, layout)], [row])
+                $0.venueParts = [part(0, layout)]
+                $0.venues = [row]
             },
             RowSample("bb6ec39 webhook", shard: .system) {
                 $0.webhooks = [

@@ -5,17 +5,29 @@ extension RowSample {
     static let ledgers =
         others(
             "772d743 payment", \.payments, payment(1, order: 1),
-            ["with movements": { ($0.storedMovements, $0.paidEntry) = ([.blank], 7) }])
+            [
+                "with movements": {
+                    $0.storedMovements = [.blank]
+                    $0.paidEntry = 7
+                }
+            ])
         + others(
             "772d743 refund", \.refunds, refund(1, payment: 1),
-            ["waiting, for another order": { ($0.wait, $0.beneficiary) = (.balance, 2) }])
+            [
+                "waiting, for another order": {
+                    $0.wait = .balance
+                    $0.beneficiary = 2
+                }
+            ])
 
     static let creditors =
         others(
             "8ba0282 refund", \.refunds, refund(1, payment: 1),
             [
                 "renewed and paid out": {
-                    ($0.renewed, $0.original, $0.payoutMethod) = (5, 1, "cash")
+                    $0.renewed = 5
+                    $0.original = 1
+                    $0.payoutMethod = "cash"
                 }
             ]
         )
@@ -24,7 +36,8 @@ extension RowSample {
             HoldTermsRow(holdNumber: 3, pool: 0, exchangedOrder: 0, exchangedSeats: []),
             [
                 "with a former holder": {
-                    ($0.formerHolders, $0.inheritedFingerprints) = ([.blank], 7)
+                    $0.formerHolders = [.blank]
+                    $0.inheritedFingerprints = 7
                 }
             ])
 }

@@ -62,7 +62,10 @@ extension RowSample {
                 "free": { $0.deadlineRule = .free }, "report": { $0.deadlineRule = .report },
                 "reported": { $0.deadlineRule = .reported },
                 "cancelOnceMoved": { $0.deadlineRule = .cancelOnceMoved },
-                "method": { ($0.provider, $0.method) = (PaymentRow.external, "Überweisung") },
+                "method": {
+                    $0.provider = PaymentRow.external
+                    $0.method = "Überweisung"
+                },
             ]
         )
         + others(
@@ -88,7 +91,10 @@ extension RowSample {
             "refundDue": { $0.kind = .refundDue },
             "refundSucceeded": { $0.kind = .refundSucceeded },
             "refundFailed": { $0.kind = .refundFailed },
-            "eventChanged": { ($0.kind, $0.seats) = (.eventChanged, []) },
+            "eventChanged": {
+                $0.kind = .eventChanged
+                $0.seats = []
+            },
         ])
 
     private static let terms: [RowSample] =

@@ -9,7 +9,8 @@ enum APIProperties {
     ]
 
     static func check(_ input: [UInt8]) throws(BrokenProperty) -> Verdict {
-        var (choices, sale) = (Choices(input), try GeneratedSale())
+        var choices = Choices(input)
+        var sale = try GeneratedSale()
         let samples = SampleSale.shared.samples
         var verdict = Verdict.refused
         for _ in 0..<requestsMax where !choices.isEmpty {

@@ -101,7 +101,8 @@ struct GeneratedSale {
         let key = "Authorization: Bearer \(NodeStage.key)\r\n\r\n"
         let answer = try attempt { try stage.send(Array((flush + key).utf8)) }
         try require(answer.status == 204, "rows can be flushed: \(answer.status)")
-        let (deltas, inventory) = (stage.node.state.deltas, stage.node.state.core.inventory)
+        let deltas = stage.node.state.deltas
+        let inventory = stage.node.state.core.inventory
         try require(inventory.ledger().unbalancedEvents == 0, "the money adds up")
         let identity = StoreIdentity(
             cluster: ClusterID(1), group: GroupID(0), node: NodeID(1), incarnation: 1,

@@ -153,7 +153,8 @@ package final class NodeStage {
         var output = OutputBuffer(byteLimit: .max)
         output.append(request)
         var received: [UInt8] = []
-        var (answer, quietIterations) = (StagedAnswer(), 0)
+        var answer = StagedAnswer()
+        var quietIterations = 0
         let others = Self.otherThreadsNanoseconds()
         let deadline = clock.now.monotonic + .seconds(60)
         exchange: while clock.now.monotonic < deadline {

@@ -32,10 +32,12 @@ struct SampleSale: Sendable {
         let stage = try NodeStage(Inventory(shardCount: 2))
         let request = "GET /openapi.json HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
         calls = DeclaredCall.all(in: try JSONValue(parsing: stage.send(Array(request.utf8)).body))
-        (state, now) = (stage.node.state, stage.now)
+        state = stage.node.state
+        now = stage.now
         for line in Self.script { try play(line, on: stage) }
         stage.pass(.seconds(1))
-        (state, now) = (stage.node.state, stage.now)
+        state = stage.node.state
+        now = stage.now
         for line in Self.furtherSamples { samples.append(try sample(line)) }
         samples += calls.flatMap(declaredSamples)
         for index in samples.indices where samples[index].call.method == "GET" {

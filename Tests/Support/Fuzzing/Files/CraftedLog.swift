@@ -175,7 +175,8 @@ struct CraftedLog {
 
     /// Whether the newest segment states that more of it was synced than its chain reaches.
     var lacksSyncedRecords: Bool {
-        let (bytes, number) = (segments[newest].bytes, segments[newest].number)
+        let bytes = segments[newest].bytes
+        let number = segments[newest].number
         let end = LogBytes.chain(in: bytes, number: number).end
         return LogBytes.states(bytes, syncedBeyond: end, number: number)
     }

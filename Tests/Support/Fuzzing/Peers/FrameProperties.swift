@@ -36,7 +36,8 @@ enum FrameProperties {
         var choices = Choices(input)
         var stream: [UInt8] = []
         while !choices.isEmpty {
-            let (kind, clock) = (choices.byte(), choices.byte())
+            let kind = choices.byte()
+            let clock = choices.byte()
             var body = choices.bytes(atMost: choices.number16())
             switch kind >> 6 {
             case 3:

@@ -103,7 +103,8 @@ struct LoggedFields: CommandVisitor {
             return add(name, .object(prices.map { .init($0.section, .integer($0.amount)) }))
         }
         let elements = values.map { value in
-            var (value, fields) = (value, LoggedFields(layout))
+            var value = value
+            var fields = LoggedFields(layout)
             value.visit("value", &fields)
             return JSONValue.object(fields.members)
         }

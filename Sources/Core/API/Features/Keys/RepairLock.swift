@@ -49,6 +49,7 @@ extension Credential {
         let seller = Requester(
             name: name, organization: organization, issuedKey: issued?.issuedKey, maySell: true,
             mayOrganize: true)
-        (caller, issued) = (.holder(of: seller.owner), seller)
+        caller = .holder(of: seller.owner)
+        issued = seller
     }
 }

@@ -108,7 +108,8 @@ struct JoinedModules {
     }
 
     private static func withoutComments(_ source: ArraySlice<Substring>) -> ArraySlice<Substring> {
-        var (rest, kept) = (source, ArraySlice<Substring>())
+        var rest = source
+        var kept = ArraySlice<Substring>()
         while let line = rest.first {
             let start = line.utf8.drop { $0 == UInt8(ascii: " ") }
             // Drop a block comment only if no code follows its `*/` on the same line.

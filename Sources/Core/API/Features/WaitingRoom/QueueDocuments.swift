@@ -37,15 +37,23 @@ extension NamedSchema {
     }
 
     static let ticket = ResponseBody<TicketView>("Ticket") { ticket, fields in
-        var (state, number, ahead) = ("lobby", UInt32?.none, UInt32?.none)
-        var (seconds, until) = ([Int64]?.none, WallTime?.none)
+        var state = "lobby"
+        var number = UInt32?.none
+        var ahead = UInt32?.none
+        var seconds = [Int64]?.none
+        var until = WallTime?.none
         switch ticket?.state {
         case .lobby, nil: break
         case .waiting(let rank, let before, let estimate):
-            (state, number, ahead) = ("waiting", rank, before)
+            state = "waiting"
+            number = rank
+            ahead = before
             seconds = estimate.map { [$0.lowerBound, $0.upperBound] }
         case .admitted(let rank, let end):
-            (state, number, ahead, until) = ("admitted", rank, 0, end)
+            state = "admitted"
+            number = rank
+            ahead = 0
+            until = end
         case .over(let rank): (state, number) = ("over", rank)
         }
         fields.always("ticket", ticket?.ticket)

@@ -26,12 +26,18 @@ extension NamedSchema {
     }
 
     static let wish = ResponseBody<WishView>("Wish") { wish, fields in
-        var (state, position, ending) = ("waiting", Int?.none, WishView.Ending?.none)
-        var (offer, order) = (WishOffer?.none, OrderID?.none)
+        var state = "waiting"
+        var position = Int?.none
+        var ending = WishView.Ending?.none
+        var offer = WishOffer?.none
+        var order = OrderID?.none
         switch wish?.state {
         case .waiting(let rank): position = rank
         case .offered(let seats): (state, offer) = ("offered", seats)
-        case .served(let seats, let id): (state, offer, order) = ("served", seats, id)
+        case .served(let seats, let id):
+            state = "served"
+            offer = seats
+            order = id
         case .over(let reason): (state, ending) = ("over", reason)
         case nil: break
         }
@@ -54,7 +60,8 @@ extension NamedSchema {
     static let wishPage = wish.page("WishPage")
 
     private static let wishedPick = ResponseBody<WishView>(pick.name) { wish, fields in
-        let (pick, all) = (wish?.pick, wish?.event.layout.sections ?? [])
+        let pick = wish?.pick
+        let all = wish?.event.layout.sections ?? []
         let sections = pick?.sections.map { all[Int($0)].id }
         fields.always("quantity", pick?.quantity)
         fields.optional("sections", sections == [] ? nil : sections)

@@ -62,7 +62,8 @@ struct BodyReader {
     private var described: [Schema.Field]?
 
     static func describe(_ body: some RequestBody) -> [Schema.Field] {
-        var (body, reader) = (body, BodyReader([]))
+        var body = body
+        var reader = BodyReader([])
         reader.described = []
         body.visitFields(&reader)
         return reader.described ?? []
@@ -87,7 +88,8 @@ struct BodyReader {
         try json.beginObject()
         while let key = try json.nextKey() {
             progress.key = key
-            (progress.isValuePending, progress.requiredIndex) = (true, 0)
+            progress.isValuePending = true
+            progress.requiredIndex = 0
             let ignoredBefore = ignored.count
             body.visitFields(&self)
             if let error { throw error }
@@ -104,7 +106,9 @@ struct BodyReader {
         let isEmpty = progress.key == nil
         let allRequiredBits: UInt64 = (1 << progress.requiredIndex) - 1
         guard isEmpty || progress.requiredSeen != allRequiredBits else { return }
-        (progress.isValuePending, progress.requiredIndex, progress.isIncomplete) = (false, 0, true)
+        progress.isValuePending = false
+        progress.requiredIndex = 0
+        progress.isIncomplete = true
         body.visitFields(&self)
         if let error { throw error }
     }
@@ -139,7 +143,9 @@ struct BodyReader {
 
     /// Visits the body with no value pending, so that every field only records its name.
     private mutating func names(of body: inout some RequestBody) -> KnownNames {
-        (progress.isValuePending, progress.requiredIndex, progress.names) = (false, 0, [])
+        progress.isValuePending = false
+        progress.requiredIndex = 0
+        progress.names = []
         body.visitFields(&self)
         let names = progress.names.take() ?? []
         return (
@@ -225,7 +231,8 @@ struct BodyReader {
         // A field that was already found invalid, even in an earlier reading, stays ignored.
         if ignored.invalidValueProblem(name) == nil {
             var trial = self
-            (trial.firstProblem, trial.refusesMisspellings) = (nil, false)
+            trial.firstProblem = nil
+            trial.refusesMisspellings = false
             defer { unignorableProblem = trial.unignorableProblem }
             do {
                 let value = try kind.read(&trial)
@@ -233,14 +240,17 @@ struct BodyReader {
                     ignored.addInvalid(name, problem)
                 } else {
                     // The value is valid, so continue from where the copy has stopped.
-                    (json, ignored, hasValue) = (trial.json, trial.ignored, true)
+                    json = trial.json
+                    ignored = trial.ignored
+                    hasValue = true
                     return value
                 }
             } catch {
                 ignored.addInvalid(name, Problem(error))
             }
         }
-        (progress.isValuePending, progress.isInvalid) = (true, true)
+        progress.isValuePending = true
+        progress.isInvalid = true
         return nil
     }
 

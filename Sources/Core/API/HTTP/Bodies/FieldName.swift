@@ -14,7 +14,8 @@ struct FieldName {
     /// lower-case letter.
     init(_ text: String) {
         self.text = text
-        var (word, wasLowercase) = ("", false)
+        var word = ""
+        var wasLowercase = false
         for byte in text.utf8.prefix(Self.bytesMax) {
             // Setting the bit 0x20 turns an ASCII capital into its lower-case letter.
             let isLetter = UInt8(ascii: "a")...UInt8(ascii: "z") ~= byte | 0x20

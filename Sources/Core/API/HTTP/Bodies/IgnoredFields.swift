@@ -115,7 +115,8 @@ struct IgnoredFields: Sendable {
 
     /// The header's value, in printable ASCII.
     var warning: HTTPHeaderValue {
-        var (parts, bytes) = ([String](), 0)
+        var parts = [String]()
+        var bytes = 0
         for field in fields {
             let name = field.path.escaped(bytesMax: Self.nameBytesMax)
             let part =

@@ -17,7 +17,8 @@ struct LooseAmount {
     /// Whether this equals `amount`, which is in minor units, if it is read in either unit. For
     /// example, `1500`, `15` and `15.00` all match 1500 EUR cents, but `15.5` doesn't.
     func matches(_ amount: Int64, _ currency: String) -> Bool {
-        let (digits, decimals) = (fraction ?? "", currencyDecimals(currency))
+        let digits = fraction ?? ""
+        let decimals = currencyDecimals(currency)
         guard digits.dropFirst(decimals).allSatisfy({ $0 == "0" }) else { return false }
         // The fraction, padded to the currency's decimals: `50` for 15.5 EUR.
         let minor = (digits + String(repeating: "0", count: decimals)).prefix(decimals)

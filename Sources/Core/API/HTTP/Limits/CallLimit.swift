@@ -92,7 +92,8 @@ package struct CallRules: Equatable, Sendable {
         guard !limits.contains(where: { $0.calls == .door }) else { return self }
         var rules = self
         for var limit in limits where limit.calls == .backOffice {
-            (limit.calls, limit.quota) = (.door, limit.quota * Self.doorFactor)
+            limit.calls = .door
+            limit.quota = limit.quota * Self.doorFactor
             rules.limits.append(limit)
         }
         return rules

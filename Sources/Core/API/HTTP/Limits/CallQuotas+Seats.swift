@@ -29,9 +29,10 @@ package final class SeatCharge: Sendable {
     fileprivate init(
         _ charges: [CallQuotas.Charge], count: Int, retryPass: Fact?, refusal: Problem? = nil
     ) {
-        (self.charges, self.count, self.retryPass, self.refusal) = (
-            charges, count, retryPass, refusal
-        )
+        self.charges = charges
+        self.count = count
+        self.retryPass = retryPass
+        self.refusal = refusal
     }
 
     /// Returns the operation for the core. A wish beyond the quota is marked, so that the core
@@ -85,7 +86,8 @@ extension CallQuotas {
             // it was decoded again, and has a new random hold id.
             recordUser(new.user, of: hold, incoming)
         } else if case .write(.amendHold(let change)) = operation {
-            (hold, count) = (change.hold, change.addSeats.count)
+            hold = change.hold
+            count = change.addSeats.count
             let seats = change.addSeats + change.releaseSeats
             retryPass = (
                 hold, .change, buckets.quotaID(of: seats.joined(separator: "\n").utf8, count)
@@ -94,9 +96,8 @@ extension CallQuotas {
             // change, which makes it a retry.
             if seats.isEmpty || holdFacts?[hold, .change] == retryPass.value { return nil }
         } else if case .write(.feature(.wishes(.make(let wish)))) = operation {
-            let (hold, count) = (
-                HoldID(beside: wish.event, bits: wish.randomBits), wish.pick.quantity
-            )
+            let hold = HoldID(beside: wish.event, bits: wish.randomBits)
+            let count = wish.pick.quantity
             recordUser(wish.user, of: hold, incoming)
             let charges = charges(.unpaidSeats, for: hold, of: incoming, from: peer)
             // A wish beyond the quota isn't rejected here, because it may still join the waiting

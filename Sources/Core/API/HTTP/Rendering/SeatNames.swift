@@ -13,7 +13,8 @@ struct SeatNames: EncodedValue {
 
     init?(_ seats: [SeatIndex]?, _ layout: Layout?) {
         guard let seats, let layout else { return nil }
-        (self.seats, self.layout) = (seats, layout)
+        self.seats = seats
+        self.layout = layout
     }
 
     func appendJSON(to bytes: inout [UInt8]) {

@@ -36,7 +36,8 @@ extension NamedSchema {
     }
 
     static let event = ResponseBody<EventView>("Event") { view, fields in
-        let (content, location) = (view?.content, view?.venueLocation)
+        let content = view?.content
+        let location = view?.venueLocation
         fields.always("event_id", content?.event.event)
         fields.always("name", content?.event.name.visible)
         fields.always("venue_id", content?.event.venue)

@@ -104,7 +104,8 @@ struct EventBody: RequestBody {
             ttl: ttl?.value ?? bounds, maxSeatsPerUser: maxSeatsPerUser)
         command.terms = terms
         command.endsAt = endsAt
-        (command.description, command.imageURL) = (description, imageURL)
+        command.description = description
+        command.imageURL = imageURL
         command.ticketTypes = ticketTypes?.types ?? []
         command.sellersTypes = ticketTypes?.sellersTypes
         return command

@@ -224,7 +224,8 @@ extension Request {
                 owner: incoming.owner,
                 name: venue.name, layout: venue.layout, layoutHash: layoutHash,
                 bodyHash: venue.hash)
-            (new.content.timeZone, new.content.address) = (sent.timeZone, sent.address)
+            new.content.timeZone = sent.timeZone
+            new.content.address = sent.address
             return .createVenue(new)
         }
     }

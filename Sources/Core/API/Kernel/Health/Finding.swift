@@ -24,8 +24,12 @@ package struct Finding: Sendable {
         code: String, organization: String? = nil, detail: String, subject: String? = nil,
         gracePeriod: Milliseconds = .zero, since: WallTime? = nil
     ) {
-        (self.code, self.organization, self.detail) = (code, organization, detail)
-        (self.subject, self.gracePeriod, self.since) = (subject ?? detail, gracePeriod, since)
+        self.code = code
+        self.organization = organization
+        self.detail = detail
+        self.subject = subject ?? detail
+        self.gracePeriod = gracePeriod
+        self.since = since
     }
 }
 

@@ -43,7 +43,8 @@ package struct HealthBoard: Sendable {
     package static let matchedBackup = HealthReport.Source(program: "matched backup", name: "")
 
     package init(watching watched: [WatchedProgram], since start: Instant) {
-        (self.watched, self.start) = (watched, start)
+        self.watched = watched
+        self.start = start
     }
 
     /// Keeps the report, unless its source has made a newer one.

@@ -27,8 +27,11 @@ package struct StandbyReport: Hashable, Sendable {
     package var age = Milliseconds.zero
 
     package init(name: String, receiver: String, state: State, cursor: String?, start: String?) {
-        (self.name, self.receiver, self.state) = (name, receiver, state)
-        (self.cursor, self.start) = (cursor, start)
+        self.name = name
+        self.receiver = receiver
+        self.state = state
+        self.cursor = cursor
+        self.start = start
     }
 }
 

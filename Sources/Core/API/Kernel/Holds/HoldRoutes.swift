@@ -137,7 +137,8 @@ extension Request {
     /// names only some of them, the client meant to keep the others, so the request is rejected.
     fileprivate mutating func holdRelease() throws(Problem) -> Decision {
         let id: HoldID = try id(.hold)
-        var (fields, mentions) = (parameterFields, SeatMentions())
+        var fields = parameterFields
+        var mentions = SeatMentions()
         if !bytes.isEmpty, case .object(let members)? = try? JSONValue(parsing: bytes) {
             fields += members
         }

@@ -49,7 +49,8 @@ extension NamedSchema {
 
     static let owedRefund = ResponseBody<(refund: OpenRefund, event: EventContent)>("OwedRefund") {
         row, fields in
-        let (order, content) = (row?.refund.creditor?.order, row?.event)
+        let order = row?.refund.creditor?.order
+        let content = row?.event
         fields.include(row?.refund, .openRefund)
         fields.optional("payment_id", row?.refund.payment)
         fields.always("currency", content?.event.currency, as: .currency)

@@ -82,8 +82,10 @@ extension LedgerPosition {
     fileprivate init?(cursor: String) {
         let found = CursorFormat.ledger.position(cursor) { reader throws(ByteReaderError) in
             var position = LedgerPosition(at: WallTime(try reader.i64()))
-            (position.entry, position.shard) = (try reader.u64(), ShardID(try reader.u8()))
-            (position.payment, position.serial) = (try reader.u64(), try reader.u32())
+            position.entry = try reader.u64()
+            position.shard = ShardID(try reader.u8())
+            position.payment = try reader.u64()
+            position.serial = try reader.u32()
             return position
         }
         guard let found else { return nil }

@@ -20,7 +20,8 @@ extension NamedSchema {
 
     /// The response to a purchase. Instead of all payments, it has only `decidingPayment`.
     static let purchasedOrder = ResponseBody<OrderView> { order, fields in
-        let (content, successor) = (order?.event.content, order?.successor)
+        let content = order?.event.content
+        let successor = order?.successor
         let payment = order?.decidingPayment
         fields.always("order_id", order?.id)
         fields.always("number", (order?.id).map { OrderNumber($0).text })
@@ -171,7 +172,8 @@ extension PaymentStatus {
 extension NamedSchema {
     /// The fields that sellers get with `GET /orders/{id}?expand=history`.
     static let orderHistory = ResponseBody<OrderView> { order, fields in
-        let (history, layout) = (order?.history, order?.event.content.layout)
+        let history = order?.history
+        let layout = order?.event.content.layout
         fields.list("removals", history?.removals.map { ($0, layout) }, .seatRemoval)
         fields.list("refunds", history?.refunds, .orderRefund)
         fields.list("payouts", history?.payouts, .refundMovement)

@@ -14,7 +14,8 @@ extension RouteGroup {
                 also: .openReads, "Read an order", [.read],
                 query: [DescribedParameter("expand", .string)], answers: [.json(.ok, .order)]
             ) { request, _ throws(Problem) in
-                let (order, query) = (try request.id(.order) as OrderID, try request.query())
+                let order = try request.id(.order) as OrderID
+                let query = try request.query()
                 request.incoming.wantsOrderHistory = (try? query.text("expand")) == "history"
                 return try request.read(.order(order), query, byDefault: .linearizable)
             },

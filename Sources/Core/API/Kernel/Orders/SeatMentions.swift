@@ -73,7 +73,8 @@ struct SeatMentions {
     /// Returns all keys and strings in a field that may be a seat's id or a ticket's code.
     private static func texts(_ key: String, _ value: JSONValue, isAboutSeats: Bool) -> [String] {
         // The key itself may be a seat, even one that looks like a remark, such as `NOTE-A-1`.
-        let (name, own) = (FieldName(key), candidates(in: key))
+        let name = FieldName(key)
+        let own = candidates(in: key)
         guard !name.isRemark else { return own }
         let isAboutSeats = isAboutSeats || name.isAboutSeats
         switch value {

@@ -117,7 +117,8 @@ private struct PayingKind: FieldKind {
     var schema: Schema { .named(.moneyExpected) }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> PayingBody {
-        var (paying, start) = (PayingBody(), body.json)
+        var paying = PayingBody()
+        var start = body.json
         do { try body.readObject(into: &paying) } catch {
             // PHP writes an empty object as `[]`.
             guard (try? start.value()) == .array([]) else { throw error }

@@ -174,7 +174,8 @@ extension TicketHolder: FieldValue {
         try visitor.field("email", &stored)
         // Writing leaves the value as it was. Only after reading must it be split again.
         guard stored != packed else { return }
-        (email, language) = (stored, nil)
+        email = stored
+        language = nil
         stored?.withUTF8 { bytes in
             guard let tab = bytes.firstIndex(of: UInt8(ascii: "\t")) else { return }
             email = tab == 0 ? nil : String(decoding: bytes[..<tab], as: UTF8.self)

@@ -20,7 +20,8 @@ extension OrderCorrection: CommandRecord {
     ) throws(Visitor.Failure) {
         try visitor.field("order_id", &order)
         try visitor.field("idempotency_key", &key)
-        var (reissue, amount) = (Reissue(order: .blank, hold: .blank, user: nil), Int64(0))
+        var reissue = Reissue(order: .blank, hold: .blank, user: nil)
+        var amount = Int64(0)
         switch action {
         case .reissue(let fields): reissue = fields
         case .refund(let field): amount = field
@@ -80,9 +81,13 @@ extension MoveStep: CommandRecord {
             latePayment = late
         }
         if kind == .pledgeSeats || kind == .pledgeForPayment {
-            var (seats, holder, taker): ([SeatIndex], UInt128, UInt128) = ([], 0, 0)
+            var seats: [SeatIndex] = []
+            var holder: UInt128 = 0
+            var taker: UInt128 = 0
             if case .pledge(let list, let user, let other) = action {
-                (seats, holder, taker) = (list, user, other)
+                seats = list
+                holder = user
+                taker = other
             }
             try visitor.seats("seat_ids", &seats)
             try visitor.field("", &holder)

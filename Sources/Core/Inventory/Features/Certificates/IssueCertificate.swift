@@ -85,7 +85,8 @@ extension Certificates {
     private static func ending(
         ofEvent index: EventIndex, at now: WallTime, _ kernel: some CertificateKernel
     ) -> Certificate.Ending? {
-        let (row, counts) = (kernel.events[index].row, kernel.events[index].counts)
+        let row = kernel.events[index].row
+        let counts = kernel.events[index].counts
         switch row.terms?.status ?? .onSale {
         case .cancelled: return .cancelled
         case .ended: return .ended

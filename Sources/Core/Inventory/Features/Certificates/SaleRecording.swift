@@ -59,7 +59,8 @@ extension Certificates {
         guard case .some(nil) = kernel.events[index].row.record.map(\.opening),
             kernel.events[index].row.content.onSaleAt ?? now <= now
         else { return }
-        let (counts, allotted) = (kernel.events[index].counts, kernel.events[index].pools.keptCount)
+        let counts = kernel.events[index].counts
+        let allotted = kernel.events[index].pools.keptCount
         updateRecord(ofEvent: index, &kernel) {
             $0?.opening = SaleOpening(
                 at: now, onSale: UInt32(counts.available), allotted: UInt32(allotted),
@@ -142,7 +143,8 @@ extension Certificates {
         of hold: HoldRow, adding seats: [SeatIndex], having count: Int, isBySeller: Bool,
         _ kernel: some CertificateKernel
     ) -> AdmissionBasis? {
-        let (index, former) = (hold.eventIndex, AdmissionBasis(of: hold))
+        let index = hold.eventIndex
+        let former = AdmissionBasis(of: hold)
         guard kernel.events[index].row.record != nil, former?.kind != .seller,
             !kernel.areExemptFromTurn(seats, toHold: hold.number, having: count, ofEvent: index)
         else { return former }
@@ -202,7 +204,8 @@ extension Certificates {
         guard let former = kernel.formerOrder(ofHold: hold.number),
             let terms = kernel.holdTerms[hold.number]
         else { return 0 }
-        let (order, count) = (kernel.orders[former].row, UInt32(terms.exchangedSeats.count))
+        let order = kernel.orders[former].row
+        let count = UInt32(terms.exchangedSeats.count)
         // The order's `user` bought it, and its `holder` has it now. If the buyer exchanges seats,
         // they count as received only as far as the former order's seats did.
         if order.user.hasSameUTF8(as: hold.user) {

@@ -190,7 +190,8 @@ struct Door: Sendable {
     /// - Parameter slot: the hold with which the row's order was bought.
     /// - Returns: the amount to add to the shard's digest, which is a sum of row hashes.
     mutating func put(_ row: CheckInRow, ofHold slot: HoldSlot?) -> UInt64 {
-        let (seat, former) = (Int(row.seat.rawValue), self[row.seat])
+        let seat = Int(row.seat.rawValue)
+        let former = self[row.seat]
         if former == nil {
             rowPositions[seat] = UInt32(rows.count)
             rows.append(row)

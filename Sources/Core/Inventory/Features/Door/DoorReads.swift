@@ -75,8 +75,10 @@ extension Doors {
     fileprivate func attendance(
         ofEvent index: EventIndex, _ layout: Layout, _ kernel: some DoorKernel
     ) -> Attendance {
-        let (event, door) = (kernel.events[index], byEvent[kernel.events[index].row.number])
-        let (holdsInside, holdsCheckedOut) = (door?.holdsInside ?? [], door?.holdsCheckedOut ?? [])
+        let event = kernel.events[index]
+        let door = byEvent[kernel.events[index].row.number]
+        let holdsInside = door?.holdsInside ?? []
+        let holdsCheckedOut = door?.holdsCheckedOut ?? []
         let sections = layout.sections.indices.map { section in
             var counts = (tickets: 0, admitted: 0, checkedOut: 0)
             // A cancelled event has no valid tickets.
@@ -125,14 +127,16 @@ extension Doors {
     func listedTicket(for seat: SeatIndex, inOrder order: OrderIndex, _ kernel: some DoorKernel)
         -> TicketPage.Ticket
     {
-        let (id, number) = (kernel.orders[order].row.id, order.number)
+        let id = kernel.orders[order].row.id
+        let number = order.number
         var ticket = TicketPage.Ticket(
             seat: seat, code: TicketCode(order: id, number: number, seat: seat))
         ticket.type = kernel.ticketType(of: seat, inOrder: order)
         // The seat's check-ins may belong to an earlier order, whose ticket was cancelled.
         if let row = byEvent[kernel.orders[order].row.eventNumber]?[seat], row.orderNumber == number
         {
-            (ticket.inside, ticket.lastVisit) = (row.inside, row.lastVisit)
+            ticket.inside = row.inside
+            ticket.lastVisit = row.lastVisit
         }
         return ticket
     }

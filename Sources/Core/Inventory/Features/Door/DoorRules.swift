@@ -101,7 +101,8 @@ extension Doors {
         guard !kernel.events[index].isCancelled,
             kernel.order(booking: code.seat, ofEvent: index) == order
         else { return .cancelled(code.seat) }
-        let (row, number) = (checkIns(of: code.seat, ofEvent: index), order.number)
+        let row = checkIns(of: code.seat, ofEvent: index)
+        let number = order.number
         // If the seat's row belongs to an earlier order, the new ticket starts without check-ins.
         return .valid(row.orderNumber == number ? row : row.passed(toOrder: number, kernel.level))
     }

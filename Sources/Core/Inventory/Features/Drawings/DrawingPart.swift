@@ -34,7 +34,8 @@ package struct DrawingPart: Hashable, Sendable {
     package static func parts(
         of document: [UInt8], for venue: VenueID, replacing seen: UInt128? = nil
     ) -> [DrawingPart] {
-        let (pieces, hash) = (ImportVenuePart.pieces(of: document), SHA256.first128(document))
+        let pieces = ImportVenuePart.pieces(of: document)
+        let hash = SHA256.first128(document)
         return pieces.enumerated().map { number, bytes in
             DrawingPart(
                 venue: venue, hash: hash, number: UInt32(number), count: UInt32(pieces.count),

@@ -177,7 +177,8 @@ extension EventLogs {
             eventNumber: event, at: now,
             owner: kernel.requestingKey ?? kernel.seller(ofOrder: order),
             action: kernel.isReissue(order: order) ? .orderReissued : .orderExchanged)
-        (row.order, row.seats) = (kernel.orders[former].row.id, seats)
+        row.order = kernel.orders[former].row.id
+        row.seats = seats
         row.subject = kernel.orders[order].row.id.text
         log(row)
     }
@@ -189,7 +190,8 @@ extension EventLogs {
         var row = EventLogRow(
             eventNumber: kernel.orders[index].row.eventNumber, at: now, owner: move.requestingKey,
             action: .orderExchanged)
-        (row.order, row.seats) = (kernel.orders[index].row.id, move.seats)
+        row.order = kernel.orders[index].row.id
+        row.seats = move.seats
         row.subject = move.successor?.id.text
         log(row)
     }
@@ -214,7 +216,9 @@ extension EventLogs {
         var row = EventLogRow(
             eventNumber: kernel.orders[index].row.eventNumber, at: now, owner: kernel.requestingKey,
             action: action)
-        (row.order, row.seats, row.subject) = (order, seats, subject)
+        row.order = order
+        row.seats = seats
+        row.subject = subject
         log(row)
     }
 

@@ -45,7 +45,8 @@ struct WaitingRooms: Feature {
         positionsByEvent[rooms[queue].eventIndex] = nil
         let last = rooms.remove(at: rooms.endIndex.advanced(by: -1))
         if queue < rooms.endIndex {
-            (rooms[queue], positionsByEvent[last.eventIndex]) = (last, queue)
+            rooms[queue] = last
+            positionsByEvent[last.eventIndex] = queue
         }
     }
 }

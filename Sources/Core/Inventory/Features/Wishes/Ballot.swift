@@ -20,7 +20,8 @@ package struct Ballot: Sendable {
         // Build a stand-in event with the recorded seats and prices, so that the ballot can use the
         // same seat search as a hold.
         var row = EventState.vacant.row
-        (row.seatCount, row.content.prices) = (UInt32(layout.seatCount), record.prices)
+        row.seatCount = UInt32(layout.seatCount)
+        row.content.prices = record.prices
         row.content.ticketTypes = [TicketType(id: "", name: "", prices: record.typePrices)]
         hall = EventState(row: row, layout: layout)
         // Take every seat whose bit in the `free` bitmap isn't set. Seat 0 is the first byte's
@@ -33,7 +34,8 @@ package struct Ballot: Sendable {
 
     /// Takes the seats that the next wish gets. Nil if none fit.
     package mutating func serve(_ pick: SeatPick) -> [SeatIndex]? {
-        var (matcher, budget) = (WishMatcher(sections: [], .current), WishBudget.ofEntry)
+        var matcher = WishMatcher(sections: [], .current)
+        var budget = WishBudget.ofEntry
         let seats = matcher.choose(for: pick, in: &hall, &budget)
         for seat in seats ?? [] { take(seat) }
         return seats
@@ -93,7 +95,8 @@ extension WishLists {
         }
         var ballot = lists[list].ballot.take() ?? resumeBallot(list, content, kernel)
         var matcher = WishMatcher(sections: [], kernel.level)
-        var (rank, isInterrupted) = (Int(lot.decidedCount), false)
+        var rank = Int(lot.decidedCount)
+        var isInterrupted = false
         while rank < lot.entries, !budget.isSpent {
             // `line` is sorted by rank, and `wishes` by *place*, the order of arrival.
             let place = WishIndex(packed: lists[list].line[rank].place)
@@ -233,7 +236,8 @@ extension Inventory {
             (kind == .entries ? lot.draw.closedAt : lot.endedAt) != nil
         else { throw .wishes(.noRecord) }
         let end = Int(kind == .entries ? lot.entries : lot.decidedCount)
-        var (text, number) = ([UInt8](), first)
+        var text = [UInt8]()
+        var number = first
         while number < end, number < first + 512, text.count < 64 * 1_024 {
             // Entries are listed by their place in the order of arrival, and results by rank.
             let place =

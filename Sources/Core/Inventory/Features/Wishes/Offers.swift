@@ -171,7 +171,8 @@ extension WishLists {
     ) {
         // Each step begins with another list, chosen by a hash of the time, so that a long list
         // doesn't hold up the others.
-        var (budget, startHash) = (budget, StableHash(seed: 74))
+        var budget = budget
+        var startHash = StableHash(seed: 74)
         startHash.combine(UInt64(truncatingIfNeeded: now.rawValue))
         for offset in 0..<lists.count where !budget.isSpent {
             let list = WishListIndex(
@@ -244,12 +245,14 @@ extension WishLists {
         // Offers that were open when a backup was restored come first.
         resumeOffers(list, &budget, at: now, &kernel)
         guard lists[list].restoredOffers.isEmpty else { return }
-        let (index, end) = (lists[list].eventIndex, lists[list].line.count)
+        let index = lists[list].eventIndex
+        let end = lists[list].line.count
         var matcher = WishMatcher(sections: search.sections, kernel.level)
         // `waste` measures the work that led to no offer. With too much of it, the search is
         // *overdue* and no longer holds up the public. The whole budget is added now, and its
         // unspent part is subtracted after the loop.
-        var (rank, waste) = (Int(search.rank), Int(search.wastedWork) + budget.units)
+        var rank = Int(search.rank)
+        var waste = Int(search.wastedWork) + budget.units
         while rank < end, !budget.isSpent, kernel.events[index].counts.available > 0 {
             rank = matcher.firstCandidate(in: lists[list].line, from: rank, &budget)
             guard rank < end, !budget.isSpent else { break }
@@ -265,9 +268,13 @@ extension WishLists {
             plant(.wishSkipped) { rank += 1 }
         }
         var rest = search
-        (rest.rank, rest.wastedWork) = (UInt32(rank), UInt32(clamping: waste - budget.units))
+        rest.rank = UInt32(rank)
+        rest.wastedWork = UInt32(clamping: waste - budget.units)
         // Seats came back while the search was overdue, so it starts over at the front of the line.
-        if rank >= end, search.repeats { (rest.rank, rest.repeats) = (0, false) }
+        if rank >= end, search.repeats {
+            rest.rank = 0
+            rest.repeats = false
+        }
         let isFinished = rest.rank >= end || kernel.events[index].counts.available == 0
         changeWishes(list) { $0.update(&$1) { $0.search = isFinished ? nil : rest } }
     }
@@ -321,11 +328,13 @@ extension WishLists {
         let isBallot = lists[list].row.isBallotPending
         changeWishes(list) { list, changes in
             list.update(wish: place, &changes) { wish in
-                (wish.status, wish.offerCount) = (.offered, wish.offerCount + 1)
+                wish.status = .offered
+                wish.offerCount += 1
                 if isBallot { wish.wonSeats = seats }
             }
         }
-        let (wish, index) = (lists[list].wishes[place], lists[list].eventIndex)
+        let wish = lists[list].wishes[place]
+        let index = lists[list].eventIndex
         let command = HoldSeats(
             event: kernel.events[index].row.content.event, hold: wish.hold, user: wish.user,
             key: wish.holdKey, seats: seats, ttlSeconds: nil)

@@ -123,7 +123,8 @@ struct WishList: Sendable {
     }
 
     mutating func load(_ wish: WishRow) {
-        let (user, place) = (KeyHash.of(.user, wish.user), wishes.endIndex)
+        let user = KeyHash.of(.user, wish.user)
+        let place = wishes.endIndex
         if let former = self.place(ofUser: wish.user) {
             byUser.move(user, from: former, to: place)
         } else {
@@ -145,7 +146,8 @@ struct WishList: Sendable {
     }
 
     mutating func load(_ hall: HallRow) {
-        (self.hall, hallDigest) = (hall, hall.publicDigest)
+        self.hall = hall
+        hallDigest = hall.publicDigest
         digest &+= hall.rowHash
     }
 
@@ -159,7 +161,8 @@ struct WishList: Sendable {
     /// Ends all waiting wishes. This changes no wish's row, because there may be half a million.
     /// The caller stores the count in the event's `endedWishCount` instead.
     mutating func endAll() {
-        (endedCount, waitingCount) = (wishes.count, 0)
+        endedCount = wishes.count
+        waitingCount = 0
         for rank in line.indices { line[rank].isWaiting = false }
         waitingByBlock = waitingByBlock.map { _ in 0 }
     }

@@ -106,7 +106,8 @@ struct WishMatcher {
             || runs.map { runs in pick.sections.contains { runs[$0] ?? 0 >= pick.run } } ?? true
         let seats = mayFit ? choose(for: pick, in: &event, &budget) : nil
         // The caller will take the seats, so a success makes the measurement stale.
-        (lastWishFailed, isMeasured) = (seats == nil, isMeasured && seats == nil)
+        lastWishFailed = seats == nil
+        isMeasured = isMeasured && seats == nil
         return seats
     }
 
@@ -117,7 +118,8 @@ struct WishMatcher {
         guard pick.quantity <= event.counts.available, !failed.contains(pick),
             let content = event.content
         else { return nil }
-        let (layout, rows) = (content.layout, content.rows(for: pick))
+        let layout = content.layout
+        let rows = content.rows(for: pick)
         var wanted = pick
         // A planted bug, which only the simulator can switch on.
         plant(.partySplit) { wanted.isTogether = false }
@@ -146,9 +148,11 @@ struct WishMatcher {
     private mutating func measure(_ event: inout EventState, _ budget: inout WishBudget) {
         guard let content = event.content else { return }
         // Pool 0 has the public's seats, and ticket type 0 is the default.
-        let (layout, index) = (content.layout, event.indexOfVacancies(for: 0, below: nil))
+        let layout = content.layout
+        let index = event.indexOfVacancies(for: 0, below: nil)
         var runs: [UInt32: Int] = [:]
-        (openSections, cheapest) = (0, cheapest.map { _ in .max })
+        openSections = 0
+        cheapest = cheapest.map { _ in .max }
         for section in sections.isEmpty ? layout.sections.indices.map({ UInt32($0) }) : sections {
             var longest = 0
             for row in layout.rows(ofSection: Int(section)) {
@@ -183,7 +187,8 @@ struct WishMatcher {
                 cheapest[0], WishSummary.clampedPrice(content.price(of: seat, asType: 0)))
         }
         budget.pay(.seatRow, layout.seatCountOfAccessibleRows)
-        (self.runs, isMeasured) = (runs, true)
+        self.runs = runs
+        isMeasured = true
     }
 
     /// Lowers `cheapest` for each part of a run whose seats may differ in price. A part costs as
@@ -193,7 +198,8 @@ struct WishMatcher {
     ) {
         let spans = all.overlapping(run)
         for first in spans.indices {
-            var (length, price) = (0, UInt32(0))
+            var length = 0
+            var price = UInt32(0)
             for span in spans[first...].prefix(Vacancies.runMax) {
                 length = min(length + span.seats.clamped(to: run).count, Vacancies.runMax)
                 price = max(price, WishSummary.clampedPrice(span.amount))
@@ -217,7 +223,8 @@ extension Layout {
     /// False if the pick couldn't be met even if all seats were free.
     func couldSeat(_ pick: SeatPick) -> Bool {
         let sections = pick.sections.isEmpty ? seatedSections : pick.sections.map { Int($0) }
-        var (seatsNeeded, accessible) = (Int(pick.quantity), Int(pick.accessibleCount ?? 1))
+        var seatsNeeded = Int(pick.quantity)
+        var accessible = Int(pick.accessibleCount ?? 1)
         if !pick.needsAccessible { accessible = 0 }
         for row in sections.lazy.flatMap(rows(ofSection:)) where seatsNeeded > 0 || accessible > 0 {
             let seats = seats(ofRow: row)
@@ -244,7 +251,9 @@ extension [SeatIndex] {
     /// Whether these sorted seats are side by side in one row, without an aisle between them.
     fileprivate func areNeighbours(in layout: Layout) -> Bool {
         guard let first, let last else { return true }
-        let (row, low, high) = (layout.row(of: first), Int(first.rawValue), Int(last.rawValue))
+        let row = layout.row(of: first)
+        let low = Int(first.rawValue)
+        let high = Int(last.rawValue)
         return row == layout.row(of: last) && high - low == count - 1
             && layout.aisle(inRow: row, after: low, before: high + 1) > high
     }

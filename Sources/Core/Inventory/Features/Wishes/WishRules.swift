@@ -170,7 +170,8 @@ extension WishLists {
     private func bypassesWaitingRoom(
         _ wish: MakeWish, _ list: WishListIndex, at now: WallTime, _ kernel: inout some WishKernel
     ) -> Bool {
-        let (index, lot) = (lists[list].eventIndex, lists[list].row.lot)
+        let index = lists[list].eventIndex
+        let lot = lists[list].row.lot
         let entersLot =
             lot != nil && lot?.draw.closedAt == nil
             && !DrawnEvent(kernel.events[index], at: now, kernel.level).hasOpened
@@ -209,7 +210,8 @@ extension WishLists {
         _ command: MakeWish, _ list: WishListIndex, at now: WallTime,
         _ kernel: inout some WishKernel
     ) -> Outcome {
-        let (index, place) = (lists[list].eventIndex, lists[list].wishes.count)
+        let index = lists[list].eventIndex
+        let place = lists[list].wishes.count
         // The wish's place in order of arrival replaces the last 32 of its id's random bits.
         var wish = WishRow(
             eventNumber: kernel.events[index].row.number,

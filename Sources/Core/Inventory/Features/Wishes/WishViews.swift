@@ -66,7 +66,8 @@ package struct WishOffer: Hashable, Sendable {
 
 extension WishLists {
     func view(ofWishes list: WishListIndex, _ kernel: some WishKernel) -> WishListView {
-        let (row, index) = (lists[list].row, lists[list].eventIndex)
+        let row = lists[list].row
+        let index = lists[list].eventIndex
         var view = WishListView(
             event: kernel.events[index].row.content.event, state: row.state,
             offerSeconds: row.offerSeconds, count: lists[list].wishes.count,
@@ -93,7 +94,8 @@ extension WishLists {
     func view(
         ofWish place: WishIndex, _ list: WishListIndex, at now: WallTime, _ kernel: some WishKernel
     ) -> WishView {
-        let (wish, index) = (lists[list].wishes[place], lists[list].eventIndex)
+        let wish = lists[list].wishes[place]
+        let index = lists[list].eventIndex
         guard let content = kernel.events[index].content else {
             invariantFailure("INV-42: a wish for event \(wish.eventNumber) without its layout")
         }

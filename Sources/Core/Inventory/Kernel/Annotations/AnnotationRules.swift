@@ -60,7 +60,8 @@ extension HoldTermsRow {
             EmailAddress(stored)?.text.hasSameUTF8(as: asked?.holder?.email ?? "")
                 ?? (asked?.holder?.email == nil)
         else { return false }
-        var (former, holder) = (asked ?? Annotations(), asked?.holder ?? TicketHolder())
+        var former = asked ?? Annotations()
+        var holder = asked?.holder ?? TicketHolder()
         holder.email = stored
         former.holder = holder
         return first == former.fieldsDigest

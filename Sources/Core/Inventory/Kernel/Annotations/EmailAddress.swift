@@ -56,13 +56,17 @@ package struct EmailAddress: Sendable {
     /// option, a program or a file, and `=?`, which begins an encoded word in a header.
     private static func isValid(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
         // `last` is the previous byte. It is nil at the start of the name and of each label.
-        var (isInDomain, hasDot, last) = (false, false, Unicode.Scalar?.none)
+        var isInDomain = false
+        var hasDot = false
+        var last = Unicode.Scalar?.none
         for byte in text {
             let character = Unicode.Scalar(byte)
             switch character {
             case "@" where !isInDomain, "." where isInDomain:
                 if last == nil { return false }
-                (hasDot, isInDomain, last) = (isInDomain, true, nil)
+                hasDot = isInDomain
+                isInDomain = true
+                last = nil
                 continue
             // The second pattern is a control character from U+0080 to U+009F, in UTF-8.
             case "?" where last == "=", "\u{80}"..."\u{9F}" where last == "\u{C2}": return false
@@ -112,7 +116,10 @@ enum Punycode {
         }
         if plainCount > 0 { output.append(UInt8(ascii: "-")) }
         // The encoding loop of §6.3, where `done` is called h, `least` n, and `next` m.
-        var (done, least, delta, bias) = (plainCount, 0x80, 0, 72)
+        var done = plainCount
+        var least = 0x80
+        var delta = 0
+        var bias = 72
         while let next = points.lazy.filter({ [least] in $0 >= least }).min() {
             delta += (next - least) * (done + 1)
             for point in points {
@@ -120,9 +127,11 @@ enum Punycode {
                 guard point == next else { continue }
                 append(delta, bias: bias, to: &output)
                 bias = adaptedBias(delta / (done == plainCount ? 700 : 2), count: done + 1)
-                (delta, done) = (0, done + 1)
+                delta = 0
+                done += 1
             }
-            (delta, least) = (delta + 1, next + 1)
+            delta += 1
+            least = next + 1
         }
         return "xn--" + String(decoding: output, as: UTF8.self)
     }

@@ -46,7 +46,8 @@ extension EventShard {
                 row.annotations.metadata = nil
                 // These two are hashes of the annotations. They go, too, because they could confirm
                 // a guess of the erased data.
-                (row.firstAnnotations, row.inheritedFingerprints) = (nil, nil)
+                row.firstAnnotations = nil
+                row.inheritedFingerprints = nil
                 // `subjects` lists the users whose data the row may have. The last of them has the
                 // order now, so the name and address are theirs.
                 if row.subjects?.users.last == command.user {

@@ -82,12 +82,17 @@ extension EventShard {
         if let stored = present.dateHistory { return stored }
         guard present.terms?.revision ?? .zero > .zero else { return DateHistory() }
         // Replays the recorded changes on a copy of the row whose dates and terms are cleared.
-        var (history, row, hasBeginning) = (DateHistory(), present, false)
-        (row.content.startsAt, row.content.endsAt) = (.zero, nil)
-        (row.terms, row.scheduledCancellation) = (nil, nil)
+        var history = DateHistory()
+        var row = present
+        var hasBeginning = false
+        row.content.startsAt = .zero
+        row.content.endsAt = nil
+        row.terms = nil
+        row.scheduledCancellation = nil
         for (command, time) in recordedChanges(ofEvent: index) {
             if case .createEvent(let content) = command {
-                (row.content, hasBeginning) = (content, true)
+                row.content = content
+                hasBeginning = true
             } else if case .amendEvent(let change) = command {
                 let before = row
                 change.apply(to: &row, lastHold: 0)

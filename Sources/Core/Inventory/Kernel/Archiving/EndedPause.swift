@@ -12,7 +12,10 @@ package struct EndedPause: Hashable, Sendable {
     /// The time from which the event's age counted. It is stored because the change that ends the
     /// pause may also set a new date.
     package var agedFrom: WallTime
-    package init(at: WallTime, agedFrom: WallTime) { (self.at, self.agedFrom) = (at, agedFrom) }
+    package init(at: WallTime, agedFrom: WallTime) {
+        self.at = at
+        self.agedFrom = agedFrom
+    }
 
     /// How long an event is kept after it has waited for a new date.
     static let grace = Milliseconds.seconds(30 * 86_400)
@@ -52,7 +55,8 @@ extension EventShard {
     func endedPause(ofEvent index: EventIndex, becoming row: EventRow, at now: WallTime)
         -> EndedPause?
     {
-        let (before, history) = (events[index].row, dateHistory(ofEvent: index))
+        let before = events[index].row
+        let history = dateHistory(ofEvent: index)
         let hasEnded =
             history.isPausedEarly && row.dateHistory?.isPausedEarly == false
             || before.scheduledCancellation != nil && row.scheduledCancellation == nil

@@ -90,7 +90,8 @@ extension EventShard {
         -> Bool
     {
         guard stage(ofEvent: index) != .archiving else { return false }
-        let (row, history) = (events[index].row, dateHistory(ofEvent: index))
+        let row = events[index].row
+        let history = dateHistory(ofEvent: index)
         let agedFrom = row.agedFrom(history)
         // A sold event that was paused before its start is postponed, and waits for a new date.
         let awaitsDate = history.isPausedEarly && events[index].orderCount > 0

@@ -13,7 +13,8 @@ extension EventState {
         _ pick: SeatPick, in rows: [Range<Int>], for pool: UInt8, _ layout: Layout
     ) -> [SeatIndex]? {
         // `count` seats are needed in all, and ideally `wanted` of them are accessible.
-        let (count, wanted) = (Int(pick.quantity), Int(pick.accessibleCount ?? pick.quantity))
+        let count = Int(pick.quantity)
+        let wanted = Int(pick.accessibleCount ?? pick.quantity)
         let accepted = (pick.accessibleCount == nil ? 1 : wanted)...wanted
         var best: (accessible: Int, first: Int)?
         let tooDear = content?.tooDear(for: pick)
@@ -69,7 +70,8 @@ extension EventState {
             // else the upper bound.
             let isAfterAisle = layout.aisle(inRow: row, after: seat - 1, before: seat + 1) == seat
             if !isFree || isAfterAisle && seat > first {
-                (first, accessible) = (isFree ? seat : seat + 1, 0)
+                first = isFree ? seat : seat + 1
+                accessible = 0
             }
             guard isFree else { continue }
             accessible += layout.isAccessible(seat, inRow: row) ? 1 : 0
@@ -102,7 +104,8 @@ extension EventState {
     @inline(never)
     mutating func updateCompanions(around seat: SeatIndex, inVacancies index: Int) {
         guard let layout = content?.layout else { return }
-        let (row, middle) = (layout.row(of: seat), Int(seat.rawValue))
+        let row = layout.row(of: seat)
+        let middle = Int(seat.rawValue)
         let seats = (middle - 1..<middle + 2).clamped(to: layout.seats(ofRow: row))
         updateAvailability(seats, ofRow: row, inVacancies: index, layout)
     }
@@ -110,7 +113,8 @@ extension EventState {
     private mutating func updateAvailability(
         _ seats: Range<Int>, ofRow row: Int, inVacancies vacancyIndex: Int, _ layout: Layout
     ) {
-        let (pool, all) = (vacancies[vacancyIndex].pool, layout.seats(ofRow: row))
+        let pool = vacancies[vacancyIndex].pool
+        let all = layout.seats(ofRow: row)
         for seat in seats {
             func isBesideFreeAccessible(_ other: Int) -> Bool {
                 let (left, right) = (min(seat, other), max(seat, other))

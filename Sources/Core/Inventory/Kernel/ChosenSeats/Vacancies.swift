@@ -286,7 +286,8 @@ struct Vacancies: Sendable {
 
     /// The `count` free seats that are closest to this one, first by row and then within its row.
     func closest(_ count: Int, to seat: SeatIndex, in ranges: [Range<Int>]) -> [SeatIndex]? {
-        let (own, middle) = (layout.row(of: seat), Int(seat.rawValue))
+        let own = layout.row(of: seat)
+        let middle = Int(seat.rawValue)
         let others = ranges.joined().filter { rows[$0].freeCount > 0 }
         var found: [Int] = []
         for row in others.sorted(by: { (abs($0 - own), $0) < (abs($1 - own), $1) })

@@ -70,7 +70,8 @@ extension Inventory {
             eventShards[shardNumber].coldOrders.unwritten.isEmpty
                 || eventShards[shardNumber].journal.changes.coldOrders.addsColdOrders
         else { return false }
-        let (pledgedTo, before) = (holdsWithPledges, eventShards[shardNumber].journal.count)
+        let pledgedTo = holdsWithPledges
+        let before = eventShards[shardNumber].journal.count
         eventShards[shardNumber].makeOrdersCold(atMost: limit, keeping: pledgedTo)
         let madeOrdersCold = eventShards[shardNumber].journal.count > before
         if madeOrdersCold { hasColdOrders = true }
@@ -182,7 +183,8 @@ extension EventShard {
 
     /// The order, and all orders that a chain of exchanges connects with it.
     func withLinked(_ first: OrderIndex) -> [OrderIndex] {
-        var (all, next) = ([first], 0)
+        var all = [first]
+        var next = 0
         guard !coldOrders.laterOrders.isEmpty else { return all }
         var seen: Set = [first]
         while next < all.count {

@@ -54,7 +54,8 @@ extension Inventory {
     package func queries(
         forOrdersOf user: String, in organization: String?, after: OrderPosition?, limit: Int
     ) -> [ColdOrderQuery] {
-        let (key, first) = (ColdOrderKey(holder: user), after?.createdAt.rawValue ?? .min)
+        let key = ColdOrderKey(holder: user)
+        let first = after?.createdAt.rawValue ?? .min
         return queriesInEachShard { shard in
             shard.query(key, in: organization, from: first, count: limit) { rank in
                 shard.orders(ofUser: user, in: organization, after: after, limit: limit)
@@ -282,7 +283,9 @@ extension EventShard {
     ) -> ColdOrderQuery.Subject? {
         guard coldOrders.events[event.number] != nil else { return nil }
         guard events[event].unlistedOrderCount == 0 else { return .list(event: event.number) }
-        var (left, bytesLeft, absent) = (limit, bytesMax, [UInt64]())
+        var left = limit
+        var bytesLeft = bytesMax
+        var absent = [UInt64]()
         for order in events[event].orders[positions] {
             guard left > 0, bytesLeft > 0, absent.count < ColdOrderQuery.ordersMax else { break }
             let isPresent = orders.contains(order)

@@ -125,13 +125,20 @@ package struct ColdOrderTotals: Hashable, Sendable {
     /// - Returns: false if the list has another length than `figures`.
     package mutating func setFigures(_ list: [Int64]) -> Bool {
         guard list.count == figures.count else { return false }
-        (money.captured, money.refunded, money.due, money.sold) =
-            (list[0], list[1], list[2], list[3])
-        (money.carried, money.moved, money.retained) = (list[4], list[5], list[6])
-        (money.refunds.expected, money.refunds.due, money.refunds.done) =
-            (Int(list[7]), Int(list[8]), Int(list[9]))
+        money.captured = list[0]
+        money.refunded = list[1]
+        money.due = list[2]
+        money.sold = list[3]
+        money.carried = list[4]
+        money.moved = list[5]
+        money.retained = list[6]
+        money.refunds.expected = Int(list[7])
+        money.refunds.due = Int(list[8])
+        money.refunds.done = Int(list[9])
         let last = list[10...].map { UInt64(bitPattern: $0) }
-        (lastOrder, lastPayment, lastRefund) = (last[0], last[1], last[2])
+        lastOrder = last[0]
+        lastPayment = last[1]
+        lastRefund = last[2]
         return true
     }
 
@@ -183,7 +190,9 @@ package struct ColdOrderSearch: Hashable, Sendable {
     /// If set, a file may leave out the orders of other organizations.
     package var organization: String?
     package init(_ key: ColdOrderKey, from first: ColdOrderCursor, count: Int) {
-        (self.key, self.first, self.count) = (key, first, count)
+        self.key = key
+        self.first = first
+        self.count = count
     }
 }
 
@@ -200,7 +209,8 @@ package struct ColdOrderQuery: Hashable, Sendable {
     package var shard: ShardID
     package var subject: Subject
     package init(_ shard: ShardID, _ subject: Subject) {
-        (self.shard, self.subject) = (shard, subject)
+        self.shard = shard
+        self.subject = subject
     }
 
     /// The most orders that one query asks for. Adding them to memory takes a few milliseconds.

@@ -53,7 +53,8 @@ extension EventShard {
     }
 
     private mutating func load(_ cold: ColdOrder) {
-        let (index, hold) = (OrderIndex(number: cold.order.number), cold.order.holdNumber)
+        let index = OrderIndex(number: cold.order.number)
+        let hold = cold.order.holdNumber
         insert(cold.order, holdSlot: nil)
         for row in cold.payments { insert(row, keyHash: purchaseKey(cold.order, row)) }
         for row in cold.refunds { insert(row) }

@@ -45,7 +45,8 @@ extension EventShard {
     mutating func performRefund(
         _ amount: Int64, key: UInt128, ofOrder index: OrderIndex, at now: WallTime
     ) {
-        var (rebate, funds) = (amount, [Fund]())
+        var rebate = amount
+        var funds = [Fund]()
         for keeper in ordersWithRefundableFees(ofOrder: index) {
             var fees = keptFees(ofOrder: keeper)
             let part = min(rebate, fees.total)

@@ -53,7 +53,8 @@ extension EventShard {
     /// The plan is the order's index.
     func decideCorrection(_ command: OrderCorrection) -> Decision<OrderIndex> {
         guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }
-        let (row, record) = (orders[index].row, CorrectionRecord(command))
+        let row = orders[index].row
+        let record = CorrectionRecord(command)
         let earlier = row.terms?.corrections ?? []
         if let same = earlier.first(where: { $0.key == record.key }) {
             return same == record ? replay(command, ofOrder: index) : .refuse(.idempotencyKeyReused)

@@ -67,7 +67,8 @@ extension EventShard {
             ttlSeconds: nil, options: options, annotations: reissue.annotations)
         var terms = OptionTerms(options)
         terms.fares = fares(of: row.seats, ofHold: row.holdNumber, event: event)
-        (terms.exchangedOrder, terms.exchangedSeats) = (row.number, row.seats)
+        terms.exchangedOrder = row.number
+        terms.exchangedSeats = row.seats
         terms.amountGivenBack = terms.amount ?? 0
         terms.inherited = annotations(inheritedFrom: row, by: command.user)
         let key = KeyHash.of(.hold, eventNumber: row.eventNumber, command.user, command.key)

@@ -77,6 +77,7 @@ extension EventRow {
         first.isListed = content.terms.isListed
         first.offSaleAt = content.terms.offSaleAt
         content.bodyHash = content.storedHash
-        (terms, content.terms) = (first, InitialTerms())
+        terms = first
+        content.terms = InitialTerms()
     }
 }

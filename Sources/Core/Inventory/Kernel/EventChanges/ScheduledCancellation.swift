@@ -30,7 +30,8 @@ extension AmendEvent {
     /// Schedules the cancellation, moves it, or takes it back.
     /// - Parameter row: already has the status that the command names.
     func applyCancellation(to row: inout EventRow) {
-        let (former, current) = (row.scheduledCancellation, row.terms?.status ?? .onSale)
+        let former = row.scheduledCancellation
+        let current = row.terms?.status ?? .onSale
         guard current != .cancelled else { return row.scheduledCancellation = nil }
         // The command sets a time, removes the time, or doesn't mention it.
         switch cancelAt {

@@ -37,7 +37,8 @@ extension Annotations {
         if Mutant.correctionLost.isPlanted { return nil }
         let (copiesReference, copiesMetadata) = (follows[0], follows[1])
         let (copiesName, copiesEmail) = (follows[2], follows[3])
-        var (change, person) = (Annotations(), holder ?? .blank)
+        var change = Annotations()
+        var person = holder ?? .blank
         if copiesReference { change.reference = source.reference ?? .blank }
         if copiesMetadata { change.metadata = source.metadata ?? .blank }
         if copiesName { person.name = source.holder?.name }
@@ -60,7 +61,8 @@ extension EventShard {
         guard !holdTerms.isEmpty, let terms = holdTerms[forRules: holds[slot].row.number],
             let copiedFingerprints = terms.inheritedFingerprints
         else { return }
-        let (hold, former) = (holds[slot].row, OrderIndex(number: terms.exchangedOrder))
+        let hold = holds[slot].row
+        let former = OrderIndex(number: terms.exchangedOrder)
         let source =
             orders.contains(former)
             ? annotations(inheritedFrom: orders[former].row, by: hold.user) : inherited

@@ -80,7 +80,9 @@ extension EventShard {
             finish(plan.move, ofOrder: plan.order, as: successor, credit: credit, at: now)
         case .refund(let number, _) where step.hasBounced == true:
             updateRefund(RefundIndex(number: number)) {
-                ($0.status, $0.settledAt, $0.wait) = (.due, nil, .payout)
+                $0.status = .due
+                $0.settledAt = nil
+                $0.wait = .payout
             }
         case .refund(let number, let amount):
             passRefund(
@@ -106,7 +108,9 @@ extension EventShard {
         let finished = row.moves.count { !$0.isPledge }
         updateMoves(ofOrder: index) { moves in
             var move = moves.remove(at: moveIndex)
-            (move.successor, move.movedAt, move.funds) = (RemoteID(successor), now, funds)
+            move.successor = RemoteID(successor)
+            move.movedAt = now
+            move.funds = funds
             moves.insert(move, at: finished)
         }
         takeSeats(seats, worth: oldWorth, fromOrder: index, for: .moved(finished), at: now)

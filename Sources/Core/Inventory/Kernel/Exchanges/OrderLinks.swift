@@ -57,7 +57,8 @@ extension Inventory {
         // Follows the money back from event to event. `hold` is nil for the order itself, whose
         // `credits` name the payments. For an earlier order, it is the hold that its seats moved
         // to, and that move's `funds` name the payments.
-        var (order, hold) = (id, HoldID?.none)
+        var order = id
+        var hold = HoldID?.none
         while let (shardNumber, index) = locate(order) {
             let terms = eventShards[shardNumber].orders[index].row.terms
             let funds =
@@ -77,7 +78,8 @@ extension Inventory {
             guard let source = eventShards[shardNumber].moveSource(ofHold: payer.holdNumber) else {
                 break
             }
-            (order, hold) = (source.order.id, payer.hold)
+            order = source.order.id
+            hold = payer.hold
         }
         return found
     }

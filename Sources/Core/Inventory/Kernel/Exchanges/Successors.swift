@@ -37,7 +37,8 @@ extension EventShard {
 
     /// The order, and all orders of its event that its seats have gone to, by rising number.
     func withSuccessors(_ first: OrderIndex) -> [OrderIndex] {
-        var (unvisited, all) = ([first], Set<OrderIndex>())
+        var unvisited = [first]
+        var all = Set<OrderIndex>()
         while let next = unvisited.popLast() {
             guard orders.contains(next), all.insert(next).inserted else { continue }
             unvisited += [orders[next].successor] + (earlierSuccessors[next] ?? [])

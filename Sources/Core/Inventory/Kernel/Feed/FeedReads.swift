@@ -58,7 +58,8 @@ extension Inventory {
         }
         var last: FeedPosition?
         // `weight` is the page's work so far, counted in seats and prices.
-        var (count, weight) = (0, 0)
+        var count = 0
+        var weight = 0
         while count < limit, weight < Self.responseItemsMax, let position = nextPosition() {
             let shardNumber = Int(position.shard.rawValue)
             let change: KeptChange
@@ -112,7 +113,8 @@ extension EventShard {
             let event = EventIndex(number: UInt32(clamping: row.subjectNumber))
             guard events.contains(event), let view = view(ofEvent: event) else { return nil }
             var change = FeedChange(position: position, at: row.at, kind: row.kind, event: view)
-            (change.seats, change.formerStart) = (row.seats, row.formerStart)
+            change.seats = row.seats
+            change.formerStart = row.formerStart
             change.changesEnd = row.eventMark == .endChanged
             change.changesVenue = row.eventMark == .venueChanged
             if row.kind != .eventChanged { describe(row, ofEvent: event, in: &change) }

@@ -7,7 +7,10 @@ package import Primitives
 package struct VenueAmendment: Hashable, Sendable {
     package var index: LogIndex
     package var at: WallTime
-    package init(index: LogIndex, at: WallTime) { (self.index, self.at) = (index, at) }
+    package init(index: LogIndex, at: WallTime) {
+        self.index = index
+        self.at = at
+    }
 
     /// An event's number is added to this step, so a derived change always has the same position,
     /// after the stored changes of its entry.

@@ -206,7 +206,8 @@ package final class Layout: Sendable {
     /// Appends the UTF-8 bytes of the seat's name.
     package func appendName(of seat: SeatIndex, to text: inout [UInt8]) {
         let index = row(of: seat)
-        let (seats, position) = (seats(of: rows[index]), seat.rawValue - rowStarts[index])
+        let seats = seats(of: rows[index])
+        let position = seat.rawValue - rowStarts[index]
         text.appendText(countMax: rows[index].prefix.count + 1 + TextCursor.decimalLengthMax) {
             $0.put(rows[index].prefix)
             $0.put("-")

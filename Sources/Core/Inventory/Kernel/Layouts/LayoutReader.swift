@@ -86,7 +86,9 @@ struct LayoutReader: Sendable {
             self.version = version
             item = next
         case .section:
-            let (id, name, color) = (try reader.text(), try reader.text(), try reader.text())
+            let id = try reader.text()
+            let name = try reader.text()
+            let color = try reader.text()
             rowsLeft = try reader.number()
             sectionsLeft -= 1
             sections.append(

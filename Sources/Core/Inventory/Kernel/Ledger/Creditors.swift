@@ -175,7 +175,8 @@ extension EventShard {
 
     /// How likely it is that the refund is for this order, from 0 (no sign of it) to 3 (certain).
     private func evidence(that index: OrderIndex, has refund: RefundRow) -> Int {
-        let (order, next) = (orders[index].row, orders[index].successor)
+        let order = orders[index].row
+        let next = orders[index].successor
         let terms = order.terms ?? OrderTerms()
         guard let bought = order.confirmedAt, bought <= refund.createdAt else { return 0 }
         if terms.passedRefunds.contains(where: { $0.refunds.contains(refund.number) }) { return 3 }

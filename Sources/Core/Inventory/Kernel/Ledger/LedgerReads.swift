@@ -51,7 +51,9 @@ package struct LedgerPage: Sendable {
 
     /// - Parameter end: the first time that is left out.
     package init(from first: LedgerPosition, to end: WallTime? = nil, limit: Int) {
-        (next, self.end, self.limit) = (first, end ?? WallTime(.max), limit)
+        next = first
+        self.end = end ?? WallTime(.max)
+        self.limit = limit
     }
 
     /// The empty page that follows this one.
@@ -90,7 +92,8 @@ extension Inventory {
     /// Takes the page's next step.
     package func fill(_ page: inout LedgerPage, in organization: String? = nil) {
         guard let first = page.next else { return }
-        let (count, ids) = (stepCount(for: page), shards.dropLast())
+        let count = stepCount(for: page)
+        let ids = shards.dropLast()
         let horizon = ids.compactMap { id in
             read(id) { $0.horizon(after: first.at, count: count, in: organization) }
         }.reduce(page.end, min)
@@ -152,7 +155,8 @@ extension EventShard {
     }
 
     func entries(ofPayment index: PaymentIndex) -> [LedgerEntry] {
-        let (row, order) = (payments[index].row, orderIndex(ofPayment: index))
+        let row = payments[index].row
+        let order = orderIndex(ofPayment: index)
         let movements = movements(ofPayment: index)
         let capture = movements.firstIndex { $0.kind == .payment } ?? movements.count
         return zip(movements, (1 as UInt32)...).map { movement, serial in
@@ -162,8 +166,10 @@ extension EventShard {
             let seller = isEarly && row.reservedUntil != nil ? nil : row.seller
             let paidBy = isEarly ? "" : row.method
             var position = LedgerPosition(at: movement.at)
-            (position.entry, position.shard) = (movement.entry, id)
-            (position.payment, position.serial) = (row.number, serial)
+            position.entry = movement.entry
+            position.shard = id
+            position.payment = row.number
+            position.serial = serial
             let refundIndex = RefundIndex(number: movement.refund)
             let refund = refunds.contains(refundIndex) ? refunds[refundIndex].row : nil
             let isPayout =

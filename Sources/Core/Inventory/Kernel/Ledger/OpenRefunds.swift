@@ -50,7 +50,9 @@ package struct OpenRefundQuery: Sendable {
     /// If set, only the refunds that this seller may pay out.
     var seller: String?
     package init(after: OpenRefundPage.Position?, limit: Int, seller: String? = nil) {
-        (self.after, self.limit, self.seller) = (after, limit, seller)
+        self.after = after
+        self.limit = limit
+        self.seller = seller
     }
 }
 
@@ -111,7 +113,9 @@ extension Inventory {
     private func walkOpenRefunds(
         _ query: OpenRefundQuery, in organization: String?, _ take: (RefundIndex, ShardID) -> Void
     ) -> OpenRefundPage.Position? {
-        var (last, count, scanned) = (query.after, 0, 0)
+        var last = query.after
+        var count = 0
+        var scanned = 0
         for id in shards.dropLast() where id >= query.after?.shard ?? id {
             let lastSeenNumber = id == query.after?.shard ? query.after?.number ?? 0 : 0
             // A page ends when it has `limit` refunds, or has looked at too many.
@@ -119,7 +123,8 @@ extension Inventory {
                 let due = shard.dueRefunds.numbers
                 for index in due[due.partitionIndex { $0.number > lastSeenNumber }...] {
                     if count == query.limit || scanned == Self.responseItemsMax { return true }
-                    (last, scanned) = ((id, index.number), scanned + 1)
+                    last = (id, index.number)
+                    scanned += 1
                     let payment = shard.payments[shard.refunds[index].row.paymentIndex].row
                     guard
                         Owner.isVisible(shard.owner(ofOrder: payment.orderIndex), to: organization),
@@ -179,9 +184,8 @@ extension EventShard {
     func openRefund(_ index: RefundIndex) -> OpenRefund? {
         let row = refunds[index].row
         guard row.status == .due else { return nil }
-        let (payment, amount) = (
-            payments[row.paymentIndex].row, row.netAmount - chargedBack(of: index)
-        )
+        let payment = payments[row.paymentIndex].row
+        let amount = row.netAmount - chargedBack(of: index)
         // The provider may fail a refund because of a dispute before it reports the dispute.
         let isDisputed = payment.isDisputed || row.wait == .dispute && payment.disputes.isEmpty
         let isByHand = payment.provider == PaymentRow.external || row.failedAt != nil

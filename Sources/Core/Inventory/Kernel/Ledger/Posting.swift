@@ -122,7 +122,8 @@ struct Timeline: Sendable {
         if slot < chunks[chunk].count, chunks[chunk][slot] == mark { return }
         chunks[chunk].insert(mark, at: slot)
         guard chunks[chunk].count == Self.marksPerChunkMax else { return }
-        let (full, half) = (chunks[chunk], Self.marksPerChunkMax / 2)
+        let full = chunks[chunk]
+        let half = Self.marksPerChunkMax / 2
         chunks.replaceSubrange(chunk...chunk, with: [Array(full[..<half]), Array(full[half...])])
     }
 

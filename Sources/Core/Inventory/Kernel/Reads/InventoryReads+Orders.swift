@@ -173,7 +173,8 @@ extension EventShard {
         var feesReturned = row.terms?.feesReturned ?? 0
         return (row.seats + row.cancelledSeats).map { seat in
             let isCancelled = row.status == .cancelled || !row.seats.contains(seat)
-            let (worth, rebate) = (price([seat]), rebate(on: [seat], ofHold: row.holdNumber))
+            let worth = price([seat])
+            let rebate = rebate(on: [seat], ofHold: row.holdNumber)
             let fee = row.terms?.fees.price(of: [seat]) ?? 0
             let kept = isCancelled ? max(0, fee - feesReturned) : worth
             feesReturned = max(0, feesReturned - fee)

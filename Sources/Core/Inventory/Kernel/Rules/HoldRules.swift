@@ -47,7 +47,8 @@ extension EventShard {
     mutating func performHold(
         _ command: HoldSeats, _ plan: HoldPlan, at now: WallTime, isRequested: Bool = true
     ) -> Outcome {
-        let (index, seats) = (plan.eventIndex, plan.details.seatList)
+        let index = plan.eventIndex
+        let seats = plan.details.seatList
         let featureRecord = prepareHold(command, plan, isRequested: isRequested, at: now)
         for seat in seats { freeLapsed(seat, ofEvent: index, at: now) }
         let slot = insertHold(command, plan, featureRecord: featureRecord, at: now)

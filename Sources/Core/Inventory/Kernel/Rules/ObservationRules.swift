@@ -192,7 +192,8 @@ extension EventShard {
             row.status = .booked
             row.endedAt = nil
         }
-        let (seats, amount) = (holds[slot].row.seats, holds[slot].row.amount)
+        let seats = holds[slot].row.seats
+        let amount = holds[slot].row.amount
         updateOrder(order) { row in
             row.status = .confirmed
             row.confirmedAt = now

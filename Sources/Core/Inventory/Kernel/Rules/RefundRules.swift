@@ -37,7 +37,8 @@ extension EventShard {
 
     /// Stores a new due refund, and tells the feed about it.
     mutating func owe(_ row: RefundRow, at now: WallTime) {
-        let (index, payment) = (refunds.endIndex, row.paymentIndex)
+        let index = refunds.endIndex
+        let payment = row.paymentIndex
         let order = orderIndex(ofPayment: payment)
         changeMoney(ofOrder: order) { $0.insert(row) }
         recordRefund(index)
@@ -158,8 +159,11 @@ extension EventShard {
             case .failed where isSettled: shard.updateRefund(index) { $0.failedAt = now }
             case .failed:
                 shard.updateRefund(index) { row in
-                    (row.status, row.settledAt, row.failedAt) = (.due, nil, now)
-                    (row.reference, row.wait) = (command.reference, command.wait)
+                    row.status = .due
+                    row.settledAt = nil
+                    row.failedAt = now
+                    row.reference = command.reference
+                    row.wait = command.wait
                 }
                 shard.appendToFeed(.refundFailed, ofRefund: index, at: now)
             }
@@ -262,7 +266,10 @@ extension EventShard {
 
     mutating func settle(refund index: RefundIndex, _ reference: String, at now: WallTime) {
         updateRefund(index) { row in
-            (row.status, row.settledAt, row.reference, row.wait) = (.confirmed, now, reference, nil)
+            row.status = .confirmed
+            row.settledAt = now
+            row.reference = reference
+            row.wait = nil
         }
         appendToFeed(.refundSucceeded, ofRefund: index, at: now)
     }

@@ -35,7 +35,8 @@ struct SeatPools: Sendable {
             numbers = Array(repeating: 0, count: seatCount)
             counts = Array(repeating: Counts(), count: Int(UInt8.max) + 1)
         }
-        let (former, change) = (Int(self.number(of: seat)), isFree ? 1 : 0)
+        let former = Int(self.number(of: seat))
+        let change = isFree ? 1 : 0
         counts[former].seats -= 1
         counts[former].free -= change
         counts[Int(number)].seats += 1
@@ -54,7 +55,8 @@ extension EventShard {
     /// Moves the seat to another pool. If the seat is free, the caller must also block it or put it
     /// on sale.
     mutating func move(_ seat: SeatIndex, ofEvent index: EventIndex, toPool pool: UInt8) {
-        let (state, count) = (events[index].state(of: seat), events[index].states.count)
+        let state = events[index].state(of: seat)
+        let count = events[index].states.count
         events[index].pools.give(seat, to: pool, isFree: state == .blocked, seatCount: count)
         events[index].updateVacancies(of: seat)
     }

@@ -101,7 +101,10 @@ extension EventShard {
     mutating func recordTill(of index: PaymentIndex, method: String?) {
         let till = payments[index].row.reservedUntil == nil ? nil : requestingKey
         guard till != nil || method != nil else { return }
-        updatePayment(index) { ($0.seller, $0.method) = (till ?? $0.seller, method ?? $0.method) }
+        updatePayment(index) {
+            $0.seller = till ?? $0.seller
+            $0.method = method ?? $0.method
+        }
     }
 }
 

@@ -131,7 +131,8 @@ extension EventShard {
             return refusal(ofNewPayout: report, after: all, index).map(Decision.refuse)
                 ?? .perform(index)
         }
-        let (known, status) = (all[slot], report.payoutStatus ?? .succeeded)
+        let known = all[slot]
+        let status = report.payoutStatus ?? .succeeded
         // A report without a status asks whether to pay, and its sender pays after any success.
         if report.payoutStatus == nil,
             known.status == .failed || !known.isReported(by: requestingKey)
@@ -150,7 +151,8 @@ extension EventShard {
     private func refusal(
         ofNewPayout report: ObserveRefund, after earlier: [Payout], _ index: RefundIndex
     ) -> Refusal? {
-        let (row, status) = (refunds[index].row, report.payoutStatus ?? .succeeded)
+        let row = refunds[index].row
+        let status = report.payoutStatus ?? .succeeded
         var isTaken = earlier.contains { $0.status != .failed }
         plant(.pendingPayoutIgnored) { isTaken = earlier.contains { $0.status == .succeeded } }
         let isMadeByProvider = row.status == .confirmed && !isSettledWithoutProvider(row)

@@ -25,7 +25,8 @@ package struct RefusedReport: Hashable, Sendable {
     package var reference: String
     package var cause: Cause
     package init(reference: String, cause: Cause) {
-        (self.reference, self.cause) = (reference, cause)
+        self.reference = reference
+        self.cause = cause
     }
 
     /// The limit for one payment. A payment that has reached it refuses all further reports.
@@ -115,7 +116,8 @@ extension EventShard {
     func decideRefusal(ofSecondTill report: SettlePayment, _ index: PaymentIndex)
         -> Decision<SettlementPlan>
     {
-        let (payment, order) = (payments[index].row, orders[orderIndex(ofPayment: index)].row)
+        let payment = payments[index].row
+        let order = orders[orderIndex(ofPayment: index)].row
         let refusal = Refusal.holdCommitted(order.id)
         let needsRecord =
             level.relaysProviders && isKnown(event: order.eventIndex)

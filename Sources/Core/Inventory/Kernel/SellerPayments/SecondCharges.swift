@@ -54,7 +54,8 @@ extension EventShard {
     mutating func addSecondCharge(
         _ report: SettlePayment, to index: PaymentIndex, at now: WallTime
     ) {
-        let (first, order) = (payments[index].row, orders[orderIndex(ofPayment: index)].row)
+        let first = payments[index].row
+        let order = orders[orderIndex(ofPayment: index)].row
         // If a restore loses this report, its repetition gives the payment and its refund the same
         // ids, so the provider doesn't refund twice.
         let id = PaymentID(

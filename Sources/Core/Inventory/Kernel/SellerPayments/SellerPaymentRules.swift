@@ -114,7 +114,8 @@ extension EventShard {
     private func decideMoney(
         _ command: SettlePayment, _ index: PaymentIndex, at now: WallTime
     ) -> Decision<SettlementPlan>? {
-        let (payment, order) = (payments[index].row, orderIndex(ofPayment: index))
+        let payment = payments[index].row
+        let order = orderIndex(ofPayment: index)
         let refundsIfUnused = command.refundsIfUnused == true && payment.amount > 0
         // Asks what a provider's report of a success would do. The refund id isn't used.
         let success = ObservePayment(

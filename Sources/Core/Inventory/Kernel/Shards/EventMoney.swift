@@ -74,7 +74,8 @@ extension EventShard {
     /// Computes the order's money from its row, its payments and their refunds.
     func money(ofOrder index: OrderIndex) -> EventMoney {
         var money = EventMoney()
-        let (terms, amount) = (orders[index].row.terms, orders[index].row.amount)
+        let terms = orders[index].row.terms
+        let amount = orders[index].row.amount
         let credits = terms?.credits ?? []
         if orders[index].row.status == .confirmed {
             money.sold = amount

@@ -154,7 +154,8 @@ extension EventShard {
         }
         view.isDisputed = orders[index].payments.contains { payments[$0].row.isDisputed }
         view.hasLostDispute = view.payments.contains { $0.disputes.contains { $0.status == .lost } }
-        (view.buyer, view.number) = (row.user, row.number)
+        view.buyer = row.user
+        view.number = row.number
         // If the event's prices don't add up to the amount, the hold had a seller's prices that are
         // no longer stored. The view then has no hold number to look prices up with.
         let isPlainSale = row.confirmedAt != nil && view.terms == nil
@@ -183,7 +184,8 @@ extension EventShard {
         }
         // The order's own payments also hold money that isn't for its seats: for later orders of
         // this event, as cancellation fees, and for orders of other events.
-        let (forLaterOrders, fees) = (terms.lent, terms.retained)
+        let forLaterOrders = terms.lent
+        let fees = terms.retained
         let forOtherEvents = terms.moves.flatMap(\.funds).filter { isOwn($0, ofOrder: index) }
         return heldElsewhere - forLaterOrders - fees - forOtherEvents.total
     }
@@ -258,7 +260,8 @@ extension EventShard {
                 || row.status == .due && chargedBack(of: index) > 0,
             reason: row.reason, reference: row.reference, createdAt: row.createdAt,
             settledAt: row.settledAt, failedAt: row.failedAt)
-        (view.netAmount, view.payoutMethod) = (row.netAmount, row.payoutMethod)
+        view.netAmount = row.netAmount
+        view.payoutMethod = row.payoutMethod
         view.hasPendingPayout = row.pendingPayout != nil
         return view
     }

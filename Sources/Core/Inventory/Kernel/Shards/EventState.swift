@@ -107,7 +107,9 @@ struct EventState: Sendable {
         states = []
         versions = []
         claims = []
-        (pools, vacancies, stock) = (SeatPools(), [], nil)
+        pools = SeatPools()
+        vacancies = []
+        stock = nil
     }
 
     /// Whether a user of this pool may have the seat. Seats that are kept for a pool are

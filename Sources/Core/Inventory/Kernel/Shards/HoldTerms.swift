@@ -29,8 +29,10 @@ struct OptionTerms {
     var inherited: Annotations?
 
     init(_ options: HoldOptions) {
-        (digest, inherited) = (options.digest, options.inherited)
-        (moveSource, amountGivenBack) = (options.move, options.move?.worth ?? 0)
+        digest = options.digest
+        inherited = options.inherited
+        moveSource = options.move
+        amountGivenBack = options.move?.worth ?? 0
         exchangedTypes = options.exchangedTypes
     }
 
@@ -58,9 +60,12 @@ extension EventShard {
                 terms.pool > 0 || terms.exchangedOrder > 0 || terms.moveSource != nil
                 || annotations != nil || terms.inherited != nil || !terms.fares.isEmpty
             guard needsRow else { return }
-            (row.pool, row.exchangedOrder) = (terms.pool, terms.exchangedOrder)
-            (row.exchangedSeats, row.exchangedTypes) = (terms.exchangedSeats, terms.exchangedTypes)
-            (row.moveSource, row.fares) = (terms.moveSource, terms.fares)
+            row.pool = terms.pool
+            row.exchangedOrder = terms.exchangedOrder
+            row.exchangedSeats = terms.exchangedSeats
+            row.exchangedTypes = terms.exchangedTypes
+            row.moveSource = terms.moveSource
+            row.fares = terms.fares
             row.annotations = terms.inherited ?? Annotations()
             // Short hashes of the copied fields show later whether the old order was corrected.
             if level.followsCorrections {
@@ -152,7 +157,8 @@ extension EventShard {
                 changesHands: $0.holder != KeyDigest.of(.holder, holder()))
         }
         view.fares = ownFares(ofHold: number)
-        (view.annotations, view.rebates) = (row.annotations, row.rebates)
+        view.annotations = row.annotations
+        view.rebates = row.rebates
         view.firstIssue = row.firstIssue
         return view
     }

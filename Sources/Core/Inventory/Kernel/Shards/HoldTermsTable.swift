@@ -106,7 +106,8 @@ extension HoldTermsRow {
     /// and subtracts those that the bytes include. Nothing may be left, so a field that a later
     /// version adds makes the row not plain, and can't get lost.
     fileprivate var isPlain: Bool {
-        var (row, others) = (self, AddedFieldCount())
+        var row = self
+        var others = AddedFieldCount()
         row.visitAddedFields(&others)
         if annotations.reference?.isEmpty == false { others.count -= 1 }
         if let holder = annotations.holder, holder != .blank, holder.name != "", holder.email != "",

@@ -239,7 +239,8 @@ extension EventShard {
     /// Lists a due refund in `dueRefunds` if it waits for its provider or a person, and in
     /// `refundsToPassOn` if a payment of another event has the money.
     mutating func trackDueRefund(_ row: RefundRow) {
-        let (isDue, needsPassingOn) = (row.status == .due, needsPassingOn(row))
+        let isDue = row.status == .due
+        let needsPassingOn = needsPassingOn(row)
         let index = RefundIndex(number: row.number)
         var change = isDue && !needsPassingOn ? dueRefunds.insert(index) : dueRefunds.remove(index)
         change +=

@@ -79,7 +79,8 @@ extension ByteReader {
         let expiresAt = endedAt &+ (try signed())
         let amount = try signed()
         let ttl = try varint()
-        let (user, key) = (try string(max: .max), try key())
+        let user = try string(max: .max)
+        let key = try key()
         let requestedSeats = try list()
         let seats = try u8() == 0 ? requestedSeats : try list()
         var amendments: [AmendmentRecord] = []

@@ -63,7 +63,9 @@ package struct HoldDetails: Sendable {
     ) -> Bool {
         let start = seats.count * 4
         guard start + user.count + key.count <= inlineStorage.count * 4 else { return false }
-        (seatCount, userCount, keyCount) = (UInt8(seats.count), UInt8(user.count), UInt8(key.count))
+        seatCount = UInt8(seats.count)
+        userCount = UInt8(user.count)
+        keyCount = UInt8(key.count)
         for index in seats.indices { inlineStorage[index] = seats[index].rawValue }
         withUnsafeMutableBytes(of: &inlineStorage) { bytes in
             UnsafeMutableRawBufferPointer(rebasing: bytes[start...]).copyMemory(from: user)

@@ -174,9 +174,15 @@ package struct HoldRow: Equatable, Sendable {
         number: UInt64, eventNumber: UInt32, for command: HoldSeats, _ details: HoldDetails,
         createdAt: WallTime, expiresAt: WallTime, amount: Int64
     ) {
-        (self.number, id, self.eventNumber) = (number, command.hold, eventNumber)
-        (status, extensions, anyOrderNumber) = (.held, 0, 0)
-        (self.createdAt, self.expiresAt, self.amount) = (createdAt, expiresAt, amount)
+        self.number = number
+        id = command.hold
+        self.eventNumber = eventNumber
+        status = .held
+        extensions = 0
+        anyOrderNumber = 0
+        self.createdAt = createdAt
+        self.expiresAt = expiresAt
+        self.amount = amount
         anyTTLSeconds = command.ttlSeconds ?? .max
         self.details = details
     }

@@ -100,7 +100,8 @@ extension OrderHistoryEntry: FieldValue {
         _: StaticString, _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
         try visitor.field("at", &at)
-        var (seats, holder): ([SeatIndex], String?) = ([], nil)
+        var seats: [SeatIndex] = []
+        var holder: String?
         switch change {
         case .seatsCancelled(let cancelled): seats = cancelled
         case .handedOver(let former): holder = former

@@ -73,6 +73,8 @@ struct RetirementSchedule: Sendable {
 
     /// Called when the step can't be proposed. Its event has to wait for the next pass.
     mutating func skip() {
-        (isInFlight, didLastCheckFindStep, catalogIndex) = (false, false, catalogIndex + 1)
+        isInFlight = false
+        didLastCheckFindStep = false
+        catalogIndex += 1
     }
 }

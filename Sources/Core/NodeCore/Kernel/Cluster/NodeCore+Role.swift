@@ -20,7 +20,8 @@ extension NodeCore {
     /// Reacts to a change of this node's role. A leadership in a later term counts as a change,
     /// even if this node led before.
     mutating func followRole(_ effects: inout Effects) {
-        let (role, term) = (raft.role, raft.hardState.term)
+        let role = raft.role
+        let term = raft.hardState.term
         guard role != seenRole.role || term != seenRole.term else { return }
         if seenRole.role == .leader { endLeadership(&effects) }
         if role == .leader { beginLeadership(&effects) }

@@ -24,7 +24,9 @@ package struct MemberNews: Hashable, Sendable {
     package var silenceAtOthers: Milliseconds?
 
     package init(id: NodeID, heardAt: MonotonicTime?, settings: SharedSettings?) {
-        (self.id, self.heardAt, self.settings) = (id, heardAt, settings)
+        self.id = id
+        self.heardAt = heardAt
+        self.settings = settings
     }
 }
 
@@ -52,7 +54,8 @@ extension NodeCore {
     /// The longest retention times among this node and the members that it has heard from, and
     /// whether it has heard from all.
     var retentionTimes: (longest: RetentionTimes, areComplete: Bool) {
-        var (longest, areComplete) = (ownTimes, true)
+        var longest = ownTimes
+        var areComplete = true
         // A planted bug, which only the simulator can switch on.
         if Mutant.ownAgesUsed.isPlanted { return (longest, true) }
         for member in raft.membership.members where member.id != raft.id {

@@ -116,7 +116,9 @@ extension NodeCore {
                 coldOrders.failed.queries.union(failed), now.monotonic + .seconds(1)
             )
         }
-        (coldOrders.isReading, coldOrders.isDue, coldOrders.usedAt) = (false, true, now.monotonic)
+        coldOrders.isReading = false
+        coldOrders.isDue = true
+        coldOrders.usedAt = now.monotonic
         coldOrders.entryQueries = []
     }
 
@@ -133,7 +135,8 @@ extension NodeCore {
         if now.monotonic >= coldOrders.failed.until { coldOrders.failed.queries = [] }
         coldOrders.isDue =
             coldOrders.count > 0 || !coldOrders.entryQueries.isEmpty || inventory.evictableBytes > 0
-        let (time, waitMax) = (now.monotonic, configuration.coldOrders.waitMax)
+        let time = now.monotonic
+        let waitMax = configuration.coldOrders.waitMax
         giveUpColdOrderWork(.unavailable(.overloaded), &effects) {
             $0.work.hasRequest && time.milliseconds(since: $0.since) > waitMax
         }

@@ -34,7 +34,8 @@ extension NodeCore {
         guard repair.isDamaged, now.monotonic >= repair.askedAt + Self.askInterval else { return }
         let others = raft.otherVoters.filter { wasHeard($0) }
         guard !others.isEmpty else { return }
-        (repair.askedAt, repair.askCount) = (now.monotonic, repair.askCount + 1)
+        repair.askedAt = now.monotonic
+        repair.askCount = repair.askCount + 1
         // Ask one member `asksPerMember` times, then the next, and so on in a circle.
         effects.snapshotSource = others[repair.askCount / Self.asksPerMember % others.count]
     }

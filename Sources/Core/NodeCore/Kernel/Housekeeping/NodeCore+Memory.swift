@@ -29,7 +29,8 @@ struct MemoryState: Sendable {
     /// sixteenth of its limit. With 8 GB, memory is scarce from 6 GB, and ample again only below
     /// 5.5 GB. Otherwise, its state would change with every buffer that is freed.
     fileprivate mutating func record(_ use: MemoryUse, neededBytes: Int) {
-        let (before, margin) = (own?.headroom ?? .ample, use.bytesMax / 16)
+        let before = own?.headroom ?? .ample
+        let margin = use.bytesMax / 16
         let exhaustedMargin = before == .exhausted ? margin : 0
         let scarceMargin = before == .ample ? 0 : margin
         let headroom: Headroom =

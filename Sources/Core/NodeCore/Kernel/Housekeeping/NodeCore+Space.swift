@@ -111,8 +111,10 @@ extension NodeCore {
     }
 
     @inline(__always) var headroomOfMajority: Headroom {
-        let (own, id) = (space.own, raft.id)
-        let (voterSets, reports) = (raft.voterSets, members.reports)
+        let own = space.own
+        let id = raft.id
+        let voterSets = raft.voterSets
+        let reports = members.reports
         // A node that waits to join knows no members.
         guard !voterSets.voters.isEmpty else { return own }
         func quorumHas(atLeast worst: Headroom) -> Bool {

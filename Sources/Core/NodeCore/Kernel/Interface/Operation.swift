@@ -126,7 +126,9 @@ package struct NewHold: Sendable {
         event: EventID, user: SharedText, key: SharedText, seats: InlineTexts, ttlSeconds: UInt32?,
         amounts: [String: Int64]?, options: NewHoldOptions?, holdBits: UInt128
     ) {
-        (_user, _key, _seats) = (user, key, seats)
+        _user = user
+        _key = key
+        _seats = seats
         _options = Rare(wrappedValue: options)
         self.amounts = amounts
         self.event = event

@@ -35,7 +35,8 @@ struct OperationTraits {
     let priority: RequestPriority
 
     fileprivate init(_ subject: Subject, _ priority: RequestPriority) {
-        (self.subject, self.priority) = (subject, priority)
+        self.subject = subject
+        self.priority = priority
     }
 }
 

@@ -61,7 +61,8 @@ extension NodeCore {
         guard case (_, .observeRefund(let payout))? = operation.sellersReport else {
             return .refuse(.notFound(.refund))
         }
-        let (id, reference) = (payout.refund, payout.reference)
+        let id = payout.refund
+        let reference = payout.reference
         guard payout.payoutStatus == nil || members.featureLevel.relaysProviders else {
             return .answer(.unavailable(.membersAreOlder))
         }
@@ -109,7 +110,8 @@ extension WriteOperation {
             return nil
         }
         var payout = ObserveRefund(refund: id, reference: reference, status: .paidOut)
-        (payout.method, payout.expectedAmount) = (method, amount)
+        payout.method = method
+        payout.expectedAmount = amount
         return (id.shard, .observeRefund(payout))
     }
 }

@@ -119,7 +119,10 @@ struct RetryLimit: Sendable {
     /// Whether a payment may be retried now. If so, the retry is counted.
     mutating func takesRetry(at now: MonotonicTime) -> Bool {
         guard failures >= Self.failuresMin else { return true }
-        if windowEndsAt <= now { (windowEndsAt, remaining) = (now + Self.window, Self.retriesMax) }
+        if windowEndsAt <= now {
+            windowEndsAt = now + Self.window
+            remaining = Self.retriesMax
+        }
         guard remaining > 0 else { return false }
         remaining -= 1
         return true

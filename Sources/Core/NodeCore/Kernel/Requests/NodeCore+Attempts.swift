@@ -42,7 +42,10 @@ package struct Attempt: Hashable, Sendable {
     package var call: CallID
     /// The caller was still waiting at this moment.
     package var stamp: LeadershipStamp
-    package init(call: CallID, stamp: LeadershipStamp) { (self.call, self.stamp) = (call, stamp) }
+    package init(call: CallID, stamp: LeadershipStamp) {
+        self.call = call
+        self.stamp = stamp
+    }
 }
 
 /// The calls that this node is carrying out, or knows to have been carried out.
@@ -147,7 +150,8 @@ extension NodeCore {
             return false
         }
         let kind = request.operation.callKind
-        var (answered, logged) = (calls.answered[attempt.call], calls.logged[attempt.call])
+        var answered = calls.answered[attempt.call]
+        var logged = calls.logged[attempt.call]
         if answered?.isFinal == false, logged != nil { answered = nil }
         plant(.answeredCallRepeated) { (answered, logged) = (nil, nil) }
         var mayLackOutcome = kind == .logged && raft.term(at: appliedIndex) != raft.term

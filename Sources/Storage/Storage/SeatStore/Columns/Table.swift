@@ -28,7 +28,9 @@ final class Table<Row: Sendable>: Sendable {
         var row = blank
         let names = Columns.Names()
         try? columns(&row, .naming(names))
-        (self.schema, self.blank, self.columns) = (schema, blank, columns)
+        self.schema = schema
+        self.blank = blank
+        self.columns = columns
         sql = TableSQL(schema, names.all, conflict, order: order, selectsByName: selectsByName)
     }
 }

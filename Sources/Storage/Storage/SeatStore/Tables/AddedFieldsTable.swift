@@ -67,7 +67,8 @@ enum AddedFieldsTable: TableGroup {
     }
 
     static func load(_ piece: Piece, into image: inout ShardImage) throws(StoreError) {
-        let (connection, range) = (piece.connection, piece.range)
+        let connection = piece.connection
+        let range = piece.range
         switch piece.table {
         case .orders: try loadFields(into: &image.orders, connection, in: range)
         case .payments: try loadFields(into: &image.payments, connection, in: range)
@@ -90,7 +91,8 @@ enum AddedFieldsTable: TableGroup {
         range.bind(to: found)
         var index = 0
         while try found.step() {
-            let (number, text) = (try UInt64(from: found), TextBytes(from: found))
+            let number = try UInt64(from: found)
+            let text = TextBytes(from: found)
             while index < rows.count, rows[index].rowKey < .number(number) { index += 1 }
             guard index < rows.count, rows[index].rowKey == .number(number) else {
                 // Go back to just after the first column, so that the error names `row_no`.

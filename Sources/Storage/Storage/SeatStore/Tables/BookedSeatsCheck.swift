@@ -32,7 +32,9 @@ struct BookedSeatsCheck {
         if !staleEvents.isEmpty {
             booked.removeAll { staleEvents.contains($0.address.eventNumber) }
         }
-        (self.eventsWithStaleRows, self.liveEvents, self.booked) = (staleEvents, live, booked)
+        self.eventsWithStaleRows = staleEvents
+        self.liveEvents = live
+        self.booked = booked
         self.connection = connection
     }
 

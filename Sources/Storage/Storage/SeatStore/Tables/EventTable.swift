@@ -126,7 +126,8 @@ enum EventTable: OriginalTableGroup {
 
     /// Writes the columns that an organizer can change, and replaces the prices.
     static func saveContent(of row: EventRow, _ transaction: WriteTransaction) throws(StoreError) {
-        let (content, ttl) = (row.content, row.content.ttl)
+        let content = row.content
+        let ttl = row.content.ttl
         try transaction.run(
             """
             UPDATE events SET name = ?, starts_at_ms = ?, on_sale_at_ms = ?, hold_ttl_min_s = ?,
@@ -175,8 +176,12 @@ enum EventTable: OriginalTableGroup {
         let found = try events.select(connection)
         var rows: [EventRow] = []
         while try found.step() {
-            var (row, number) = (events.blank, try UInt32(from: found))
-            if let id = forgotten[number] { (row.content.event, row.isForgotten) = (id, true) }
+            var row = events.blank
+            let number = try UInt32(from: found)
+            if let id = forgotten[number] {
+                row.content.event = id
+                row.isForgotten = true
+            }
             row.content.prices = lists[number] ?? []
             try events.read(found, into: &row)
             rows.append(row)

@@ -129,7 +129,8 @@ enum SeatTable: OriginalTableGroup {
     /// Loads all seats of the events, including those without a block. An archived event has none.
     static func load(_ piece: Piece, into image: inout ShardImage) throws(StoreError) {
         guard piece.table == .seats else { return }
-        let (events, range) = (image.events, piece.range)
+        let events = image.events
+        let range = piece.range
         let start = events.partitionIndex { $0.number >= range.first }
         var seats = events[start...].prefix { $0.number <= range.last }.map { event in
             let count = event.archivedAt == nil ? Int(event.seatCount) : 0

@@ -30,7 +30,8 @@ struct ShardTables {
     private let groups: [any TableGroup.Type]
 
     init(of shard: ShardID, format: Int) {
-        (self.shard, self.format) = (shard, format)
+        self.shard = shard
+        self.format = format
         groups = (shard.isSystem ? Self.ofSystem : Self.ofEvents).filter { $0.format <= format }
     }
 

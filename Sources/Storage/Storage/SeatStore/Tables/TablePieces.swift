@@ -57,7 +57,8 @@ extension GrowingTable {
         }
         let (table, key, weight) = keys
         let rows = try connection.prepare("SELECT \(key), \(weight) FROM \(table) ORDER BY 1")
-        var (pieces, count) = ([KeyRange()], 0)
+        var pieces = [KeyRange()]
+        var count = 0
         while try rows.step() {
             let (key, weight) = (rows.int64(), rows.int64())
             // If the piece is full, end it before this key. The feed can have many rows with one

@@ -49,7 +49,8 @@ struct MailMessage {
         _ letter: Letter, for job: MailJob, from sender: MailSender,
         pictures: [String: [UInt8]], revisedAt: WallTime
     ) {
-        var (names, images) = ([String: String](), [Part]())
+        var names = [String: String]()
+        var images = [Part]()
         for (number, ticket) in zip(1..., letter.tickets) {
             guard let picture = pictures[ticket.code] else { continue }
             let id = "\(number).\(job.id)@holdfast"
@@ -178,7 +179,8 @@ struct MailMessage {
 
     /// RFC 5322 §3.3. The program never sets a locale, so the names are English.
     private static func date(_ time: WallTime) -> String {
-        var (seconds, parts) = (Int(time.rawValue / 1_000), tm())
+        var seconds = Int(time.rawValue / 1_000)
+        var parts = tm()
         gmtime_r(&seconds, &parts)
         var text = [UInt8](repeating: 0, count: 64)
         let count = strftime(&text, 64, "%a, %d %b %Y %H:%M:%S +0000", &parts)

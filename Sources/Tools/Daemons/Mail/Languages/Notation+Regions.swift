@@ -39,10 +39,15 @@ extension Notation {
             symbols += " JPY=JP¥"
         case "de-at": symbolPosition = .beforeSpace
         case "de-ch":
-            (symbolPosition, decimalMark, groupMark) = (.beforeSpace, ".", "'")
+            symbolPosition = .beforeSpace
+            decimalMark = "."
+            groupMark = "'"
             symbols += " EUR=EUR"
         case "es-mx":
-            (symbolPosition, decimalMark, groupMark, groupedDigitsMin) = (.before, ".", ",", 4)
+            symbolPosition = .before
+            decimalMark = "."
+            groupMark = ","
+            groupedDigitsMin = 4
             symbols = "MRU=UM MXN=$ XPF=CFPF"
         case "fr-ca":
             groupMark = "\u{A0}"

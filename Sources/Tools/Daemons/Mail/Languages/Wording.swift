@@ -82,7 +82,9 @@ struct PageTexts {
             invariant(pieces.count > 2 * number + 1, "\(path) lacks \(key)")
             return String(pieces[2 * number + 1])
         }
-        (free, total, offered) = (literal("freeOfCharge"), literal("total"), literal("offered"))
+        free = literal("freeOfCharge")
+        total = literal("total")
+        offered = literal("offered")
         accessible = literal("legendAccessible")
         standingPlace = literal("seat", quote: "`")
         seatInRow = literal("seat", number: 1, quote: "`")

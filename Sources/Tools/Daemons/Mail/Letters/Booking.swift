@@ -11,7 +11,9 @@ struct Booking {
     let show: Show
 
     init(_ document: APIOrder, _ show: Show) {
-        (id, self.document, self.show) = (document.id ?? "", document, show)
+        id = document.id ?? ""
+        self.document = document
+        self.show = show
     }
 
     var holder: Holder { document.holder }
@@ -96,13 +98,17 @@ struct Refund {
     private static let promptness = Milliseconds.seconds(600)
 
     init(_ refund: JSONValue) {
-        let (open, movements) = (refund["open"], refund.list("movements"))
-        let (provider, at) = (open?["provider"]?.text, refund.time("at"))
-        (id, self.at) = (refund["refund_id"]?.text ?? "", at)
+        let open = refund["open"]
+        let movements = refund.list("movements")
+        let provider = open?["provider"]?.text
+        let at = refund.time("at")
+        id = refund["refund_id"]?.text ?? ""
+        self.at = at
         reason = refund.decode("reason")
         formerHolder = refund["creditor"].flatMap { $0["former_holder"] == nil ? nil : Holder($0) }
         isRenewed = refund["renewed"] != nil
-        (amount, owed) = (refund.money("amount"), open?.money("amount") ?? 0)
+        amount = refund.money("amount")
+        owed = open?.money("amount") ?? 0
         // The ledger counts money that goes out as negative.
         returned = movements.reduce(0) { $0 - $1.money("amount") }
         wentToCard = movements.last?.decode("type", as: Movement.Kind.self) == .refund
@@ -139,10 +145,12 @@ struct Holder {
 
     init(_ document: JSONValue) {
         let holder = document["holder"]
-        (user, name) = (document["user_id"]?.text, holder?.line("name"))
+        user = document["user_id"]?.text
+        name = holder?.line("name")
         hasEmail = holder?["email"] != nil
         details = TicketHolder(name: holder?["name"]?.text, email: holder?["email"]?.text)
-        (address, language) = (details.email.flatMap(EmailAddress.init), holder?["language"]?.text)
+        address = details.email.flatMap(EmailAddress.init)
+        language = holder?["language"]?.text
     }
 
     var hasUnfitAddress: Bool { details.email != nil && address == nil }

@@ -53,7 +53,8 @@ struct Facts {
     /// The order's holder. If they have exchanged the order, this has the latest address among
     /// their new orders.
     func holder(of order: Booking) -> Payee {
-        var (last, reachable) = (order, order)
+        var last = order
+        var reachable = order
         while last.document.wasExchanged, let next = self[last.nextID],
             order.holder.isSame(as: next.holder), last.holder.isSame(as: next.holder)
         {

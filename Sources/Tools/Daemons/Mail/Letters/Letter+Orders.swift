@@ -30,7 +30,8 @@ extension Letter {
     ///   - holder: nil for the order's holder.
     ///   - link: nil for no tickets.
     mutating func add(_ order: Booking, of holder: Holder? = nil, link: String?) {
-        let (show, document) = (order.show, order.document)
+        let show = order.show
+        let document = order.document
         let number = document.number.map { "\(wording.order) \($0)" }
         var section = section(about: show, [number, (holder ?? order.holder).name])
         let fares = document.fares.map { fare in

@@ -14,7 +14,9 @@ extension LetterWriter {
 
     func showChange(_ order: Booking) throws(TooEarly) -> Letter? {
         guard isComing(order), var letter = Letter(\.newDetails, to: order) else { return nil }
-        let (words, show, known) = (letter.wording, order.show, facts.knownStarts[order.id])
+        let words = letter.wording
+        let show = order.show
+        let known = facts.knownStarts[order.id]
         // The same instant with another local time means that the zone has changed. See
         // `zoneDelay`.
         if let known, known.start.time == show.start, !known.local.readsLike(show.localStart),
@@ -38,7 +40,8 @@ extension LetterWriter {
     /// is "New date", with one paragraph about each change.
     func changes(since order: Booking, in words: Wording) -> (heading: String, paragraphs: [String])
     {
-        let (show, known) = (order.show, facts.knownStarts[order.id])
+        let show = order.show
+        let known = facts.knownStarts[order.id]
         let start = words.notation.text(of: show.localStart)
         var (heading, paragraphs) = (words.newDetails, [String]())
         if let known, !known.local.readsLike(show.localStart) {
@@ -80,9 +83,8 @@ extension LetterWriter {
         var starts = letter?.starts ?? [:]
         for order in facts.orders.values {
             guard let address = order.holder.address else { continue }
-            let (key, known) = (
-                KnownStart.key(of: order, for: address), facts.knownStarts[order.id]
-            )
+            let key = KnownStart.key(of: order, for: address)
+            let known = facts.knownStarts[order.id]
             if announcesChanges(to: order), job.isAboutShowChange || starts[key] != nil {
                 // A show in the past gets no letter, so the former start stays on record. That
                 // happens if its year was mistyped.

@@ -27,11 +27,17 @@ struct Show {
 
     init?(_ event: APIEvent, _ venue: APIVenue, _ seller: Seller) {
         guard let id = event.id else { return nil }
-        (self.id, title, self.venue, self.seller) = (id, event.name, venue, seller)
-        (start, end, zone) = (event.start, event.end, event.zone)
+        self.id = id
+        title = event.name
+        self.venue = venue
+        self.seller = seller
+        start = event.start
+        end = event.end
+        zone = event.zone
         localStart = LocalTime(event.start, in: event.zone)
         localEnd = event.end.map { LocalTime($0, in: event.zone) }
-        (currency, typeNames) = (event.currency, event.typeNames)
+        currency = event.currency
+        typeNames = event.typeNames
         isCancelled = event.status == .cancelled
         venueLines = [venue.name] + event.addressLines
     }
@@ -93,6 +99,7 @@ struct Seller {
             }
             .first { $0.inHeader.allSatisfy(\.isASCII) }
         color = shop?.color ?? 0x1F2937
-        (language, priceNote) = (shop?.language, shop?.priceNote)
+        language = shop?.language
+        priceNote = shop?.priceNote
     }
 }

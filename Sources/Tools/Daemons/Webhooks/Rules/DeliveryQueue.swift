@@ -67,7 +67,8 @@ struct DeliveryQueue {
     func contains(_ number: Int) -> Bool { numbers.contains(number) }
 
     mutating func append(_ change: ChangePage.Change, cursor: String?) {
-        let (number, orders) = (numbers.upperBound, change.relatedIDs)
+        let number = numbers.upperBound
+        let orders = change.relatedIDs
         var earlier = ([latestBarrier] + orders.map { latestByOrder[$0] }).compactMap(\.self)
         if orders.isEmpty {
             // A barrier waits for every change since the previous barrier.
@@ -88,7 +89,11 @@ struct DeliveryQueue {
 
     /// Drops all changes. Attempts that are in flight still end before new ones begin.
     mutating func removeAll() {
-        (entries, latestByOrder, ready, paused, pendingCount) = ([:], [:], [], [], 0)
+        entries = [:]
+        latestByOrder = [:]
+        ready = []
+        paused = []
+        pendingCount = 0
         numbers = numbers.upperBound..<numbers.upperBound
     }
 

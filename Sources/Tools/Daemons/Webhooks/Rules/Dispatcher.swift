@@ -68,7 +68,9 @@ struct Dispatcher {
     private static let unansweredMax = Milliseconds.seconds(10)
 
     init(from cursor: ChangeCursor, atOnce: Int, election: Election?) {
-        (self.cursor, readCursor, self.election) = (cursor, cursor, election)
+        self.cursor = cursor
+        readCursor = cursor
+        self.election = election
         queue = DeliveryQueue(atOnce: atOnce)
     }
 
@@ -125,7 +127,8 @@ struct Dispatcher {
 
     private mutating func restart(at origin: ChangeCursor) {
         queue.removeAll()
-        (readCursor, lastOfBacklog) = (origin, nil)
+        readCursor = origin
+        lastOfBacklog = nil
     }
 
     // MARK: posting
@@ -207,7 +210,8 @@ struct Dispatcher {
     private mutating func adopt(_ merged: ChangeCursor) {
         if merged.reported != cursor.reported {
             restart(at: merged)
-            (failing, unansweredSince) = (nil, nil)
+            failing = nil
+            unansweredSince = nil
         }
         cursor = merged
     }

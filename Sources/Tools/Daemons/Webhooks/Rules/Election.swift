@@ -28,7 +28,9 @@ struct Election {
     private static let rankMax = 2
 
     init(name: String, receiver: String, startedAt: MonotonicTime) {
-        (self.name, self.receiver, self.startedAt) = (name, receiver, startedAt)
+        self.name = name
+        self.receiver = receiver
+        self.startedAt = startedAt
     }
 
     /// The reports of the other standbys that have the same receiver, and whose cursors aren't

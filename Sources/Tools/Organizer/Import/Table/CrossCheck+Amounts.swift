@@ -174,7 +174,8 @@ extension CrossCheck {
 
     /// Finds a payment or a total that differs by more than the table's fees and taxes.
     private func otherPayment(_ amounts: Amounts, _ all: [Amounts]) -> Contradiction? {
-        let (fees, isPaid) = (all.filter(\.isFee), amounts.column.isNamed(.received))
+        let fees = all.filter(\.isFee)
+        let isPaid = amounts.column.isNamed(.received)
         guard isPaid || !readsPayments && !table.hasTotals, !table.hasDeductions else { return nil }
         let sale = table.sales.first { sale in
             let order = table.orders[sale.order]

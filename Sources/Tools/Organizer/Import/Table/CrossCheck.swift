@@ -91,14 +91,16 @@ struct CrossCheck {
         guard let start = table.event.startsAt.wallTime, let first = column.cells.first,
             isNamed || !column.isNamed(.order, .refund)
         else { return nil }
-        var (values, keys) = ([String](), Set<String>())
+        var values = [String]()
+        var keys = Set<String>()
         var seen: Set<String> = []
         for (_, text) in column.cells where seen.insert(text).inserted {
             if keys.insert(ColumnChoice.key(ofShow: text)).inserted { values.append(text) }
             // No series has so many shows.
             if values.count > 1_000 { return nil }
         }
-        let (times, name) = (values.compactMap(CellTime.init), table.event.name?.lowercased())
+        let times = values.compactMap(CellTime.init)
+        let name = table.event.name?.lowercased()
         var own = values.filter { $0.lowercased() == name }
         if let name, own.isEmpty, column.cells.count == table.sales.count {
             let similar = values.filter { $0.lowercased().hasPrefix(name + " ") }
@@ -262,7 +264,8 @@ struct CrossCheck {
             sale.line.cells[.row] != nil, table.sales.allSatisfy(costsLikeRange),
             !table.isChosen(.seat), !table.isChosen(.seatID)
         else { return nil }
-        let (range, id) = (table.choice(index, .seat), table.choice(index, .seatID))
+        let range = table.choice(index, .seat)
+        let id = table.choice(index, .seatID)
         let message = "add \(range) if this is a range of seats, or \(id) if it is one seat"
         return Contradiction(error: table.sheet.makeError(sale.line, .seat, message), remedy: range)
     }

@@ -97,7 +97,10 @@ struct OrderTable {
                 "no column has what was paid; add --column NAME=ROLE, with the role seat_price, "
                     + "amount (of the line) or order_total")
         }
-        (self.sheet, self.choices, self.event, self.hall) = (sheet, choices, event, hall)
+        self.sheet = sheet
+        self.choices = choices
+        self.event = event
+        self.hall = hall
         errors = sheet.errors
         moneyColumn = money
         isExport =
@@ -126,7 +129,8 @@ struct OrderTable {
 
     /// The option that gives a column this role. It has the column's number if the name won't do.
     func choice(_ index: Int?, _ role: OrderColumn?, show: String? = nil) -> ColumnChoice {
-        let (name, number) = (sheet.header[index ?? 0], (index ?? 0) + 1)
+        let name = sheet.header[index ?? 0]
+        let number = (index ?? 0) + 1
         let isUsable =
             name.first?.isLetter == true && !name.contains { $0.isNewline || $0 == "`" }
             && sheet.header.count { $0 == name } == 1
@@ -285,7 +289,8 @@ struct OrderTable {
         }
         var removed: Set<Int> = []
         for line in returns {
-            let (back, amount) = (facts(line), signedMoney(in: line))
+            let back = facts(line)
+            let amount = signedMoney(in: line)
             let own = (byOrder[back.order] ?? []).filter {
                 !removed.contains($0)
                     && (back.seats.isEmpty || sales[$0].seats.contains(where: back.seats.contains))
@@ -323,12 +328,13 @@ struct OrderTable {
             }
         }
         var tickets = check(self.tickets(in:)) ?? []
-        let (money, type) = (check(self.money(in:)), check(ticketType(in:)))
+        let money = check(self.money(in:))
+        let type = check(ticketType(in:))
         let buyer = check(self.buyer(in:))
         for index in tickets.indices {
-            (tickets[index].line, tickets[index].price, tickets[index].type) = (
-                line.number, money ?? 0, type
-            )
+            tickets[index].line = line.number
+            tickets[index].price = money ?? 0
+            tickets[index].type = type
         }
         if moneyColumn == .amount { Self.spread(money ?? 0, over: &tickets) }
         guard let number = try number(in: line, tickets) else { return }
