@@ -114,7 +114,10 @@ struct PretixReader {
             let first = seats.count
             let start = corner + (Position(row["position"]) ?? .zero)
             let nodes = builder.elements("seats", of: row)
-            guard nodes.isEmpty || isShort(id, "row", row) && isShort(name ?? "", "section", row)
+            guard
+                nodes.isEmpty
+                    || checkLength(of: id, "row", row)
+                        && checkLength(of: name ?? "", "section", row)
             else { continue }
             for seat in nodes {
                 guard !builder.isFull else { return }
@@ -145,10 +148,10 @@ struct PretixReader {
         }
     }
 
-    /// Whether a name is short enough. If it isn't, an error is recorded. `PlanBuilder` checks this
+    /// Records an error, and returns false, if a name is too long. `PlanBuilder` checks this
     /// too, but only after `rows(colors:)` has hashed the name once for each seat, which is slow
     /// for a huge name.
-    private mutating func isShort(_ name: String, _ kind: String, _ row: JSONNode) -> Bool {
+    private mutating func checkLength(of name: String, _ kind: String, _ row: JSONNode) -> Bool {
         guard name.utf8.count > PlanLimits.textBytes,
             let reason = PlanLimits.invalidReason(in: name)
         else {

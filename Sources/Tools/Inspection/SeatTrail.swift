@@ -54,7 +54,8 @@ struct SeatTrail {
             if case .expireDue(let step) = inner {
                 forgottenUpTo = max(forgottenUpTo, batch.stamp + (.zero - step.replayWindow))
             }
-            guard concerns(inner) else { continue }
+            let concernsSeat = track(inner)
+            guard concernsSeat else { continue }
             let plain = command.item(seats)
             let isNew = seen.insert(plain.name(fields: 1)).inserted
             guard entry.index <= committed else {
@@ -72,8 +73,9 @@ struct SeatTrail {
         moments.append(SeatHistory.Moment(time: time, index: entry.index, item: item))
     }
 
-    /// Whether the command concerns the seat. Also tracks which holds and payments have the seat.
-    private mutating func concerns(_ command: ShardCommand) -> Bool {
+    /// Tracks which holds and payments have the seat.
+    /// - Returns: whether the command concerns the seat.
+    private mutating func track(_ command: ShardCommand) -> Bool {
         switch command {
         case .createEvent(let event): return event.event == claims.event
         case .amendEvent(let change): return change.event == claims.event

@@ -8,7 +8,7 @@ struct DoubtTests {
         try Bench(voters: voters, terms: [1, 1], isEndInDoubt: true) { $0.doubtTicks = 100 }
     }
 
-    private func votes(_ bench: inout Bench, for last: LogPosition) -> Bool {
+    private func askForVote(_ bench: inout Bench, for last: LogPosition) -> Bool {
         let term = bench.raft.term.next
         bench.receive(.voteRequest(VoteRequest(kind: .vote, term: term, last: last)), from: 2)
         return bench.writes.last?.hardState == HardState(term: term, vote: NodeID(2))
@@ -24,19 +24,19 @@ struct DoubtTests {
     @Test func nodeInDoubtVotesOnlyForTheNewestOfAllLogs() throws {
         var bench = try bench()
         bench.hear([2: claim(at(1, 2))])
-        #expect(!votes(&bench, for: at(1, 2)), "node 3 isn't heard")
+        #expect(!askForVote(&bench, for: at(1, 2)), "node 3 isn't heard")
         bench.hear([3: claim(at(1, 3))])
-        #expect(!votes(&bench, for: at(1, 2)), "node 3 has more")
-        #expect(votes(&bench, for: at(1, 3)))
+        #expect(!askForVote(&bench, for: at(1, 2)), "node 3 has more")
+        #expect(askForVote(&bench, for: at(1, 3)))
         #expect(bench.raft.forcedElections.isEmpty)
     }
 
     @Test func nodeInDoubtWaitsForALimitedTimeAndReportsTheForcedElection() throws {
         var bench = try bench()
         bench.hear([2: claim(at(1, 2))], ticks: 99)
-        #expect(!votes(&bench, for: at(1, 2)))
+        #expect(!askForVote(&bench, for: at(1, 2)))
         bench.hear([2: claim(at(1, 2))])
-        #expect(votes(&bench, for: at(1, 2)))
+        #expect(askForVote(&bench, for: at(1, 2)))
         let stored = bench.writes.last?.marks?.forcedElections
         #expect(stored == [ForcedElection(term: bench.raft.term, lastKept: at(1, 2))])
     }
@@ -45,28 +45,28 @@ struct DoubtTests {
         var bench = try bench()
         bench.hear([:], ticks: 1_000)
         bench.hear([2: claim(at(1, 2))])
-        #expect(!votes(&bench, for: at(1, 2)))
+        #expect(!askForVote(&bench, for: at(1, 2)))
     }
 
     @Test(arguments: [true, false])
     func forcedElectionPassesOverANewerLogOnlyIfItCannotCampaign(canCampaign: Bool) throws {
         var bench = try bench(voters: [1, 2, 3, 4, 5])
         bench.hear([2: claim(at(1, 2)), 3: claim(at(1, 3), canCampaign: canCampaign)], ticks: 100)
-        #expect(votes(&bench, for: at(1, 2)) == !canCampaign)
+        #expect(askForVote(&bench, for: at(1, 2)) == !canCampaign)
     }
 
     @Test func nodeInDoubtVotesAtOnceForTheLogOfALeaderThatKeptRunning() throws {
         var bench = try bench()
         bench.hear([2: claim(at(1, 3), hasLed: true)])
-        #expect(!votes(&bench, for: at(1, 2)))
-        #expect(votes(&bench, for: at(1, 3)))
+        #expect(!askForVote(&bench, for: at(1, 2)))
+        #expect(askForVote(&bench, for: at(1, 3)))
         #expect(bench.raft.forcedElections.map(\.isPrecaution) == [true])
     }
 
     @Test func leaderThatHadASuccessorProvesNothing() throws {
         var bench = try bench(voters: [1, 2, 3, 4, 5])
         bench.hear([2: claim(at(1, 3), hasLed: true), 3: claim(at(1, 2), term: 2)])
-        #expect(!votes(&bench, for: at(1, 3)))
+        #expect(!askForVote(&bench, for: at(1, 3)))
     }
 
     /// Node 3 may have lost its vote for a later leader, and node 1 that leader's entries.
@@ -75,7 +75,7 @@ struct DoubtTests {
         var torn = claim(at(1, 2))
         torn.isInDoubt = true
         bench.hear([2: claim(at(1, 3), hasLed: true), 3: torn])
-        #expect(!votes(&bench, for: at(1, 3)))
+        #expect(!askForVote(&bench, for: at(1, 3)))
     }
 
     /// Node 3 may have entries of terms 8 and 9, which node 1 has lost with its last records.

@@ -118,7 +118,7 @@ struct ModelInventory {
         let amount = stadium.price(of: holds[index].seats)
         let attempt = "pay_\(charges.count)"
         charges.append(Charge(attemptID: attempt, amount: amount, amountRefunded: 0))
-        if takes(.chargesWithoutAnOrder) {
+        if take(.chargesWithoutAnOrder) {
             charges.append(Charge(attemptID: "pay_stray", amount: amount, amountRefunded: 0))
         }
         orders.append(
@@ -127,8 +127,8 @@ struct ModelInventory {
                 payments: [(attempt, "succeeded")]))
         holds[index].status = .booked
         let answer = show(order: orders.count - 1)
-        if takes(.losesAnOrder) { orders[orders.count - 1].id = "ord_other" }
-        if takes(.forgetsToBook) { end(index, .released) }
+        if take(.losesAnOrder) { orders[orders.count - 1].id = "ord_other" }
+        if take(.forgetsToBook) { end(index, .released) }
         return answer
     }
 
@@ -138,7 +138,7 @@ struct ModelInventory {
             orders[index].status = "cancelled"
             end(orders[index].hold, .released)
             let attempt = orders[index].payments[0].id
-            if !takes(.keepsARefund),
+            if !take(.keepsARefund),
                 let charge = charges.firstIndex(where: { $0.attemptID == attempt })
             {
                 charges[charge].amountRefunded = charges[charge].amount
@@ -195,7 +195,7 @@ struct ModelInventory {
 
     var notFound: Answer { problem(.notFound, "not_found") }
 
-    private mutating func takes(_ defect: Defect) -> Bool {
+    private mutating func take(_ defect: Defect) -> Bool {
         guard self.defect == defect else { return false }
         self.defect = nil
         return true

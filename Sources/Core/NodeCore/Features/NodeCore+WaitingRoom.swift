@@ -95,7 +95,7 @@ extension NodeCore {
     /// how much load the cluster can bear. How many buyers are admitted is decided when it is
     /// applied.
     mutating func proposeAdmissions(_ effects: inout Effects) {
-        guard isLeading, features.admission.isDue(at: now.monotonic), let clock = clocks.log,
+        guard isLeading, features.admission.beginCheck(at: now.monotonic), let clock = clocks.log,
             raft.hasCommittedInTerm, members.featureLevel.hasWaitingRooms,
             space.ofCluster != .exhausted
         else { return }
@@ -125,7 +125,8 @@ struct AdmissionSchedule: Sendable {
     /// Nil if the leader should check immediately.
     private var checkedAt: MonotonicTime?
 
-    mutating func isDue(at now: MonotonicTime) -> Bool {
+    /// Records that a check begins now. Returns false instead if none is due.
+    mutating func beginCheck(at now: MonotonicTime) -> Bool {
         if let checkedAt, now.milliseconds(since: checkedAt) < Self.interval { return false }
         checkedAt = now
         return true

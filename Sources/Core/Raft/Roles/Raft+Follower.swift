@@ -16,9 +16,10 @@
 import Primitives
 
 extension Raft {
-    /// Whether a leader's message is from the current term. If so, this node follows the sender.
-    private mutating func follows(
-        _ sender: NodeID, leaderOf messageTerm: Term, effects: inout RaftEffects
+    /// Follows the sender of a leader's message.
+    /// - Returns: false, and changes nothing, if the message isn't from the current term.
+    private mutating func acceptLeader(
+        _ sender: NodeID, of messageTerm: Term, effects: inout RaftEffects
     ) -> Bool {
         guard messageTerm == term else { return false }
         if case .leader = state {
@@ -34,7 +35,7 @@ extension Raft {
     ) {
         let previous = request.previous
         guard isWellFormed(request) else { return }
-        guard follows(sender, leaderOf: request.term, effects: &effects) else {
+        guard acceptLeader(sender, of: request.term, effects: &effects) else {
             // The sender is a deposed leader, and the rejection tells it the current term. It might
             // never learn that otherwise, because pre-votes don't spread terms (etcd #8501).
             reject(previous.index, hint: .zero, to: sender, effects: &effects)
@@ -129,7 +130,7 @@ extension Raft {
     mutating func handle(
         _ heartbeat: Heartbeat, from sender: NodeID, effects: inout RaftEffects
     ) {
-        if follows(sender, leaderOf: heartbeat.term, effects: &effects) {
+        if acceptLeader(sender, of: heartbeat.term, effects: &effects) {
             // The leader limits a heartbeat's commit index to what this node has acknowledged
             // (`sendHeartbeat`). So if the log ends before it, this node's disk has lost entries.
             var hasEntry = heartbeat.commit <= log.last.index
@@ -151,7 +152,7 @@ extension Raft {
     mutating func handle(
         _ offer: SnapshotOffer, from sender: NodeID, effects: inout RaftEffects
     ) {
-        guard follows(sender, leaderOf: offer.term, effects: &effects) else { return }
+        guard acceptLeader(sender, of: offer.term, effects: &effects) else { return }
         // This node has committed another entry at that index, so the leader's log has lost data.
         if offer.base.index <= commitIndex, offer.base.index >= log.base.index,
             !log.matches(offer.base), !hasOnlyRestoredEntries

@@ -471,7 +471,7 @@ package final class HTTPClient {
     }
 
     private func sweep() {
-        if silenceWatch?.shouldGiveUp(isWaiting: requestsInFlight > 0) == true {
+        if silenceWatch?.recordSweep(isWaiting: requestsInFlight > 0) == .giveUp {
             abandonAll(reason: "it is silent")
         }
         closeSurplus()

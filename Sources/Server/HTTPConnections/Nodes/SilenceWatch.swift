@@ -37,18 +37,20 @@ package final class SilenceWatch {
 
     func didHearFromServer() { (quietSweeps, gaveUpAt) = (0, nil) }
 
+    /// What to do with the requests that are in flight.
+    enum Advice { case keepWaiting, giveUp }
+
     /// Call this in each sweep.
-    /// - Returns: whether to give up the requests that are in flight.
-    func shouldGiveUp(isWaiting: Bool) -> Bool {
+    func recordSweep(isWaiting: Bool) -> Advice {
         quietSweeps = isWaiting ? quietSweeps + 1 : 0
         if quietSweeps >= Self.quietSweepsMax, mayGiveUp() {
             quietSweeps = 0
             gaveUpAt = loop.now
             prober = nil
-            return true
+            return .giveUp
         }
         if isWaiting, quietSweeps.isMultiple(of: Self.probeIntervalSweeps) { probe() }
-        return false
+        return .keepWaiting
     }
 
     /// Asks for `/healthz`. Any status counts as a sign of life, because a proxy may answer 404.

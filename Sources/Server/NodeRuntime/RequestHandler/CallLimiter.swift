@@ -99,13 +99,20 @@ final class CallLimiter: Sendable {
 }
 
 extension RequestHandler {
-    /// Whether the call is within the quotas that depend on its body. If not, sends the refusal.
-    func isWithinQuota(_ decision: Decision, _ incoming: Incoming, _ origin: Origin) -> Bool {
-        guard let limiter else { return true }
+    enum QuotaResult {
+        case admitted
+        /// The quota is exceeded, and the refusal has been sent.
+        case refused
+    }
+
+    /// Counts the call towards the quotas that depend on its body.
+    func enforceQuota(_ decision: Decision, _ incoming: Incoming, _ origin: Origin) -> QuotaResult {
+        guard let limiter else { return .admitted }
         // A call that doesn't go to the core changes nothing. It counts only if it reports a
         // payment or refund, as an idle report.
         guard case .submit(let operation) = decision else {
-            return !incoming.endpoint.reportsMoney || isWithinQuota(idleReport: incoming, origin)
+            guard incoming.endpoint.reportsMoney else { return .admitted }
+            return enforceQuota(idleReport: incoming, origin)
         }
         // A forwarded call passes two nodes, and only one of them may charge it to the client's
         // address. For holds and payments, that is the leader, because a later call (a release,
@@ -116,32 +123,32 @@ extension RequestHandler {
             incoming.isLimitedAfterDecoding && (incoming.isCountedByLeader ? mayLead : isDirect)
         let peer = chargesAddress ? sender(of: incoming, origin) : nil
         guard let refusal = limiter.refusal(of: operation, incoming, from: peer, at: loop.now)
-        else { return true }
+        else { return .admitted }
         finish(refusal, incoming, origin, since: loop.now)
-        return false
+        return .refused
     }
 
-    /// Whether a report that changed nothing gets its answer. If not, sends the refusal.
-    func isWithinQuota(idleReport incoming: Incoming, _ origin: Origin) -> Bool {
+    /// Counts a report that has changed nothing towards the quota of such reports.
+    func enforceQuota(idleReport incoming: Incoming, _ origin: Origin) -> QuotaResult {
         guard let refusal = limiter?.refusal(ofIdleReport: incoming, at: loop.now) else {
-            return true
+            return .admitted
         }
         finish(refusal, incoming, origin, since: loop.now)
-        return false
+        return .refused
     }
 
     /// Charges the operation's seats to the caller's quota of unpaid seats, which only the leader
-    /// keeps. If the quota is exceeded, sends the refusal and returns false.
-    func takesSeats(of operation: Operation, for request: inout PendingRequest) -> Bool {
+    /// keeps.
+    func chargeSeats(of operation: Operation, for request: inout PendingRequest) -> QuotaResult {
         guard let limiter, limiter.countsSeats, request.incoming.mayTakeSeats, mayLead else {
-            return true
+            return .admitted
         }
         let peer = sender(of: request.incoming, request.origin)
         guard
             let refusal = limiter.takeSeats(of: operation, for: &request, from: peer, at: loop.now)
-        else { return true }
+        else { return .admitted }
         finish(refusal, request.incoming, request.origin, since: request.startedAt)
-        return false
+        return .refused
     }
 
     /// The address from which a caller without a key has reached the cluster. Nil for other

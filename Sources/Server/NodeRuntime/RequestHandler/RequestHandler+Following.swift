@@ -17,10 +17,10 @@ extension RequestHandler {
 
     /// Continues a request that this answer doesn't complete. For example, it requests a table's
     /// next page, or polls again for the change that a reader awaits.
-    /// - Returns: false if the answer is complete, and the caller should send it.
-    func continuesRequest(_ request: PendingRequest, after answer: Answer) -> Bool {
-        if continuesList(request, after: answer) { return true }
-        if continuesWithKeys(request, after: answer) { return true }
+    /// - Returns: `.unhandled` if the answer is complete, and the caller should send it.
+    func continueRequest(_ request: PendingRequest, after answer: Answer) -> Handling {
+        if continueList(request, after: answer) == .handled { return .handled }
+        if continueWithKeys(request, after: answer) == .handled { return .handled }
         // Some requests can be decoded in full only with a fact from the core, such as whether a
         // field of the body must be ignored. If this answer has only supplied that fact, nothing
         // has changed, and the request starts over.
@@ -28,7 +28,7 @@ extension RequestHandler {
             take(
                 incoming, request.body, from: request.origin, since: request.startedAt,
                 isRepeated: true)
-            return true
+            return .handled
         }
         switch answer {
         // If a seller reports the same payment with another reference, add a warning to the answer,
@@ -36,28 +36,28 @@ extension RequestHandler {
         case .outcome(.order(let order, .replayed)):
             guard
                 let warned = request.incoming.warningOfSecondCharge(for: order, body: request.body)
-            else { return false }
+            else { return .unhandled }
             var request = request
             request.incoming = warned
             respond(to: request, with: answer)
-            return true
+            return .handled
         case .eventOrders(let page) where request.incoming.wantsCSV:
             let rows = request.incoming.rows(of: page, isFirst: request.table.isEmpty)
             add(rows, to: request, next: request.incoming.operation(after: page))
-            return true
+            return .handled
         case .feature(.ledger(let page)) where request.incoming.wantsCSV:
             let rows = request.incoming.rows(of: page, isFirst: request.table.isEmpty)
             let consistency = request.incoming.consistency
             add(
                 rows, to: request,
                 next: page.following.map { .read(.feature(.ledger($0)), consistency) })
-            return true
+            return .handled
         // A long poll that has found no changes asks again after a pause, until its wait is over.
         case .changes(let page):
             let waited = loop.now.milliseconds(since: request.startedAt)
             guard page.changes.isEmpty, waited < request.incoming.changesWait,
                 feedReaderCount < Self.feedReadersMax, case .serving = state
-            else { return false }
+            else { return .unhandled }
             feedReaderCount += 1
             request.incoming.enter(.poll, at: loop.now)
             loop.schedule(after: Self.feedInterval) { [weak self] in
@@ -65,12 +65,12 @@ extension RequestHandler {
                 feedReaderCount -= 1
                 ask(request.incoming.operation(after: page), for: request)
             }
-            return true
+            return .handled
         // The core has done only a part of a long read, and has returned the rest.
         case .unfinished(let read):
             ask(.read(read, request.incoming.consistency), for: request)
-            return true
-        default: return false
+            return .handled
+        default: return .unhandled
         }
     }
 
@@ -90,43 +90,43 @@ extension RequestHandler {
     /// Refuses a new stream for which there is no space, without querying the core. If only the
     /// `StreamBudget` (bytes per second) is used up, the stream waits instead, because thousands of
     /// clients reconnect at once after a restart.
-    /// - Returns: false if the request may go on now.
-    func defersOrRefusesStream(_ request: PendingRequest) -> Bool {
+    /// - Returns: `.unhandled` if the request may go on now.
+    func deferOrRefuseStream(_ request: PendingRequest) -> Handling {
         let incoming = request.incoming
         guard incoming.endpoint == .followEvent, case .client = request.origin,
             let event = incoming.event, let subscribers
-        else { return false }
+        else { return .unhandled }
         let isAdmissible = subscribers.mayAdmit(to: event)
-        if isAdmissible, streams.hasSpaceForStream(at: loop.now) { return false }
+        if isAdmissible, streams.hasSpaceForStream(at: loop.now) { return .unhandled }
         guard isAdmissible, loop.now < request.startedAt + Self.streamWaitMax else {
             finish(incoming.streamRefusal, incoming, request.origin, since: request.startedAt)
-            return true
+            return .handled
         }
         incoming.enter(.queue, at: loop.now)
         loop.schedule(after: Self.streamRetryInterval) { [weak self] in
             self?.take(
                 incoming, [], from: request.origin, since: request.startedAt, isRepeated: true)
         }
-        return true
+        return .handled
     }
 
     /// Sends the seat map to a new subscriber (a client of an event's stream), or its changes to
     /// all subscribers.
-    /// - Returns: false if the reply isn't for a subscription.
-    func servesSubscription(_ request: PendingRequest, _ reply: Reply) -> Bool {
+    /// - Returns: `.unhandled` if the reply isn't for a subscription.
+    func serveSubscription(_ request: PendingRequest, _ reply: Reply) -> Handling {
         guard request.incoming.endpoint == .followEvent, case .seatMap(let view) = reply.answer,
             let event = request.incoming.event, let subscribers
-        else { return false }
+        else { return .unhandled }
         if let refusal = renderer.staleness(of: reply, at: loop.now) {
             respond(to: request, with: refusal)
-            return true
+            return .handled
         }
         // A stream that began now would delay the node's shutdown.
         guard !isEnding else {
             respond(to: request, with: .unavailable(.noLeader))
-            return true
+            return .handled
         }
-        if defersOrRefusesStream(request) { return true }
+        if deferOrRefuseStream(request) == .handled { return .handled }
         switch request.origin {
         case .subscribers: subscribers.publish(view, of: event)
         case .client(let slot) where subscribers.reserveSpace(for: event, view):
@@ -141,6 +141,6 @@ extension RequestHandler {
                 request.incoming.streamRefusal, request.incoming, request.origin,
                 since: request.startedAt)
         }
-        return true
+        return .handled
     }
 }

@@ -51,18 +51,18 @@ extension RequestHandler {
     /// have one that was issued a moment ago, so the core was only asked to catch up with the
     /// leader. It now has, and the request is admitted again. If the request has issued or revoked
     /// a key, its answer waits for `keyChangeDelay`.
-    /// - Returns: false if the answer can be sent now.
-    func continuesWithKeys(_ request: PendingRequest, after answer: Answer) -> Bool {
-        guard case .outcome = answer else { return false }
+    /// - Returns: `.unhandled` if the answer can be sent now.
+    func continueWithKeys(_ request: PendingRequest, after answer: Answer) -> Handling {
+        guard case .outcome = answer else { return .unhandled }
         if request.incoming.hasUnconfirmedKey {
             admitAgain(request)
-            return true
+            return .handled
         }
         let endpoint = request.incoming.endpoint
         guard endpoint == .issueKey || endpoint == .revokeKey, !request.wasDelayed,
             !isEnding
-        else { return false }
-        if case .outcome(.refused) = answer { return false }
+        else { return .unhandled }
+        if case .outcome(.refused) = answer { return .unhandled }
         var request = request
         request.wasDelayed = true
         // Put the request back into `pending`, so that a stopping node waits for its answer.
@@ -70,21 +70,20 @@ extension RequestHandler {
         loop.schedule(after: Self.keyChangeDelay) { [weak self] in
             self?.receiveReply(Reply(id: id, answer: answer, freshAsOf: nil))
         }
-        return true
+        return .handled
     }
 
     /// Checks the request's key again, and refuses the request if the key is no longer valid. A key
     /// may be revoked between a request's head and its body, and the core doesn't check the keys of
     /// operators' calls.
-    /// - Returns: whether the request has been dealt with.
-    func refusesRevokedKey(_ incoming: Incoming, from origin: Origin, since start: MonotonicTime)
-        -> Bool
+    func refuseRevokedKey(_ incoming: Incoming, from origin: Origin, since start: MonotonicTime)
+        -> Handling
     {
         guard let key = incoming.issued?.issuedKey,
             keys.keyring[key]?.isValid(at: wallTime) != true
-        else { return false }
+        else { return .unhandled }
         admitAgain(PendingRequest(incoming: incoming, origin: origin, body: [], startedAt: start))
-        return true
+        return .handled
     }
 
     private func admitAgain(_ request: PendingRequest) {

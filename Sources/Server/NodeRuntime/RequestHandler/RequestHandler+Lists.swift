@@ -19,15 +19,15 @@ extension RequestHandler {
 
     /// Sends the answer if it is a page of a list. Any other answer to a request whose list has
     /// begun is an error, and aborts the response.
-    /// - Returns: false if the request isn't for such a list.
-    func continuesList(_ request: PendingRequest, after answer: Answer) -> Bool {
+    /// - Returns: `.unhandled` if the request isn't for such a list.
+    func continueList(_ request: PendingRequest, after answer: Answer) -> Handling {
         if case .feature(.listPage(let page)) = answer {
             send(page, for: request)
-            return true
+            return .handled
         }
-        guard request.isStreaming else { return false }
+        guard request.isStreaming else { return .unhandled }
         if case .client(let slot) = request.origin { endList(at: slot, isComplete: false) }
-        return true
+        return .handled
     }
 
     /// Sends a page, and asks for the next.

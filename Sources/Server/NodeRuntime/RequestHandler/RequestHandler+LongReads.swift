@@ -37,7 +37,7 @@ extension PendingRequest {
 extension RequestHandler {
     func schedule(_ read: LongRead) {
         // A new stream of seats for which there is no space is refused or retried there.
-        if defersOrRefusesStream(read.request) { return }
+        if deferOrRefuseStream(read.request) == .handled { return }
         let lane = read.request.lane
         if scheduler.begin(in: lane, at: loop.now) { return begin(read) }
         read.request.incoming.enter(.queue, at: loop.now)
@@ -105,7 +105,7 @@ extension RequestHandler {
         var request = read.request
         // A read without an operation is for metrics, which this thread answers by itself.
         guard let operation = read.operation else { return releaseSlot(of: request, sendMetrics) }
-        if defersOrRefusesStream(request) { return scheduler.end(in: request.lane) }
+        if deferOrRefuseStream(request) == .handled { return scheduler.end(in: request.lane) }
         request.hasSlot = true
         let lane = request.lane
         let start = loop.exactNow

@@ -15,16 +15,22 @@ extension RequestHandler {
     /// seats.
     private static let venueBytes = 4 << 20...48 << 20
 
+    enum BodyDecoding {
+        /// The body is small enough to be decoded at once.
+        case leftToCaller
+        case inBackground
+        /// The request was refused for lack of memory.
+        case refused
+    }
+
     /// Decodes a large body on another thread. That includes every venue, because even a short body
     /// may name a million seats.
-    /// - Returns: false if the body should be decoded at once. True if another thread decodes it,
-    /// or if the request was refused for lack of memory.
-    func decodesInBackground(
+    func decodeLargeBody(
         _ incoming: Incoming, _ body: [UInt8], from origin: Origin, at now: WallTime,
         isRepeated: Bool
-    ) -> Bool {
+    ) -> BodyDecoding {
         let isVenue = incoming.endpoint.mayCoverWholeVenue
-        guard isVenue || body.count > Self.ordinaryBodyBytesMax else { return false }
+        guard isVenue || body.count > Self.ordinaryBodyBytesMax else { return .leftToCaller }
         var bytes = body.count * Self.bytesPerBodyByte
         // A venue's size is unknown until it is decoded. So reserve the most that one can need, or
         // all spare memory if that is less. In that case a second venue is refused meanwhile.
@@ -37,10 +43,10 @@ extension RequestHandler {
         guard let grant = memory.reserve(bytes) else {
             let refusal = incoming.problemResponse(Problem(Unavailability.memoryFull))
             finish(refusal, incoming, origin, since: loop.now)
-            return true
+            return .refused
         }
         // A body of medium size only needed the check of memory, and is decoded on this thread.
-        guard isVenue || body.count >= Self.backgroundBodyBytesMin else { return false }
+        guard isVenue || body.count >= Self.backgroundBodyBytesMin else { return .leftToCaller }
         let decoder = decoder
         incoming.enter(.decode, at: loop.now)
         bodies.start {
@@ -54,14 +60,14 @@ extension RequestHandler {
                 with: decoded.decision, decoded.incoming, body, origin, isRepeated: isRepeated,
                 keeping: grant)
         }
-        return true
+        return .inBackground
     }
 
     /// Renders a large venue's document on another thread, once for all requests that await it.
     func sendLargeDocument(_ document: LargeDocument, for request: PendingRequest, _ reply: Reply) {
         var request = request
         // Reserve memory, unless this request has some, or another is already rendering this
-        // document. A write has reserved its memory in `decodesInBackground`, so it isn't refused
+        // document. A write has reserved its memory in `decodeLargeBody`, so it isn't refused
         // here, after it has taken effect.
         if request.memory.isEmpty, documentWaiters[document.key] == nil {
             guard let grant = memory.reserve(document.bytesMax) else {

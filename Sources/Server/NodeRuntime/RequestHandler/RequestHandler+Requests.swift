@@ -20,7 +20,9 @@ extension RequestHandler {
         since start: MonotonicTime, isRepeated: Bool = false
     ) {
         // Only a key that was issued through the API can have been revoked since the head arrived.
-        if incoming.issued != nil, refusesRevokedKey(incoming, from: origin, since: start) {
+        if incoming.issued != nil,
+            refuseRevokedKey(incoming, from: origin, since: start) == .handled
+        {
             return
         }
         if incoming.endpoint == .purchase { gate.recordPurchase(at: loop.now) }
@@ -28,9 +30,9 @@ extension RequestHandler {
         // forward. A new API key's expiry follows that clock, but tokens and signatures use the
         // real time.
         let now = incoming.endpoint == .issueKey ? wallTime : realTime
-        guard !decodesInBackground(incoming, body, from: origin, at: now, isRepeated: isRepeated)
-        else {
-            return
+        switch decodeLargeBody(incoming, body, from: origin, at: now, isRepeated: isRepeated) {
+        case .inBackground, .refused: return
+        case .leftToCaller: break
         }
         let decision =
             if incoming.endpoint == .issueKey, let call = incoming.callID(body: body) {
@@ -38,7 +40,7 @@ extension RequestHandler {
             } else {
                 decoder.decode(&incoming, body: body, at: now, random: { random.nextUInt128() })
             }
-        guard isRepeated || isWithinQuota(decision, incoming, origin) else { return }
+        guard isRepeated || enforceQuota(decision, incoming, origin) == .admitted else { return }
         act(on: decision, incoming, body, origin, since: start)
     }
 
@@ -47,7 +49,7 @@ extension RequestHandler {
         with decision: Decision, _ incoming: Incoming, _ body: [UInt8], _ origin: Origin,
         isRepeated: Bool, keeping memory: MemoryBudget.Grant
     ) {
-        guard isRepeated || isWithinQuota(decision, incoming, origin) else { return }
+        guard isRepeated || enforceQuota(decision, incoming, origin) == .admitted else { return }
         act(on: decision, incoming, body, origin, since: loop.now, keeping: [memory])
     }
 
@@ -110,7 +112,7 @@ extension RequestHandler {
                 incoming: incoming, origin: origin, body: body, startedAt: start, memory: memory,
                 attempt: attempt)
             if SharedLists.mayShare(incoming) { return scheduleOrJoinRead(operation, for: request) }
-            guard takesSeats(of: operation, for: &request) else { return }
+            guard chargeSeats(of: operation, for: &request) == .admitted else { return }
             ask(request.seats?.limiting(operation) ?? operation, for: request)
         }
     }

@@ -174,9 +174,8 @@ package final class RequestHandler {
     // MARK: replies
 
     func respond(to request: PendingRequest, with reply: Reply) {
-        if continuesRequest(request, after: reply.answer) || servesSubscription(request, reply) {
-            return
-        }
+        if continueRequest(request, after: reply.answer) == .handled { return }
+        if serveSubscription(request, reply) == .handled { return }
         if let document = renderer.largeDocument(for: request.incoming, reply.answer) {
             return sendLargeDocument(document, for: request, reply)
         }
@@ -252,9 +251,9 @@ extension RequestHandler: HandlerInterface {
             return finish(refusal, request.incoming, request.origin, since: request.startedAt)
         }
         // A report of a payment or refund that has changed nothing counts towards a quota of its
-        // own. Beyond that quota, `isWithinQuota` sends the refusal.
+        // own. Beyond that quota, `enforceQuota` sends the refusal.
         if request.incoming.endpoint.reportsMoney, reply.answer.isForReportWithoutEffect,
-            !isWithinQuota(idleReport: request.incoming, request.origin)
+            enforceQuota(idleReport: request.incoming, request.origin) == .refused
         {
             return
         }

@@ -67,24 +67,32 @@ struct MailAccount {
 
     func hasSent(since time: MonotonicTime) -> Bool { sentAt > time }
 
-    /// Decides whether the account is to blame for the failure, so that all mail must wait. If
-    /// other messages have gone out since this one first failed, the message is usually to blame.
-    mutating func takesBlame(
+    /// What is at fault when a message fails.
+    enum Blame {
+        /// All mail must wait.
+        case account
+        /// Only this message must wait.
+        case message
+    }
+
+    /// Records a failure, and decides what is to blame. If other messages have gone out since this
+    /// one first failed, it is usually the message. A timeout gives later messages twice the time.
+    mutating func assignBlame(
         for failure: MailError, of subject: String?, firstFailedAt: MonotonicTime
-    ) -> Bool {
+    ) -> Blame {
         if failure.cause == .timeout { timeout = min(timeout + timeout, Self.timeoutMax) }
         switch failure.cause {
-        case .account, .password: return true
-        case .sender, .timeout, .unclear: return !hasSent(since: firstFailedAt)
+        case .account, .password: return .account
+        case .sender, .timeout, .unclear: return hasSent(since: firstFailedAt) ? .message : .account
         case .refused, .deferred:
-            if hasSent(since: firstFailedAt) { return false }
+            if hasSent(since: firstFailedAt) { return .message }
             if refusals.count < Self.refusalsMax { refusals.insert(subject) }
-            if refusals.count == Self.refusalsMax || !hasEverSent { return true }
+            if refusals.count == Self.refusalsMax || !hasEverSent { return .account }
         case .address: break
         }
         // End any outage, because the server has answered and the login has worked.
         outage = nil
-        return false
+        return .message
     }
 
     /// Begins or extends an outage, and doubles its pause.

@@ -215,7 +215,8 @@ struct MailDaemon {
         let failure = refusal.considering(delivery.recipient)
         let order = delivery.orderNumber.map { " for order \($0)" } ?? ""
         let story = "\(job.name)\(order) was not sent: \(failure.logText)"
-        if account.takesBlame(for: failure, of: job.subject, firstFailedAt: firstFailedAt) {
+        let blame = account.assignBlame(for: failure, of: job.subject, firstFailedAt: firstFailedAt)
+        if blame == .account {
             let pause = account.recordOutage(failure, at: now)
             return report("\(story); all mail waits for \(pause.rawValue / 1_000) s", as: .error)
         }

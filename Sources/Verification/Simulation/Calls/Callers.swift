@@ -146,7 +146,7 @@ extension NodeCluster {
         let event = ScheduledEvent.shopRequest(attempt, step)
         switch step {
         case .arrives:
-            guard isUp(attempt.slot, attempt.boot, event) else { return }
+            guard admitOrDefer(attempt.slot, attempt.boot, event) else { return }
             guard var attempt = stamped(attempt) else { return }
             attempt.isForwarded = false
             submit(attempt, at: attempt.slot)
@@ -156,9 +156,9 @@ extension NodeCluster {
                 guard time < attempt.sentAt + Self.linkSilenceNanosecondsMax else { return }
                 return schedule(step, of: attempt, after: 200_000_000)
             }
-            if isUp(slot, boot, event) { submit(attempt, at: slot) }
+            if admitOrDefer(slot, boot, event) { submit(attempt, at: slot) }
         case .returns(let answer):
-            if isUp(attempt.slot, attempt.boot, event) { route(answer, to: attempt) }
+            if admitOrDefer(attempt.slot, attempt.boot, event) { route(answer, to: attempt) }
         case .reachesCaller(let answer): receive(answer, to: attempt)
         case .timesOut: receive(.outcomeUnknown, to: attempt)
         }

@@ -15,12 +15,12 @@ extension NodeCluster {
         case .timer(let number):
             notifyDriver(.timer(number))
         case .tick(let slot, let boot):
-            guard isUp(slot, boot, event) else { return }
+            guard admitOrDefer(slot, boot, event) else { return }
             schedule(event, after: timings.iterationNanoseconds)
             machines[slot].recordCommitIndex(safety.commitIndex, at: instant(slot).monotonic)
             handle(.iteration, slot)
         case .iteration(let slot, let boot):
-            guard isUp(slot, boot, event) else { return }
+            guard admitOrDefer(slot, boot, event) else { return }
             machines[slot].hasIterationScheduled = false
             // Skips iterations that would do nothing, which is most of them.
             guard machines[slot].process?.needsIteration(at: instant(slot).monotonic) == true else {
@@ -33,7 +33,7 @@ extension NodeCluster {
             // one.
             let isForThisIncarnation =
                 UInt64(envelope.toIncarnation) == machines[slot].incarnation.rawValue
-            guard isForThisIncarnation, isUp(slot, machines[slot].boot, event) else {
+            guard isForThisIncarnation, admitOrDefer(slot, machines[slot].boot, event) else {
                 // A paused node receives the frame later.
                 if !isForThisIncarnation || !machines[slot].isUp { frames.discard(envelope.frame) }
                 return
@@ -42,7 +42,7 @@ extension NodeCluster {
             feed(frames.decode(envelope.frame, from: sender), slot)
             frames.discard(envelope.frame)
         case .requested(let slot, let boot, let request):
-            guard isUp(slot, boot, event) else { return }
+            guard admitOrDefer(slot, boot, event) else { return }
             feed(.request(request), slot)
         case .shopRequest(let attempt, let step):
             take(step, of: attempt)
@@ -51,7 +51,7 @@ extension NodeCluster {
         case .lateProviderCall(let call):
             _ = provider.perform(call, at: time)
         case .answered(let slot, let boot, let call, let result):
-            guard isUp(slot, boot, event) else { return }
+            guard admitOrDefer(slot, boot, event) else { return }
             machines[slot].callsInFlight -= 1
             feed(.provider(call, result), slot)
         case .synced(let slot, let boot), .logIdle(let slot, let boot),
@@ -59,7 +59,7 @@ extension NodeCluster {
             .fetched(let slot, let boot, _), .compaction(let slot, let boot, _),
             .snapshot(let slot, let boot, _), .coldOrderQueries(let slot, let boot, _),
             .coldOrderAnswers(let slot, let boot, _):
-            guard isUp(slot, boot, event) else { return }
+            guard admitOrDefer(slot, boot, event) else { return }
             finish(event, slot)
         }
     }
@@ -118,9 +118,10 @@ extension NodeCluster {
             after: UInt64(interval.rawValue) * 1_000_000)
     }
 
-    /// Whether the process for which the event is meant can handle it now. If the process is
-    /// paused, this keeps the event until it resumes.
-    mutating func isUp(_ slot: Int, _ boot: Int, _ event: ScheduledEvent) -> Bool {
+    /// Admits an event to the process for which it is meant. If the process is paused, this keeps
+    /// the event until it resumes.
+    /// - Returns: whether the process handles the event now.
+    mutating func admitOrDefer(_ slot: Int, _ boot: Int, _ event: ScheduledEvent) -> Bool {
         guard machines[slot].isUp, machines[slot].boot == boot else { return false }
         guard machines[slot].isPaused else { return true }
         machines[slot].missed.append(event)
@@ -240,14 +241,14 @@ extension NodeCluster {
         let clock = sender.clock.instant(at: time).wall
         for outbound in effects.messages {
             safety.checkSending(outbound, sender)
-            guard mayTravel(from, outbound.to), !hasWipedNodes || isMeant(outbound, sender) else {
+            guard drawPassage(from, outbound.to), !hasWipedNodes || isMeant(outbound, sender) else {
                 continue
             }
             let message = shortened(outbound.message)
             send(frames.encode(message, sentAt: clock), from, to: outbound.to)
         }
         guard let gossip = effects.gossip else { return }
-        for machine in machines where machine.id != from && mayTravel(from, machine.id) {
+        for machine in machines where machine.id != from && drawPassage(from, machine.id) {
             send(frames.encode(gossip, sentAt: clock), from, to: machine.id)
         }
     }
@@ -261,7 +262,8 @@ extension NodeCluster {
         return .appendRequest(request)
     }
 
-    private mutating func mayTravel(_ from: NodeID, _ to: NodeID) -> Bool {
+    /// Draws whether a frame gets through.
+    private mutating func drawPassage(_ from: NodeID, _ to: NodeID) -> Bool {
         network.carries(from: from, to: to) && !happens(permille: timings.lostPermille)
     }
 

@@ -34,7 +34,7 @@ extension ScriptedNodes {
         case "cancel": .write(try cancel(number, &command))
         case "webhook": .write(try webhook(number, &command))
         case "read":
-            .read(.hold(try holdID(&command)), command.takes("local") ? .local : .linearizable)
+            .read(.hold(try holdID(&command)), command.take("local") ? .local : .linearizable)
         case "order": .read(.order(try orderID(&command)), .linearizable)
         case "transfer":
             .administer(.transferLeadership(to: try command.node(cluster.ids)))

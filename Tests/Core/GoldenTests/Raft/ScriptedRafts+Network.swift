@@ -6,7 +6,7 @@ extension ScriptedRafts {
     /// `deliver|drop|repeat [ENDS] [KIND…] [count=N] [newest]`
     mutating func carry(_ command: inout ScriptCommand) throws {
         let count = try command.number(setting: "count") ?? .max
-        let order = command.takes("newest") ? Order.newestFirst : .oldestFirst
+        let order = command.take("newest") ? Order.newestFirst : .oldestFirst
         let pattern = try MessagePattern(&command, cluster.ids)
         switch command.verb {
         case "deliver": try deliver(pattern, count: count, order)

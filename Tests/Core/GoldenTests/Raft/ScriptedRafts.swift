@@ -27,7 +27,7 @@ struct ScriptedRafts: ScriptedCluster {
             voters: Array(ids[..<count]), learners: Array(ids[count...]))
         let joining = try command.number(setting: "joining") ?? 0
         let bootstrap =
-            command.takes("unbootstrapped") ? try Self.bootstrap(ids) : ClusterMembership(voterSets)
+            command.take("unbootstrapped") ? try Self.bootstrap(ids) : ClusterMembership(voterSets)
         let settings = try RaftSettings(&command)
         let seed = try command.number(setting: "seed") ?? 1
         cluster = RaftCluster(
@@ -43,7 +43,7 @@ struct ScriptedRafts: ScriptedCluster {
 
     mutating func perform(_ command: inout ScriptCommand) throws -> [String] {
         lines = []
-        let isQuiet = command.takes("quietly")
+        let isQuiet = command.take("quietly")
         switch command.verb {
         case "given": try given(&command)
         case "tick": try tick(&command)

@@ -46,7 +46,7 @@ struct ScriptCommand {
     }
 
     /// Removes this word, and returns whether it was there.
-    mutating func takes(_ word: String) -> Bool {
+    mutating func take(_ word: String) -> Bool {
         guard let slot = words.firstIndex(of: word) else { return false }
         words.remove(at: slot)
         return true

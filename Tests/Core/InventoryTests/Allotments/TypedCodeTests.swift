@@ -5,8 +5,9 @@ import Testing
 @Suite struct TypedCodeTests {
     private var (world, event) = World.withEvent()
 
-    /// Whether the typed code opens the allotment. Holds and seat maps must agree.
-    private mutating func opens(_ code: String, with typed: String?) -> Bool {
+    /// Sets the code, and returns whether the typed one opens the allotment. Holds and seat maps
+    /// must agree.
+    private mutating func tryCode(_ code: String, with typed: String?) -> Bool {
         var terms = SetAllotment(event: event, name: "fans")
         terms.code = .some(code)
         world.apply(.shard(event.shard, .setAllotment(terms)))
@@ -25,7 +26,7 @@ import Testing
         ("A\u{1FAE8}", "A\u{1FAE8}"),
     ])
     mutating func looselyTypedCodeOpensTheAllotment(_ code: String, _ typed: String) {
-        let isOpen = opens(code, with: typed)
+        let isOpen = tryCode(code, with: typed)
         #expect(isOpen)
     }
 
@@ -35,7 +36,7 @@ import Testing
             ("---", " "), ("A\u{1FAE8}", "a\u{1FAE8}"),
         ] as [(String, String?)])
     mutating func differentCodeDoesNotOpenTheAllotment(_ code: String, _ typed: String?) {
-        let isOpen = opens(code, with: typed)
+        let isOpen = tryCode(code, with: typed)
         #expect(!isOpen)
     }
 
@@ -44,7 +45,7 @@ import Testing
         world.level = .v8
         world.makeVenue()
         _ = world.apply(world.newEvent("e"))
-        let results = [opens("SNOW", with: "snow"), opens("SNOW", with: "SNOW")]
+        let results = [tryCode("SNOW", with: "snow"), tryCode("SNOW", with: "SNOW")]
         #expect(results == [false, true])
     }
 }

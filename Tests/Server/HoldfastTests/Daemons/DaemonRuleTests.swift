@@ -47,25 +47,26 @@ private func second(_ count: Int64) -> MonotonicTime { .zero + .seconds(count) }
         var account = MailAccount(perMinuteMax: nil)
         let refusal = MailError(cause: .refused, reason: "")
         let blames = ["ann", "ann", "ann", "ben", "cem"].map {
-            account.takesBlame(for: refusal, of: $0, firstFailedAt: second(1))
+            account.assignBlame(for: refusal, of: $0, firstFailedAt: second(1))
         }
         account.recordSuccess(after: .zero, at: second(2))
-        let later = account.takesBlame(for: refusal, of: "cem", firstFailedAt: second(1))
-        #expect(blames == [false, false, false, false, true] && !later)
+        let later = account.assignBlame(for: refusal, of: "cem", firstFailedAt: second(1))
+        #expect(blames == [.message, .message, .message, .message, .account])
+        #expect(later == .message)
     }
 
     @Test func oneBuyerWhoCannotBeRelayedToDoesNotPauseTheOthersAgain() {
         var account = MailAccount(perMinuteMax: nil)
         let denial = MailError(exitCode: 65, output: "server message: 554 Relay access denied")
-        let first = account.takesBlame(for: denial, of: "ann", firstFailedAt: second(1))
+        let first = account.assignBlame(for: denial, of: "ann", firstFailedAt: second(1))
         account.recordSuccess(after: .zero, at: second(2))
-        let later = account.takesBlame(for: denial, of: "ann", firstFailedAt: second(1))
-        #expect(first && !later)
+        let later = account.assignBlame(for: denial, of: "ann", firstFailedAt: second(1))
+        #expect(first == .account && later == .message)
     }
 
     @Test func aSlowMailServerGetsMoreTime() {
         var account = MailAccount(perMinuteMax: nil)
-        _ = account.takesBlame(
+        _ = account.assignBlame(
             for: .init(cause: .timeout, reason: ""), of: "", firstFailedAt: .zero)
         account.recordSuccess(after: .seconds(35), at: second(70))
         #expect(account.timeout == .seconds(60))

@@ -36,9 +36,9 @@ private final class OpenSale {
 
     private static func key(_ role: String) -> String { "key-of-the-\(role)-0123456789abcdef" }
 
-    /// Whether the request reaches the core. Otherwise it must get a 429.
+    /// Sends the request, and returns whether it reached the core. Otherwise it must get a 429.
     /// - Parameter status: the leader's answer.
-    private func passes(_ request: String, as role: String?, status: UInt16) throws -> Bool {
+    private func submit(_ request: String, as role: String?, status: UInt16) throws -> Bool {
         let (asked, answered) = (stage.node.submitted.count, client.responses.count)
         try client.send([request], key: role.map(Self.key))
         stage.iterate {
@@ -58,7 +58,7 @@ private final class OpenSale {
     }
 
     func post(_ path: String, _ body: String, as role: String? = nil) throws -> Bool {
-        try passes("POST /events/\(Self.event)/\(path)\n\(body)", as: role, status: 201)
+        try submit("POST /events/\(Self.event)/\(path)\n\(body)", as: role, status: 201)
     }
 
     func wish(for user: String, as role: String? = nil) throws -> Bool {
@@ -84,7 +84,7 @@ private final class OpenSale {
         _ hold: HoldID, key: Int = 0, as role: String? = nil,
         with form: String = #""payment_token": "tok_visa""#, succeeds: Bool = false
     ) throws -> Bool {
-        try passes(
+        try submit(
             "POST /reservations/\(hold.text)/commit\n{\(form), \"idempotency_key\": \"k\(key)\"}",
             as: role, status: succeeds ? 200 : 402)
     }

@@ -46,7 +46,7 @@ enum JSONProperties {
         }
         var pulling = JSONReader(input, dialect: dialect)
         do {
-            let isSame = try pulling.pulls(tree)
+            let isSame = try pulling.pullAndCompare(tree)
             try pulling.finish()
             guard isSame else { throw BrokenProperty("what is pulled is what the tree shows") }
         } catch let error as JSONError {
@@ -68,20 +68,20 @@ extension JSONValue {
 
 extension JSONReader {
     /// Reads the next value as one of the tree's type and compares.
-    fileprivate mutating func pulls(_ tree: JSONValue) throws(JSONError) -> Bool {
+    fileprivate mutating func pullAndCompare(_ tree: JSONValue) throws(JSONError) -> Bool {
         switch tree {
         case .object(let members):
             try beginObject()
             for member in members {
                 guard let key = try nextKey(), key.text == member.key,
-                    try pulls(member.value)
+                    try pullAndCompare(member.value)
                 else { return false }
             }
             return try nextKey() == nil
         case .array(let elements):
             try beginArray()
             for element in elements {
-                guard try nextElement(), try pulls(element) else { return false }
+                guard try nextElement(), try pullAndCompare(element) else { return false }
             }
             return try !nextElement()
         case .string(let text):

@@ -45,7 +45,7 @@ struct BodyReader {
 
         // Returns whether the pending value belongs to the field with this name, and claims it if
         // so. Inlined, so that every other field costs only this check.
-        @inline(__always) mutating func claims(_ name: StaticString) -> Bool {
+        @inline(__always) mutating func claim(_ name: StaticString) -> Bool {
             guard isValuePending else {
                 names?.append((name, isLenient))
                 return false
@@ -169,7 +169,7 @@ struct BodyReader {
     ) {
         let bit: UInt64 = 1 << progress.requiredIndex
         progress.requiredIndex += 1
-        if progress.claims(name) {
+        if progress.claim(name) {
             if let new = read(kind(), isFirst: progress.requiredSeen & bit == 0) { value = new }
             progress.requiredSeen |= bit
         } else if progress.isIncomplete, progress.requiredSeen & bit == 0, error == nil {
@@ -183,7 +183,7 @@ struct BodyReader {
         _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind
     ) {
         if described != nil { return describe(name, kind(), as: Schema.Field.optional) }
-        guard progress.claims(name) else { return }
+        guard progress.claim(name) else { return }
         if let new = read(kind(), isFirst: value == nil) { value = new }
     }
 
@@ -192,7 +192,7 @@ struct BodyReader {
         _ name: StaticString, _ value: inout Kind.Value?, _ kind: @autoclosure () -> Kind
     ) {
         if described != nil { return describe(name, kind()) { .optional($0, $1.orNull) } }
-        guard progress.claims(name), !takesNull() else { return }
+        guard progress.claim(name), !takeNull() else { return }
         if let new = read(kind(), isFirst: value == nil) { value = new }
     }
 
@@ -255,7 +255,7 @@ struct BodyReader {
     }
 
     /// Reads the next value if it is `null`. Also true after an error, so that the caller stops.
-    private mutating func takesNull() -> Bool {
+    private mutating func takeNull() -> Bool {
         do { return try json.takeNull() } catch { self.error = error }
         return true
     }

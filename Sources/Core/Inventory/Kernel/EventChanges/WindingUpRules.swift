@@ -29,8 +29,7 @@ extension EventShard {
             indexScheduledCancellation(ofEvent: index)
             if events[index].isCancelled { startWindingUp(ofEvent: index) }
         }
-        // Called for its side effect, which drops the searches if nothing is left to wind up.
-        _ = hasCancellations()
+        pruneCancellations()
     }
 
     /// Called when a payment has ended and its hold is held or booked. If the event is cancelled,
@@ -64,8 +63,9 @@ extension EventShard {
         cancellations.removeAll { $0.event == index }
     }
 
-    /// Whether a cancelled event still has holds to release or orders to cancel.
-    mutating func hasCancellations() -> Bool {
+    /// Drops the searches if nothing is left to wind up.
+    /// - Returns: whether a cancelled event still has holds to release or orders to cancel.
+    @discardableResult mutating func pruneCancellations() -> Bool {
         if cancellations.isEmpty { return false }
         if nextHeldSlot() != nil || nextOrderToCancel() != nil { return true }
         cancellations = []

@@ -90,7 +90,8 @@ extension EventShard {
         if step.purges(at: level), unreferencedEvent != nil { return .zero }
         // An ended hold is remembered for `replayWindow`, so that a retry gets the same answer.
         let forgetting = holds.oldestEnd.map { $0 + step.replayWindow }
-        let cancelling = hasCancellations() ? .zero : nextCancellation?.at
+        let isWindingUp = pruneCancellations()
+        let cancelling = isWindingUp ? .zero : nextCancellation?.at
         return [nextTimer(), cancelling, nextWorkDue(), forgetting, feed.nextDue(for: step)]
             .compactMap(\.self).min()
     }

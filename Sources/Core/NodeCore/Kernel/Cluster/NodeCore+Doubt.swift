@@ -77,7 +77,8 @@ extension NodeCore {
     @inline(__always) mutating func deliver(
         _ message: Message, from peer: NodeInstance, _ effects: inout Effects
     ) {
-        if raft.mayDropEntries(for: message), keepsEntries(from: peer.node, message.term, &effects)
+        if raft.mayDropEntries(for: message),
+            protectEntries(from: peer.node, message.term, &effects) == .kept
         {
             doubt.withheld = (message, peer)
         } else if !lacksSpace(for: message) {
@@ -91,29 +92,31 @@ extension NodeCore {
         deliver(message, from: peer, &effects)
     }
 
-    /// Whether this node must keep the entries that the leader of `term` wants to replace. Halts
-    /// the node if a forced election has missed more than holds.
-    private mutating func keepsEntries(
+    private enum EntryProtection { case kept, replaceable }
+
+    /// Decides whether this node keeps the entries that the leader of `term` wants to replace.
+    /// Halts the node if a forced election has missed more than holds.
+    private mutating func protectEntries(
         from leader: NodeID, _ term: Term, _ effects: inout Effects
-    ) -> Bool {
+    ) -> EntryProtection {
         // A planted bug, which only the simulator can switch on.
-        if Mutant.onlyCopyDropped.isPlanted { return false }
+        if Mutant.onlyCopyDropped.isPlanted { return .replaceable }
         let missed = raft.firstEntryMissedByElection
         if let missed, !hasOnlyHolds(from: missed) {
             halt(.entriesMissingInCluster(from: missed), &effects)
-            return true
+            return .kept
         }
         // Keep them until the leader has sent gossip from its own term. An earlier version sends no
         // report of its log, so there is nothing to wait for.
-        guard let report = doubt.reports[leader] else { return true }
-        if let report, report.claim.last.term < term { return true }
-        guard let missed else { return false }
+        guard let report = doubt.reports[leader] else { return .kept }
+        if let report, report.claim.last.term < term { return .kept }
+        guard let missed else { return .replaceable }
         if doubt.droppedFrom != missed { effects.events.append(.holdsDropped(from: missed)) }
         doubt.droppedFrom = missed
         // The state may have these holds already. Only a snapshot can take them out again.
-        guard missed <= raft.commitIndex else { return false }
+        guard missed <= raft.commitIndex else { return .replaceable }
         raftEffects.snapshotSource = leader
-        return true
+        return .kept
     }
 
     /// Whether the entries from `first` on have nothing but new holds, the places that lead to

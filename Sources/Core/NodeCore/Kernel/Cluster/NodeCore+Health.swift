@@ -66,7 +66,7 @@ extension NodeCore {
 
     /// Compares this node's state digest with its peers', and halts if a majority differs.
     mutating func watchState(_ effects: inout Effects) {
-        // Entries that the cluster has lost explain a difference, and `keepsEntries` acts on them.
+        // Entries that the cluster has lost explain a difference. `protectEntries` acts on them.
         guard raft.firstEntryMissedByElection == nil else { return }
         switch health.digests.compare() {
         case .nothing:

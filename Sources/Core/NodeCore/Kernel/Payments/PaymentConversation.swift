@@ -116,8 +116,9 @@ struct RetryLimit: Sendable {
         failures = result.isUsable ? 0 : failures + 1
     }
 
-    /// Whether a payment may be retried now. If so, the retry is counted.
-    mutating func takesRetry(at now: MonotonicTime) -> Bool {
+    /// Counts a payment's retry.
+    /// - Returns: false if no retry is left for now.
+    mutating func takeRetry(at now: MonotonicTime) -> Bool {
         guard failures >= Self.failuresMin else { return true }
         if windowEndsAt <= now {
             windowEndsAt = now + Self.window

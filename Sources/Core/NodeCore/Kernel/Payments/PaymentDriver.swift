@@ -194,7 +194,7 @@ package struct PaymentDriver: Sendable {
                 case .resting(let until, let next) = conversation.state, until <= now
             else { continue }
             // A call that repeats a failed one may have to wait, because retries are rate-limited.
-            guard conversation.failures == 0 || retries.takesRetry(at: now) else {
+            guard conversation.failures == 0 || retries.takeRetry(at: now) else {
                 rest(alarm.payment, for: RetryLimit.pause, then: next, at: now)
                 continue
             }

@@ -87,7 +87,8 @@ extension NodeCore {
     /// Proposes the steps that no request waits for, such as those that a former leader has left.
     mutating func proposeMoveSteps(_ effects: inout Effects) {
         guard members.featureLevel.hasMoves,
-            features.moves.isDue(at: now.monotonic, every: configuration.expiryInterval), canMove
+            features.moves.beginCheck(at: now.monotonic, every: configuration.expiryInterval),
+            canMove
         else { return }
         let steps = inventory.moveSteps(&features.moves.search, lookingAt: MoveSchedule.examinedMax)
         features.moves.stepsInFlight = steps.count
@@ -107,7 +108,8 @@ struct MoveSchedule: Sendable {
     /// How many of the last steps haven't been applied yet.
     var stepsInFlight = 0
 
-    mutating func isDue(at now: MonotonicTime, every interval: Milliseconds) -> Bool {
+    /// Records that a check begins now. Returns false instead if none is due.
+    mutating func beginCheck(at now: MonotonicTime, every interval: Milliseconds) -> Bool {
         if let checkedAt, now.milliseconds(since: checkedAt) < interval { return false }
         // A step that fails or is refused is never reported as applied, so the wait ends after 5 s.
         if stepsInFlight > 0, let checkedAt, now.milliseconds(since: checkedAt) < .seconds(5) {

@@ -84,7 +84,7 @@ extension HoldRow {
             let requestedTTLSeconds: UInt32? = try values.number()
             let requestedSeats = try values.seats()
             guard let amendments = AmendmentRecord.list(in: try values.text() ?? ""),
-                try values.isComplete()
+                try values.readEnd()
             else { return nil }
             self.init(
                 number: number, id: id, eventNumber: eventNumber, user: user, key: key,

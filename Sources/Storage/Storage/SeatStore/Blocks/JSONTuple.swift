@@ -127,8 +127,8 @@ struct JSONTupleReader {
         try reader.beginArray()
     }
 
-    /// Whether nothing follows the value that was read last.
-    mutating func isComplete() throws(JSONError) -> Bool {
+    /// Reads the end of the tuple. Returns false if another value follows instead.
+    mutating func readEnd() throws(JSONError) -> Bool {
         if !isAtEnd, try reader.nextElement() { return false }
         try reader.finish()
         return true
