@@ -66,8 +66,10 @@ struct FileText {
             let code = 0x80...0x9F ~= byte ? letters[Int(byte) - 0x80] : 0
             // C3 and a byte from 80 to BF are an accented letter in UTF-8. The file as a whole
             // isn't UTF-8, so it was put together from files with two encodings.
-            let isUTF8 =
-                byte == 0xC3 && file.dropFirst(offset + 1).first.map { 0x80...0xBF ~= $0 } == true
+            var isUTF8 = false
+            if byte == 0xC3, let next = file.dropFirst(offset + 1).first {
+                isUTF8 = 0x80...0xBF ~= next
+            }
             guard !isUTF8, let scalar = Unicode.Scalar(code == 0 ? UInt16(byte) : code) else {
                 let line = file[..<offset].count { $0 == UInt8(ascii: "\n") } + 1
                 throw PlanErrors(

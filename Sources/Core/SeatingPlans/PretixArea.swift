@@ -36,7 +36,8 @@ struct PretixArea {
         let rotate = Position.rotation(by: node["rotation"]?.thousandths ?? 0)
         let spot = Position(node["text"]?["position"])
         // Whether the text becomes a shape of its own, at `spot`, instead of the outline's label.
-        let isApart = outline.isEmpty || spot.map { Self.isBesideMiddle($0, of: outline) } == true
+        var isApart = outline.isEmpty
+        if !isApart, let spot { isApart = Self.isBesideMiddle(spot, of: outline) }
         let shapes = [
             PlanShape(points: outline, text: isApart ? nil : text, color: color),
             PlanShape(points: isApart && text != nil ? [spot ?? .zero] : [], text: text),

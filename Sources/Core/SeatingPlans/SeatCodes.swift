@@ -72,9 +72,9 @@ struct SeatCodes {
             message: "seems to be a seat's code, like others in this column; on each line, keep "
                 + "only the seat's number, such as \(first.seat.value), or write the code as "
                 + label)
-        let others = errors.filter {
-            $0.location.line.map { !lines.contains($0) } == true
-                || $0.location.field != combined.location.field
+        let others = errors.filter { error in
+            if let line = error.location.line, !lines.contains(line) { return true }
+            return error.location.field != combined.location.field
         }
         // The last of too many errors has no line, and only says that there may be more.
         return PlanErrors(inOrderOfLines: [combined] + others.filter { $0.location.line != nil })

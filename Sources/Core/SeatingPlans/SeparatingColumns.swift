@@ -35,8 +35,11 @@ struct SeparatingColumns {
 
     /// Whether the values are yes and no, or traits, which don't name parts of the hall.
     private static func describeSeats(_ values: [String]) -> Bool {
-        Set(values.map(AccessibleWords.yesOrNo)) == [true, false]
-            || values.contains { SeatTrait.mentioned(in: $0).map { $0.trait != .price } == true }
+        if Set(values.map(AccessibleWords.yesOrNo)) == [true, false] { return true }
+        return values.contains { value in
+            guard let mention = SeatTrait.mentioned(in: value) else { return false }
+            return mention.trait != .price
+        }
     }
 
     /// Throws if a column divides seats that the plan would sell together. A column that names

@@ -177,8 +177,8 @@ struct PaymentArguments {
         switch kind {
         case .stripe:
             // The publishable key and the API key must both be live, or both be test keys.
-            guard publishableKey.map({ $0.hasPrefix("pk_live_") == key.contains("_live_") }) ?? true
-            else {
+            let isLive = key.contains("_live_")
+            if let publishableKey, publishableKey.hasPrefix("pk_live_") != isLive {
                 throw UsageError(
                     "--publishable-key: must be for the same mode as the key in \(keyFile)"
                 )

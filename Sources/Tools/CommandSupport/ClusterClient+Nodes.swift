@@ -127,7 +127,8 @@ extension ClusterClient {
         else { return ReachedGroups() }
         let all = answer.list("groups").compactMap(\.integer).map(Int.init)
         // Ask for another group. A node answers 421, and the edge passes the request on.
-        let isNode = all.first { $0 != own }.map { ask("?group=\($0)")?.status == 421 } ?? true
+        let other = all.first { $0 != own }
+        let isNode = if let other { ask("?group=\(other)")?.status == 421 } else { true }
         return ReachedGroups(numbers: isNode ? [own] : all, count: all.count)
     }
 

@@ -168,7 +168,9 @@ extension Raft {
     private func latestLeadersEnd(_ doubt: LogDoubt) -> LogPosition? {
         if Mutant.latestLeaderIgnored.isPlanted { return nil }
         let isKnownToMajority = voterSets.hasMajority { voter in
-            voter == id || doubt.claims[voter].map { $0.standing != nil && !$0.isInDoubt } == true
+            if voter == id { return true }
+            guard let claim = doubt.claims[voter] else { return false }
+            return claim.standing != nil && !claim.isInDoubt
         }
         guard isKnownToMajority else { return nil }
         var highest = doubt.claims.values.reduce(term) { max($0, $1.term) }
@@ -210,8 +212,9 @@ extension Raft {
     /// Whether all other voters have reported their logs, and none of them ends after `last`.
     private func isAtLeastAsNewAsAllVoters(_ last: LogPosition) -> Bool {
         voterSets.members.allSatisfy { member in
-            member == id || !voterSets.isVoter(member)
-                || doubt?.claims[member].map { $0.last <= last } ?? false
+            if member == id || !voterSets.isVoter(member) { return true }
+            guard let claim = doubt?.claims[member] else { return false }
+            return claim.last <= last
         }
     }
 

@@ -169,8 +169,10 @@ package struct ClusterMembership: Hashable, Sendable {
 extension AppendRequest {
     /// Whether the newest membership among the entries lacks the node.
     fileprivate func removes(_ node: NodeID) -> Bool {
-        entries.last { $0.kind == .configuration }.flatMap { ClusterMembership(decoding: $0.data) }
-            .map { !$0.voterSets.contains(node) } ?? false
+        guard let newest = entries.last(where: { $0.kind == .configuration }),
+            let membership = ClusterMembership(decoding: newest.data)
+        else { return false }
+        return !membership.voterSets.contains(node)
     }
 }
 

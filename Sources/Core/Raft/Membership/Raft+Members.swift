@@ -74,10 +74,9 @@ extension Raft {
     }
 
     private func isResponding(_ member: NodeID) -> Bool {
-        member == id
-            || state.leading.slot(of: member).map {
-                state.leading.peers[$0].silentTicks < configuration.responseTicks
-            } ?? false
+        if member == id { return true }
+        guard let slot = state.leading.slot(of: member) else { return false }
+        return state.leading.peers[slot].silentTicks < configuration.responseTicks
     }
 
     /// Appends the next configuration entry on the way to `target`. If that entry would remove this

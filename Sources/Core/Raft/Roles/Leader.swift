@@ -91,7 +91,9 @@ struct Leader: Sendable {
     /// Whether `isIncluded` is true for a quorum. This leader always counts as included.
     func hasQuorum(_ voterSets: VoterSets, _ isIncluded: (Progress) -> Bool) -> Bool {
         voterSets.hasQuorum { voter in
-            voter == id || slot(of: voter).map { isIncluded(peers[$0]) } ?? false
+            if voter == id { return true }
+            guard let slot = slot(of: voter) else { return false }
+            return isIncluded(peers[slot])
         }
     }
 

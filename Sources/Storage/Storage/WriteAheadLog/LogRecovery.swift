@@ -57,7 +57,8 @@ struct LogRecovery<D: Disk> {
     mutating func findSegments(
         after old: SegmentNumber? = nil, into found: inout [OpenSegment]
     ) throws(WALError) {
-        for number in try segmentNumbers() where old.map({ $0 < number }) ?? true {
+        for number in try segmentNumbers() {
+            if let old, number <= old { continue }
             let file = try onDisk { () throws(DiskError) in
                 try disk.open(directory + "/" + number.fileName, mode: .existing)
             }

@@ -253,7 +253,9 @@ struct Retention {
     /// - Parameter snapshots: their times, oldest first.
     mutating func horizon(snapshots: [WallTime], at now: Instant) -> WallTime {
         // When a claim's probation is over, trust the time that it implies, and make a new claim.
-        if claim.map({ now.monotonic >= $0.madeAt + Self.probation }) ?? true {
+        let isOnProbation =
+            if let claim { now.monotonic < claim.madeAt + Self.probation } else { false }
+        if !isOnProbation {
             trustedUntil = claim.map { $0.time + Self.probation } ?? .zero
             claim = (now.wall, now.monotonic)
         }

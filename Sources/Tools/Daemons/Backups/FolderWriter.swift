@@ -143,8 +143,8 @@ struct FolderWriter: ~Copyable {
     }
 
     var isFileDue: Bool {
-        file.map { $0.bytes >= LogFile.fullBytes || SystemClock.monotonicNow() >= $0.closesAt }
-            ?? false
+        guard let file else { return false }
+        return file.bytes >= LogFile.fullBytes || SystemClock.monotonicNow() >= file.closesAt
     }
 
     mutating func closeFile() throws(DiskError) {

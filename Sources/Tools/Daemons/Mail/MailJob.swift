@@ -166,8 +166,10 @@ extension MailJob {
         guard order.isPayLater || order.confirmedAt != nil else { return nil }
         // Write only to orders from before the show's change. An order's age is that of its first
         // payment, because a pay-later order may have been changed or paid since.
-        let bookedAt = order.payments.first?.createdAt ?? order.confirmedAt
-        return bookedAt.map { $0 <= at } == true ? copy(for: id) : nil
+        guard let bookedAt = order.payments.first?.createdAt ?? order.confirmedAt else {
+            return nil
+        }
+        return bookedAt <= at ? copy(for: id) : nil
     }
 
     /// A further job about the same change, with an id of its own.

@@ -236,7 +236,8 @@ struct ImportFence {
             )
         }
         // Resuming is a risk only if the event is paused and its sale hasn't ended.
-        guard isPaused, event.offSaleAt.map({ now < $0 }) ?? true else { return }
+        guard isPaused else { return }
+        if let offSaleAt = event.offSaleAt, offSaleAt <= now { return }
         let soon = now + .seconds(3_600)
         let reason = "the import has to resume the paused event, and buyers could then buy"
         guard soon < latestOnSaleAt else {

@@ -24,7 +24,7 @@ extension RazorpayAccount {
         }
         try Self.check(amount, currency)
         let receipt = try fields.text("receipt")
-        guard receipt.map({ $0.utf8.count <= 40 }) ?? true else {
+        if let receipt, receipt.utf8.count > 40 {
             throw RazorpayProblem(field: "receipt", "receipt has up to 40 characters.")
         }
         if let receipt, ordersByReceipt[receipt] != nil {

@@ -48,7 +48,7 @@ extension RazorpayAccount {
             throw RazorpayProblem(field: "discount", "An offer lowers the amount, a fee raises it.")
         }
         let disputeEnd = try fields.text("dispute")
-        guard disputeEnd.map({ RazorpayDispute.statusSequences.contains($0) }) ?? true else {
+        if let disputeEnd, !RazorpayDispute.statusSequences.contains(disputeEnd) {
             throw RazorpayProblem(field: "dispute", "This is not how a dispute ends.")
         }
         orders[slot].attempts += 1

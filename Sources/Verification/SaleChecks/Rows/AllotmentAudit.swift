@@ -45,8 +45,9 @@ struct AllotmentAudit {
             let number = seats[Seat(eventNumber: row.eventNumber, seat: row.seat)]
             let oldAndNewRows = (rows[row.eventNumber] ?? []) + changes.features.allotments.rows
             return !oldAndNewRows.contains {
-                ($0.eventNumber, $0.number, $0.afterClosing) == (row.eventNumber, number, .public)
-                    && $0.closesAt.map { $0 <= clock } == true
+                guard let closesAt = $0.closesAt, closesAt <= clock else { return false }
+                return $0.eventNumber == row.eventNumber && $0.number == number
+                    && $0.afterClosing == .public
             }
         }
     }
@@ -92,17 +93,14 @@ struct AllotmentAudit {
         let number = terms?.pool ?? 0
         for seat in hold.requestedSeats where terms?.exchangedSeats.contains(seat) != true {
             let seatKey = Seat(eventNumber: hold.eventNumber, seat: seat)
-            expect(
-                seats[seatKey].map { $0 == number } ?? true || moved.contains(seatKey),
-                "\(seat) is kept for others")
+            let isForOthers = if let keptFor = seats[seatKey] { keptFor != number } else { false }
+            expect(!isForOthers || moved.contains(seatKey), "\(seat) is kept for others")
         }
         // The buyer's code must match, unless this entry has changed the allotment.
         guard let key else { return }
         let row = rows[hold.eventNumber]?.first { $0.name == key.name }
-        expect(
-            row?.code.map { $0.mayBeTyped(as: key.code ?? "") } ?? true
-                || changed.contains { $0 == row },
-            "\(key) is not \(row as Any)")
+        let codeMatches = row?.code?.mayBeTyped(as: key.code ?? "") ?? true
+        expect(codeMatches || changed.contains { $0 == row }, "\(key) is not \(row as Any)")
     }
 
     private func row(_ number: UInt8, of hold: HoldRow) -> AllotmentRow? {

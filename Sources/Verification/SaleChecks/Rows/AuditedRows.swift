@@ -8,7 +8,9 @@ extension EventRow {
     /// Whether the organizer allows no holds at `time`. The end of the sale doesn't stop sellers.
     func isClosed(at time: WallTime, toSellers: Bool = false) -> Bool {
         guard let terms else { return false }
-        return terms.status != .onSale || !toSellers && terms.offSaleAt.map { $0 <= time } ?? false
+        guard terms.status == .onSale else { return true }
+        guard !toSellers, let offSaleAt = terms.offSaleAt else { return false }
+        return offSaleAt <= time
     }
 
     /// The event's price list from when the hold was made.

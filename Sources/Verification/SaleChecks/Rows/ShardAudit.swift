@@ -129,9 +129,8 @@ package struct ShardAudit {
     {
         guard let order = holds[number]?.orderNumber else { return false }
         return paymentsOfOrder[order, default: []].contains { number in
-            payments[number].map { row in
-                facts.hasReport(on: row.id) || row.deadlineRule == .free && row.deadline <= clock
-            } ?? false
+            guard let row = payments[number] else { return false }
+            return facts.hasReport(on: row.id) || row.deadlineRule == .free && row.deadline <= clock
         }
     }
 
@@ -262,9 +261,9 @@ package struct ShardAudit {
         let former = Set(changes.seats.lazy.map(\.eventNumber)).map { ($0, events[$0]?.revision) }
         for row in changes.events { events[row.number] = row }
         for (number, revision) in former {
-            let isNext = events[number].map { $0.revision > revision ?? .zero } ?? true
+            guard let event = events[number] else { continue }
             expect(
-                isNext, .termsOfSale,
+                event.revision > revision ?? .zero, .termsOfSale,
                 "seats of event \(number) changed, and not revision \(revision as Any)")
         }
     }
@@ -359,9 +358,9 @@ package struct ShardAudit {
         paymentsOfOrder[order, default: []].allSatisfy { number in
             guard payments[number]?.status.isOpen == false else { return false }
             return refundsOfPayment[number, default: []].allSatisfy { number in
-                ignored.contains(number)
-                    || refunds[number].map { $0.status == .confirmed || $0.createdAt >= time }
-                        ?? false
+                if ignored.contains(number) { return true }
+                guard let refund = refunds[number] else { return false }
+                return refund.status == .confirmed || refund.createdAt >= time
             }
         }
     }

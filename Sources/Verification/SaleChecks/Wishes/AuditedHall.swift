@@ -79,7 +79,8 @@ struct AuditedHall {
         let isInSection =
             pick.sections.isEmpty
             ? !seat.isStanding || !hasSeating : pick.sections.contains(seat.section)
-        return isInSection && pick.priceMax.map { seat.price <= $0 } ?? true
+        guard let priceMax = pick.priceMax else { return isInSection }
+        return isInSection && seat.price <= priceMax
     }
 
     /// A pick may name an exact number of accessible seats. Otherwise, the party gets at least one

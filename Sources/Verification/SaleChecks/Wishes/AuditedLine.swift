@@ -68,7 +68,7 @@ struct AuditedLine {
     private func isOver(at clock: WallTime) -> Bool {
         let ends = [event.content.endsAt ?? event.content.startsAt, event.terms?.offSaleAt]
         return event.terms?.status.isOver == true
-            || ends.contains { $0.map { $0 <= clock } == true }
+            || ends.compactMap(\.self).contains { $0 <= clock }
     }
 
     private func isServing(at clock: WallTime) -> Bool {
@@ -76,9 +76,15 @@ struct AuditedLine {
             && event.terms?.status != .paused
     }
 
+    /// Whether the list has a ballot that isn't through yet.
+    private var isBallotOpen: Bool {
+        guard let lot = row.lot else { return false }
+        return lot.endedAt == nil
+    }
+
     func hasWork(at clock: WallTime) -> Bool {
         row.state != .off && hasOpened(at: clock) && event.terms?.status != .paused
-            && (row.search != nil || row.lot.map { $0.endedAt == nil } == true)
+            && (row.search != nil || isBallotOpen)
     }
 
     /// Whether the wish still waits. If a sale ends and begins again, the first `endedWishCount`
@@ -128,7 +134,7 @@ struct AuditedLine {
         for index in formerCount..<wishes.count { checkIsOnlyWish(index, entry) }
         checkFeed(offers, entry)
         // With no search or ballot under way, no waiting wish may fit the free seats.
-        if row.search == nil, row.lot.map({ $0.endedAt != nil }) ?? true, !isOver(at: entry.clock) {
+        if row.search == nil, !isBallotOpen, !isOver(at: entry.clock) {
             expectNoneFits(line, free, in: hall, at: entry.clock, "no search is under way")
         }
         return violations
@@ -345,7 +351,7 @@ struct AuditedLine {
     ) {
         guard entry.isSteady, isServing(at: entry.clock) else { return }
         expect(
-            row.lot.map { $0.endedAt != nil } ?? true
+            !isBallotOpen
                 || !wishes[..<formerCount].contains { waits($0, at: entry.clock) },
             .firstWishServed, "\(change) before the ballot is through")
         expectNoneFits(0..<formerCount, free, in: hall, at: entry.clock, "\(change)")
@@ -383,7 +389,7 @@ struct AuditedLine {
         let earlier = line.prefix { $0 != index }
         if wish.wonSeats.isEmpty {
             expect(
-                row.lot.map { $0.endedAt != nil } ?? true, .firstWishServed,
+                !isBallotOpen, .firstWishServed,
                 "\(offer) before the ballot is through")
             // A wish may fit only at the entry's final prices.
             guard entry.isSteady else { return }
@@ -419,6 +425,7 @@ struct AuditedLine {
 
 extension WishRow {
     fileprivate func waits(at clock: WallTime) -> Bool {
-        status == .waiting && validUntil.map { clock < $0 } ?? true
+        if let validUntil, validUntil <= clock { return false }
+        return status == .waiting
     }
 }

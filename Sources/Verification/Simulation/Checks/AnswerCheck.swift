@@ -144,7 +144,7 @@ package struct AnswerCheck {
         // A node that finds nothing asks the leader, and its state ages meanwhile. It measures that
         // with its own clock, which may run twice as fast as it should.
         let wait = Milliseconds(Int64(2 * (call.endedAt - call.calledAt) / 1_000_000))
-        guard call.staleness.map({ $0 > max + wait }) ?? true else { return }
+        if let staleness = call.staleness, staleness <= max + wait { return }
         violate("\(call.operation) was answered from a state \(call.staleness as Any) old")
     }
 

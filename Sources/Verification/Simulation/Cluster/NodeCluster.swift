@@ -113,7 +113,8 @@ package struct NodeCluster {
         for machine in machines {
             guard let process = machine.process, process.isLeading else { continue }
             let term = process.term
-            if leader.map({ $0.term < term }) ?? true { leader = (machine.id, term) }
+            if let leader, leader.term >= term { continue }
+            leader = (machine.id, term)
         }
         return leader?.id
     }

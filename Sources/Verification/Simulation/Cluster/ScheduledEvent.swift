@@ -126,10 +126,9 @@ struct EventQueue {
 
     mutating func removeFirst() -> (at: UInt64, event: ScheduledEvent)? {
         // An immediate event goes first, unless the heap has one for the same time or earlier.
-        if firstImmediate < immediate.count,
-            heap.min.map({ $0.at > immediate[firstImmediate].at }) ?? true
-        {
-            return removeImmediate()
+        if firstImmediate < immediate.count {
+            guard let scheduled = heap.min else { return removeImmediate() }
+            if scheduled.at > immediate[firstImmediate].at { return removeImmediate() }
         }
         guard let first = heap.removeMin(), let event = events[first.eventIndex].take() else {
             return nil

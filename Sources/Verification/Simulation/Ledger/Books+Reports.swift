@@ -52,7 +52,9 @@ extension Books {
         let slot = refund.payouts.firstIndex { $0.reference == report.reference }
         if report.payoutStatus == nil, let first = slot.map({ refund.payouts[$0] }) ?? live {
             // The sender of such a report pays after this answer, unless it has done so before.
-            let isSame = payout.till.map { first.differs(from: report.reference, by: $0) } != true
+            let isSame =
+                if let till = payout.till { !first.differs(from: report.reference, by: till) } else
+                { true }
             let isRepeated = first.status == .succeeded || first.status == .pending && slot != nil
             expect(
                 !hasTillRules || isSame && isRepeated, .paidOnce,

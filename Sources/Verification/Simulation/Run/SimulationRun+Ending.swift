@@ -168,7 +168,7 @@ extension SimulationRun {
                     content?.status == .paused && inventory.counts(of: sale.event)?.booked != 0
                     || cluster.safety.sale.archive.mayStay(sale.event)
                 return mustArchive && !mayStayUnarchived || content?.cancelAt != nil
-                    || inventory.counts(of: sale.event).map { $0.held > 0 } ?? false
+                    || inventory.counts(of: sale.event)?.held ?? 0 > 0
                     || isCancelled && inventory.money(of: sale.event)?.sold ?? 0 > 0
             }
             let work = cluster.safety.sale.unfinished.first

@@ -129,13 +129,13 @@ struct ShopCheck {
         // Any key may pay out the refund of a cash payment. Other refunds need a key that took the
         // money.
         case (.payOutRefund(let refund, _, _, _), _):
-            let purchase = inventory.refund(refund).flatMap { purchases[$0.payment] }
-            return purchase.map { $0.mayBeCash || $0.takers.contains(key.owner) } ?? true
+            guard let payment = inventory.refund(refund)?.payment, let purchase = purchases[payment]
+            else { return true }
+            return purchase.mayBeCash || purchase.takers.contains(key.owner)
         // Only a payment's own seller may report it as failed, unless it is a pay-later order's.
         case (.settlePayment(let report), _) where !report.isPaid && key.issuedKey != nil:
-            return purchases[report.payment].map {
-                $0.isPayLater || $0.takers.contains(key.owner)
-            } ?? true
+            guard let purchase = purchases[report.payment] else { return true }
+            return purchase.isPayLater || purchase.takers.contains(key.owner)
         // Only the old order's seller may set the prices of an exchange.
         case (_, .hold(let hold, _)?) where key.issuedKey != nil:
             let setsPrices = !write.prices.isEmpty || write.namesSellersType(of: hold)

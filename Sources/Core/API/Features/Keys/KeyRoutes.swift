@@ -131,7 +131,7 @@ private struct KeyBody: RequestBody {
             throw .unprocessable(
                 "role", "is for the whole cluster, so it can't have an organization")
         }
-        guard expiresAt.map({ $0 > request.now }) ?? true else {
+        if let expiresAt, expiresAt <= request.now {
             throw .unprocessable("expires_at", "must be in the future")
         }
         return key

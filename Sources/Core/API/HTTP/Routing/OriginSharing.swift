@@ -127,8 +127,9 @@ extension RequestHead {
     /// whose address the page doesn't know. Programs other than browsers send none of these
     /// headers.
     var isByPage: Bool {
-        fields.first("origin") != nil
-            || fields.text("sec-fetch-mode").map { $0 != "navigate" } ?? false
+        if fields.first("origin") != nil { return true }
+        guard let mode = fields.text("sec-fetch-mode") else { return false }
+        return mode != "navigate"
     }
 
     /// Whether a page of another origin made the request. Other programs send none of these

@@ -90,7 +90,8 @@ struct CancellationLimits {
             mentions.inspect(
                 key, value, labels: isSeatText ? labels : [], refusal: refusal("seat_ids"))
         } else {
-            let isNamed = isSeatText && value.text.map { $0.lowercased() != "all" } == true
+            let isNamed =
+                if isSeatText, let text = value.text { text.lowercased() != "all" } else { false }
             mentions.inspect(key, value, isCertain: isNamed, refusal: refusal("seat_ids"))
         }
     }

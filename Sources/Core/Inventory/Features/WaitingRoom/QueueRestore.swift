@@ -32,11 +32,13 @@ extension WaitingRooms {
         }
         for row in image.admissions {
             let queue = try queue(ofEvent: row.eventNumber, kernel)
-            let last = rooms[queue].admissions.rows.last
             // Each group of admitted numbers follows the previous one, and doesn't end before it.
+            func followsPrevious() -> Bool {
+                guard let previous = rooms[queue].admissions.rows.last else { return true }
+                return previous.last + 1 == row.first && previous.until <= row.until
+            }
             // `ordered` lists the group's numbers whose buyers have their order.
-            guard row.first <= row.last, last.map({ $0.last + 1 == row.first }) ?? true,
-                last.map({ $0.until <= row.until }) ?? true,
+            guard row.first <= row.last, followsPrevious(),
                 row.ordered.allSatisfy({ row.first...row.last ~= $0 })
             else { throw .inconsistent("admission \(row.first) of event \(row.eventNumber)") }
             rooms[queue].load(row)
@@ -44,10 +46,10 @@ extension WaitingRooms {
         for queue in rooms.indices {
             let row = rooms[queue].row
             // `serving` is the highest admitted number, so the last group must end with it.
+            let lastAdmitted = rooms[queue].admissions.rows.last?.last ?? row.serving
             guard row.lobbyCount <= rooms[queue].joinedCount,
                 row.serving <= rooms[queue].joinedCount,
-                rooms[queue].admissions.rows.last.map({ $0.last == row.serving })
-                    ?? true
+                lastAdmitted == row.serving
             else { throw .inconsistent("the waiting room of event \(row.eventNumber)") }
             // Derive what isn't stored: the draw's order, and the users who joined again but then
             // paid for a hold from their earlier turn, which costs them the new place.

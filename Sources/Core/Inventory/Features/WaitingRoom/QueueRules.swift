@@ -57,9 +57,8 @@ extension WaitingRooms {
         row.activeMax = command.activeMax ?? row.activeMax
         row.sessionSeconds = command.sessionSeconds ?? row.sessionSeconds
         row.allowsRejoin = command.allowsRejoin ?? row.allowsRejoin
-        let isEmpty =
-            position(ofEvent: index).map { rooms[$0].joinedCount == 0 }
-            ?? true
+        let joinedCount = position(ofEvent: index).map { rooms[$0].joinedCount } ?? 0
+        let isEmpty = joinedCount == 0
         do throws(Refusal) {
             try command.setDraw(
                 in: &row, isEmpty: isEmpty,

@@ -152,9 +152,10 @@ extension WaitingRooms {
             rooms[queue].admissions.activeCount(
                 at: turnTime(ofEvent: index, queue, at: now, kernel)) > 0
         else { return false }
-        return rooms[queue].place(ofUser: QueuePlaceRow.digest(ofUser: user))
-            .map { turnError(ofPlace: $0, ofEvent: index, queue, at: now, kernel) == .waiting }
-            ?? true
+        guard let place = rooms[queue].place(ofUser: QueuePlaceRow.digest(ofUser: user)) else {
+            return true
+        }
+        return turnError(ofPlace: place, ofEvent: index, queue, at: now, kernel) == .waiting
     }
 
     /// Why this place has no turn now. Nil if it has one.

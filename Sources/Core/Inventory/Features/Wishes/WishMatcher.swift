@@ -101,9 +101,10 @@ struct WishMatcher {
         budget.pay(.rank)
         budget.pay(.seatRow, pick.sections.count)
         // A pick that names sections can't fit if none of them has a run that is long enough.
-        let mayFit =
-            pick.sections.isEmpty || pick.needsAccessible
-            || runs.map { runs in pick.sections.contains { runs[$0] ?? 0 >= pick.run } } ?? true
+        var mayFit = true
+        if !pick.sections.isEmpty, !pick.needsAccessible, let runs {
+            mayFit = pick.sections.contains { runs[$0] ?? 0 >= pick.run }
+        }
         let seats = mayFit ? choose(for: pick, in: &event, &budget) : nil
         // The caller will take the seats, so a success makes the measurement stale.
         lastWishFailed = seats == nil

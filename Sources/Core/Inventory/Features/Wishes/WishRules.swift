@@ -61,9 +61,10 @@ extension WishLists {
         guard SetWishes.offerLengths ~= row.offerSeconds else {
             return .refuse(.wishes(.outOfRange))
         }
+        let wishCount = list.map { lists[$0].wishes.count } ?? 0
         do throws(Refusal) {
             try command.setLot(
-                &row.lot, isEmpty: list.map { lists[$0].wishes.count == 0 } ?? true,
+                &row.lot, isEmpty: wishCount == 0,
                 hasOpened: DrawnEvent(kernel.events[index], at: now, kernel.level).hasOpened)
         } catch {
             return .refuse(error)
@@ -200,8 +201,8 @@ extension WishLists {
         guard wish.status == .offered else {
             return lists[list].waits(wish) && wish.isWaiting(at: now)
         }
-        return kernel.holds.slot(ofID: wish.hold).map { kernel.status(ofHold: $0, at: now).isLive }
-            ?? false
+        guard let slot = kernel.holds.slot(ofID: wish.hold) else { return false }
+        return kernel.status(ofHold: slot, at: now).isLive
     }
 
     /// Adds the wish. If it is the first one after the sale's opening, it closes the lobby, and is
@@ -314,7 +315,8 @@ extension SetWishes {
 
 extension WishRow {
     func isWaiting(at now: WallTime) -> Bool {
-        status == .waiting && validUntil.map { now < $0 } ?? true
+        if let validUntil, validUntil <= now { return false }
+        return status == .waiting
     }
 }
 

@@ -223,7 +223,8 @@ struct Vacancies: Sendable {
             if !leavesSingles, offset == spare - 1 { offset = spare }
             let first = run.lowerBound + offset
             let distance = abs(2 * first + count - middle)
-            if best.map({ distance < $0.distance }) ?? true { best = (distance, first) }
+            if let best, best.distance <= distance { return }
+            best = (distance, first)
         }
         return best.map { best in
             (best.first..<best.first + count).map { SeatIndex(UInt32($0)) }
@@ -324,9 +325,9 @@ struct Vacancies: Sendable {
                 }
                 let first = window[next]
                 let (rowsApart, span) = (row - first.row, seat - first.seat)
-                if best.map({ (rowsApart, span) < ($0.rows, $0.span) }) ?? true {
-                    best = (rowsApart, span, first)
-                }
+                let isClosest =
+                    if let best { (rowsApart, span) < (best.rows, best.span) } else { true }
+                if isClosest { best = (rowsApart, span, first) }
                 return true
             }
         }

@@ -262,9 +262,8 @@ extension EventShard {
         query(ColdOrderKey(.subject, erasure.user), in: erasure.organization, count: reach) {
             rank in
             personalHolds[erasure.user].lazy.prefix { $0 < rank }.count { hold in
-                coldOrders.copies[hold].map {
-                    Owner.isVisible(owner(ofOrder: $0.order), to: erasure.organization)
-                } ?? false
+                guard let copy = coldOrders.copies[hold] else { return false }
+                return Owner.isVisible(owner(ofOrder: copy.order), to: erasure.organization)
             } >= reach
         }
     }

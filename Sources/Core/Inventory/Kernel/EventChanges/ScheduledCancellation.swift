@@ -55,7 +55,9 @@ extension AmendEvent {
 extension EventRow {
     /// Whether the event is cancelled, or will be by the leader's next step.
     func isBeyondRecall(at now: WallTime) -> Bool {
-        terms?.status == .cancelled || scheduledCancellation.map { $0.at <= now } == true
+        if terms?.status == .cancelled { return true }
+        guard let scheduledCancellation else { return false }
+        return scheduledCancellation.at <= now
     }
 
     /// Why the event can't have its scheduled cancellation after a change.

@@ -79,7 +79,9 @@ extension EventShard {
             orders.contains(order) && orders[order].row.status == .confirmed
             && terms.exchangedSeats.allSatisfy(orders[order].row.seats.contains)
             && !orders[order].row.hasPledged(anyOf: terms.exchangedSeats)
-            && hold.formerHolder.map { $0 == ownershipDigest(of: orders[order].row) } ?? true
+        if hasSeats, let formerHolder = hold.formerHolder {
+            hasSeats = formerHolder == ownershipDigest(of: orders[order].row)
+        }
         // A planted bug, which only the simulator can switch on.
         plant(.exchangedTwice) { hasSeats = true }
         return hasSeats
@@ -98,9 +100,8 @@ extension EventShard {
     /// Whether the order once had the seat, and it was exchanged.
     func wasExchanged(_ seat: SeatIndex, ofOrder index: OrderIndex) -> Bool {
         if orders[index].row.moves.contains(where: { $0.seats.contains(seat) }) { return true }
-        return exchangesByOrder[index.number]?.keys.contains {
-            holdTerms[$0]?.exchangedSeats.contains(seat) ?? false
-        } ?? false
+        guard let exchanges = exchangesByOrder[index.number] else { return false }
+        return exchanges.keys.contains { holdTerms[$0]?.exchangedSeats.contains(seat) == true }
     }
 
     /// The order whose seats a hold replaces. Nil if there is none.

@@ -37,7 +37,10 @@ extension Inventory {
         in terms: inout HoldTermsView?, from own: @autoclosure () -> HolderIdentity?
     ) {
         guard let former = terms?.exchange?.order ?? terms?.move?.order else { return }
-        let isHidden = terms?.isReissue == true || own().map { $0 != holder(of: former) } ?? true
+        var isHidden = true
+        if terms?.isReissue != true, let identity = own() {
+            isHidden = identity != holder(of: former)
+        }
         terms?.exchange?.changesHands = isHidden
         terms?.move?.changesHands = isHidden
     }

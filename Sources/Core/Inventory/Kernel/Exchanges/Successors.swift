@@ -56,14 +56,14 @@ extension EventShard {
     /// The order with the latest exchange. Nil if none of the order's seats were exchanged.
     func successor(ofOrder index: OrderIndex) -> Successor? {
         let local = orders[index].successor
-        let time = orders.contains(local) ? orders[local].row.confirmedAt : nil
+        let exchangedAt = orders.contains(local) ? orders[local].row.confirmedAt : nil
         let moves = orders[index].row.moves
         // The last finished move to another event counts, unless an exchange within this event was
         // confirmed after it.
-        if let moveIndex = moves.lastIndex(where: { !$0.isPledge }),
-            time.map({ $0 <= moves[moveIndex].movedAt ?? .zero }) ?? true
-        {
-            return successor(.moved(moveIndex), ofOrder: index)
+        if let moveIndex = moves.lastIndex(where: { !$0.isPledge }) {
+            let movedAt = moves[moveIndex].movedAt ?? .zero
+            let isExchangeLater = if let exchangedAt { exchangedAt > movedAt } else { false }
+            if !isExchangeLater { return successor(.moved(moveIndex), ofOrder: index) }
         }
         return successor(.exchanged(orders[index].successor), ofOrder: index)
     }

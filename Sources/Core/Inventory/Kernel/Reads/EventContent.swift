@@ -98,6 +98,8 @@ package final class EventContent: Sendable {
 
     /// Whether the organizer has paused or ended the public sale by then.
     func isClosed(at now: WallTime) -> Bool {
-        status != .onSale || offSaleAt.map { $0 <= now } ?? false
+        guard status == .onSale else { return true }
+        guard let offSaleAt else { return false }
+        return offSaleAt <= now
     }
 }

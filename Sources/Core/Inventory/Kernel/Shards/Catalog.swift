@@ -69,11 +69,12 @@ struct Catalog: Sendable {
         }
         let queries = words.map { Array($0.utf8) }
         let end = countMax < entries.count - index ? index + countMax : entries.count
-        while index < entries.count, to.map({ entries[index].startsAt <= $0 }) ?? true {
+        while index < entries.count {
+            if let to, entries[index].startsAt > to { break }
             if index == end { return (entries[index - 1].startsAt, entries[index - 1].event) }
+            let isOver = if let from { entries[index].lastsUntil < from } else { false }
             let matches =
-                from.map { entries[index].lastsUntil >= $0 } ?? true
-                && queries.allSatisfy { entries[index].name.hasWord(beginningWith: $0) }
+                !isOver && queries.allSatisfy { entries[index].name.hasWord(beginningWith: $0) }
             if matches, body(entries[index].event) == .stop { return nil }
             index += 1
         }

@@ -124,7 +124,7 @@ struct EventShard: Rules, Sendable {
         case .observeRefund(let command): decideRefundReport(command).answer
         case .expireDue(let step):
             // Nil, which means that there is work to do, if something is due by now.
-            nextDue(for: step).map { $0 <= now } == true ? nil : .done
+            if let due = nextDue(for: step), due <= now { nil } else { .done }
         case .archiveEvent(let step): decideArchive(step, at: now).answer
         case .purgeEvent(let step): decidePurge(step, at: now).answer
         }

@@ -278,14 +278,16 @@ extension EventShard {
         var all = ordersByUser[KeyHash.of(.user, user)]
         if !areOrdersByTime { all.sort { orders[$0].row.createdAt < orders[$1].row.createdAt } }
         let first = all.partitionIndex { index in
-            after.map { orders[index].row.createdAt >= $0.createdAt } ?? true
+            guard let after else { return true }
+            return orders[index].row.createdAt >= after.createdAt
         }
         var found: [(position: OrderPosition, index: OrderIndex)] = []
         for index in all[first...] {
             let row = orders[index].row
             if found.count >= limit, found.last?.position.createdAt != row.createdAt { break }
             let position = OrderPosition(createdAt: row.createdAt, order: row.id)
-            guard isKnown(event: row.eventIndex), after.map({ $0 < position }) ?? true,
+            let isAfterCursor = if let after { after < position } else { true }
+            guard isKnown(event: row.eventIndex), isAfterCursor,
                 Owner.isVisible(owner(ofOrder: index), to: organization)
             else { continue }
             found.append((position, index))

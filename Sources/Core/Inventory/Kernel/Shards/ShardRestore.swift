@@ -212,10 +212,11 @@ extension EventShard {
             let event = row.eventIndex
             let slot = slots[row.holdNumber]
             try checkIDs(areOwn: row.id.isOf(id, in: group) && row.hold.isOf(id, in: group))
+            let isNamedByHold =
+                if let slot { holds[slot].row.orderNumber == row.number } else { true }
             guard follows(row.number, orders.count, gone: gone),
                 events.contains(event), slot != nil || events[event].isArchived,
-                slot.map({ holds[$0].row.orderNumber == row.number }) ?? true,
-                rawIndex(of: row.id) == nil
+                isNamedByHold, rawIndex(of: row.id) == nil
             else { throw .inconsistent("order \(row.number) of hold \(row.holdNumber)") }
             insert(row, holdSlot: slot)
             // An order only stores a holder if its buyer has given it to another user.

@@ -108,7 +108,7 @@ struct SystemShard: Sendable {
         case .amendVenue(let command): decideVenueChange(command).answer
         case .keepWebhook(let command): decideWebhook(command).answer
         case .feature(let command): features.dryRun(command, venues)
-        case .expireDue: nextDue().map { $0 <= now } == true ? nil : .done
+        case .expireDue: if let due = nextDue(), due <= now { nil } else { .done }
         }
     }
 

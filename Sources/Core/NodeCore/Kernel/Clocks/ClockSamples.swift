@@ -162,7 +162,9 @@ package struct ClockSamples: Sendable {
         var known = InlineArray<22, Milliseconds?>(repeating: nil)
         for slot in peers.indices { known[slot] = offset(of: slot, at: now) }
         let isHeard = voterSets.hasMajority { id in
-            id == own || slot(of: id).map { known[$0] != nil } ?? false
+            if id == own { return true }
+            guard let slot = slot(of: id) else { return false }
+            return known[slot] != nil
         }
         guard isHeard else { return .unknown }
         func hasMajority(near center: Milliseconds) -> Bool {

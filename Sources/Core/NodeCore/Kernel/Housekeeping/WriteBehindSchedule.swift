@@ -125,9 +125,10 @@ package struct WriteBehindSchedule: Sendable {
     private func due(_ appliedIndex: LogIndex, _ now: MonotonicTime) -> Range<Int>? {
         if !flushes.isEmpty || snapshot == .begins { return takenIndexes.indices }
         if let hurried { return hurried..<hurried + 1 }
+        if now.milliseconds(since: takenAt) < pace.interval {
+            guard let changedRows, changedRows.rows >= pace.rowsEarly else { return nil }
+        }
         guard
-            now.milliseconds(since: takenAt) >= pace.interval
-                || changedRows.map({ $0.rows >= pace.rowsEarly }) ?? false,
             let furthestBehind = takenIndexes.indices.min(by: {
                 takenIndexes[$0] < takenIndexes[$1]
             }),
@@ -143,7 +144,8 @@ package struct WriteBehindSchedule: Sendable {
 
     /// Whether `handOver` would hand over anything.
     func mayHandOver(durableIndex: @autoclosure () -> LogIndex) -> Bool {
-        !staged.isEmpty && staged.first.map { $0.appliedIndex <= durableIndex() } ?? false
+        guard !staged.isEmpty, let oldest = staged.first else { return false }
+        return oldest.appliedIndex <= durableIndex()
     }
 
     /// Hands over the rows whose entries are now on this node's disk.

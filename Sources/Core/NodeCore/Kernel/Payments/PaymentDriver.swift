@@ -179,7 +179,9 @@ package struct PaymentDriver: Sendable {
 
     /// Whether any call is due.
     func isDue(at now: MonotonicTime) -> Bool {
-        !resumption.isOver || alarms.min.map { $0.at <= now } ?? false || refunds.isDue(at: now)
+        guard resumption.isOver else { return true }
+        if let alarm = alarms.min, alarm.at <= now { return true }
+        return refunds.isDue(at: now)
     }
 
     // MARK: calls

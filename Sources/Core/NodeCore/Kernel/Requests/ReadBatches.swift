@@ -67,7 +67,8 @@ package struct ReadBatches: Sendable {
 
     /// Whether `next` would start a read.
     func isDue(at now: MonotonicTime, every interval: Milliseconds) -> Bool {
-        !gathered.isEmpty || lastAskedAt.map { now.milliseconds(since: $0) >= interval } ?? true
+        guard gathered.isEmpty, let lastAskedAt else { return true }
+        return now.milliseconds(since: lastAskedAt) >= interval
     }
 
     /// Makes the next iteration start a read. Called when there is a new leader, to check how fresh

@@ -71,8 +71,8 @@ struct SentMailCache {
     /// Whether the statement differs from the last one on its topic. It also counts as changed if
     /// the same job made the last one, because that job is being retried.
     func hasChanged(_ statement: Statement, in job: MailJob) -> Bool {
-        latest[statement.topic].map { $0.jobID == job.id || $0.digest != statement.digest }
-            ?? true
+        guard let last = latest[statement.topic] else { return true }
+        return last.jobID == job.id || last.digest != statement.digest
     }
 
     mutating func record(_ letter: Letter, for job: MailJob) {

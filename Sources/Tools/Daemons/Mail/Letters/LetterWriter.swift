@@ -168,7 +168,8 @@ struct LetterWriter {
 
     /// Returns nil if an earlier letter has already made this letter's first statement.
     func unlessAlreadySent(_ letter: Letter?) -> Letter? {
-        letter?.statements.first.map { sentMail.hasChanged($0, in: job) } == true ? letter : nil
+        guard let statement = letter?.statements.first else { return nil }
+        return sentMail.hasChanged(statement, in: job) ? letter : nil
     }
 
     /// Whether the order now has an address that never had the cancelled seats, and that gets no
