@@ -368,10 +368,8 @@ extension EventShard {
         if row.kind == .wishOffered {
             change.offer = features.wishes.offer(in: row)
             change.seats = []
-        } else {
-            // In a change of an event, the feed's `amount` field has the allotment's number.
-            change.allotment = features.allotments.allotmentName(
-                UInt8(clamping: row.amount), ofEvent: index)
+        } else if case .allotment(let number) = row.eventDetails {
+            change.allotment = features.allotments.allotmentName(number, ofEvent: index)
         }
     }
 }

@@ -52,19 +52,30 @@ struct MailJob: Hashable {
     /// show.
     var subject: String?
     var at: WallTime
-    /// For `newDate`, the show's former start in milliseconds. For a refund, the amount that is
-    /// still due. The two share one field of `fileName`.
-    var number: Int64 = 0
+    /// The field of `fileName` that `formerStart` and `amountDue` share.
+    private var number: Int64 = 0
     /// The order that has taken seats of the subject, or whose refund the subject pays.
     var otherOrder: String?
     /// The id of the refund that the mail is about.
     var refund: String?
 
+    /// For `newDate`, the show's start before the move.
+    private(set) var formerStart: WallTime {
+        get { WallTime(number) }
+        set { number = newValue.rawValue }
+    }
+
+    /// For a job about a refund, the amount that is still due.
+    private(set) var amountDue: Int64 {
+        get { number }
+        set { number = newValue }
+    }
+
     /// Whether the job is yet to be copied for each order of its show.
     var isAboutWholeShow: Bool { subject == nil }
 
     /// Whether the job reports that a refund has been paid, so that nothing is due.
-    var isAboutArrival: Bool { refund != nil && number == 0 }
+    var isAboutArrival: Bool { refund != nil && amountDue == 0 }
 
     /// Whether its letter may say that seats were cancelled or exchanged.
     var isAboutLostSeats: Bool {
@@ -79,7 +90,7 @@ struct MailJob: Hashable {
         if let refund { return other.id == refund }
         // The version of commit 6a18edf saved jobs for all refunds, with an amount and without an
         // id.
-        return other.at == at && !other.isRenewed && (other.reason == .goodwill || number > 0)
+        return other.at == at && !other.isRenewed && (other.reason == .goodwill || amountDue > 0)
     }
 
     /// For the log, which gets no address and no secret.
@@ -120,7 +131,7 @@ extension MailJob {
         case .eventChanged:
             guard let former = change.formerStart else { return [] }
             job.kind = .newDate
-            job.number = former.rawValue
+            job.formerStart = former
         default: return []
         }
         // Skip an order without an address. A refund's job stays, because it may be owed to a
@@ -141,7 +152,7 @@ extension MailJob {
         else { return [] }
         var job = self
         job.refund = refund.id
-        job.number = change.type == .refundSucceeded ? 0 : refund.amount
+        job.amountDue = change.type == .refundSucceeded ? 0 : refund.amount
         let kindIfDue: Kind = refund.isSurplus ? .refund : .debt
         job.kind = isDue ? kindIfDue : .settlement
         guard let refundedOrder = change.refundedOrder else { return [job] }

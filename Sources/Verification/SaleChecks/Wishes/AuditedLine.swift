@@ -409,12 +409,11 @@ struct AuditedLine {
         let feedRows = entry.delta.changes.feed.filter {
             $0.kind == .wishOffered && $0.subjectNumber == event.number
         }
-        // An offer's feed row reuses two columns: `amount` has the wish's index, and `refunded` has
-        // the offer's deadline.
         let areAllInFeed = offers.allSatisfy { offer in
             feedRows.contains {
-                offered[Int($0.amount)] == offer.number && $0.seats == offer.firstSeats
-                    && ($0.refunded == offer.expiresAt.rawValue || offer.extensions > 0)
+                guard case .offer(let wish, let expiresAt) = $0.eventDetails else { return false }
+                return offered[wish] == offer.number && $0.seats == offer.firstSeats
+                    && (expiresAt == offer.expiresAt || offer.extensions > 0)
             }
         }
         expect(

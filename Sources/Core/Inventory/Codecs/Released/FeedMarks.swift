@@ -7,7 +7,7 @@
 // order's `moves[n]` describes. With 2^49, there was no exchange, but the tickets must be sent
 // again.
 
-import Primitives
+package import Primitives
 
 /// How a change in the feed names the exchange that caused it.
 enum ExchangeMark {
@@ -37,17 +37,57 @@ enum ExchangeMark {
     }
 }
 
-/// The `amount` of an `eventChanged` row. It says what has changed besides the event's start.
-enum EventMark: Int64 {
+/// What an `eventChanged` row says has changed besides the event's start.
+package enum EventMark: Int64 {
     case endChanged = 1
     /// Never stored. Such rows are derived from a `VenueAmendment` when the feed is read.
     case venueChanged = 2
 }
 
+/// The details of a change of an event. Such a change has no money, so they are stored in the row's
+/// `amount` and `refunded`.
+package enum EventDetails {
+    /// For `eventChanged`. `formerStart` is set if the change has moved the event.
+    case change(EventMark?, formerStart: WallTime?)
+    /// For `wishOffered`: the wish's position in its list, and the offer's deadline.
+    case offer(wishPosition: Int, expiresAt: WallTime)
+    /// For the other kinds: the number of the allotment concerned, or 0.
+    case allotment(UInt8)
+}
+
 extension FeedRow {
-    var eventMark: EventMark? { kind == .eventChanged ? EventMark(rawValue: amount) : nil }
+    /// A change of an event.
+    init(
+        index: LogIndex, step: UInt32, at: WallTime, kind: FeedKind, event: EventIndex,
+        seats: [SeatIndex], details: EventDetails
+    ) {
+        self.init(
+            index: index, step: step, at: at, kind: kind, orderNumber: 0,
+            subjectNumber: UInt64(event.number), status: .pending, seats: seats, amount: 0,
+            refunded: 0)
+        switch details {
+        case .change(let mark, let formerStart):
+            amount = mark?.rawValue ?? 0
+            refunded = formerStart?.rawValue ?? 0
+        case .offer(let wishPosition, let expiresAt):
+            amount = Int64(wishPosition)
+            refunded = expiresAt.rawValue
+        case .allotment(let number): amount = Int64(number)
+        }
+    }
+
+    /// Nil for a change of an order.
+    package var eventDetails: EventDetails? {
+        if kind == .eventChanged {
+            let formerStart = refunded == 0 ? nil : WallTime(refunded)
+            return .change(EventMark(rawValue: amount), formerStart: formerStart)
+        }
+        if kind == .wishOffered {
+            return .offer(wishPosition: Int(amount), expiresAt: WallTime(refunded))
+        }
+        return kind.isOfEvent ? .allotment(UInt8(clamping: amount)) : nil
+    }
+
     var exchange: ExchangeMark? { ExchangeMark(subject: subjectNumber) }
     var changesTickets: Bool { subjectNumber == ExchangeMark.ticketsChanged }
-    /// The event's former start, if this change has moved it. It is stored in `refunded`.
-    var formerStart: WallTime? { kind == .eventChanged && refunded != 0 ? WallTime(refunded) : nil }
 }

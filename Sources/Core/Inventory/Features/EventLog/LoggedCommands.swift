@@ -228,9 +228,8 @@ extension EventLogs {
         at now: WallTime, _ kernel: inout some EventLogKernel
     ) {
         guard let index = kernel.rawIndex(of: event) else { return }
-        // A row of the feed has two numeric fields. Here the first is the allotment's number, or 0.
         let number = try? kernel.allotment(named: allotment, ofEvent: index)
         kernel.appendToFeed(
-            ofEvent: index, kind, seats: seats, numbers: (Int64(number ?? 0), 0), at: now)
+            ofEvent: index, kind, seats: seats, details: .allotment(number ?? 0), at: now)
     }
 }

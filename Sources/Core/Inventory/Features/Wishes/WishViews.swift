@@ -139,18 +139,18 @@ extension WishLists {
     ) {
         kernel.appendToFeed(
             ofEvent: index, .wishOffered, seats: seats,
-            numbers: (Int64(place.position), end.rawValue), at: now)
+            details: .offer(wishPosition: place.position, expiresAt: end), at: now)
     }
 
     /// The offer that `reportOffer` has packed into this row of the feed. Nil once the event is
     /// archived.
     func offer(in row: FeedRow) -> FeedChange.Offer? {
         let event = EventIndex(number: UInt32(clamping: row.subjectNumber))
-        guard let list = position(ofEvent: event),
-            0..<lists[list].wishes.count ~= Int(row.amount)
+        guard case .offer(let wishPosition, let expiresAt) = row.eventDetails,
+            let list = position(ofEvent: event), 0..<lists[list].wishes.count ~= wishPosition
         else { return nil }
-        let wish = lists[list].wishes[WishIndex(position: Int(row.amount))]
-        let offer = WishOffer(hold: wish.hold, seats: row.seats, expiresAt: WallTime(row.refunded))
+        let wish = lists[list].wishes[WishIndex(position: wishPosition)]
+        let offer = WishOffer(hold: wish.hold, seats: row.seats, expiresAt: expiresAt)
         return FeedChange.Offer(wish: wish.id, user: wish.user, offer: offer, holder: wish.holder)
     }
 }

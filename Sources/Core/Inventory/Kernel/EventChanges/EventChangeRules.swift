@@ -94,10 +94,9 @@ extension EventShard {
         let hasMoved = level.reportsFormerStarts && row.content.startsAt != before.content.startsAt
         let hasNewEnd = level.reportsEndsAndVenues && row.content.endsAt != before.content.endsAt
         // Tells the readers of `GET /changes` whether the end has changed, and the former start.
-        // Zero means unchanged.
-        let mark = hasNewEnd ? EventMark.endChanged.rawValue : 0
-        let formerStart = hasMoved ? before.content.startsAt.rawValue : 0
-        appendToFeed(ofEvent: index, numbers: (mark, formerStart), at: now)
+        let details = EventDetails.change(
+            hasNewEnd ? .endChanged : nil, formerStart: hasMoved ? before.content.startsAt : nil)
+        appendToFeed(ofEvent: index, .eventChanged, details: details, at: now)
         return view(ofEvent: index).map { .event($0, .first) } ?? .refused(.notFound(.event))
     }
 }

@@ -79,18 +79,15 @@ extension EventShard {
     }
 
     /// Records a change of an event.
-    /// - Parameter numbers: two details that depend on `kind`. They are stored in the row's
-    /// `amount` and `refunded`, which a change of an event doesn't need otherwise.
     mutating func appendToFeed(
-        ofEvent event: EventIndex, _ kind: FeedKind = .eventChanged, seats: [SeatIndex] = [],
-        numbers: (Int64, Int64) = (0, 0), at now: WallTime
+        ofEvent event: EventIndex, _ kind: FeedKind, seats: [SeatIndex] = [], details: EventDetails,
+        at now: WallTime
     ) {
         guard let index = feed.openEntry else { return }
         storeFeedRow(
             FeedRow(
-                index: index, step: feed.nextStep(in: index), at: now, kind: kind,
-                orderNumber: 0, subjectNumber: UInt64(event.number), status: .pending, seats: seats,
-                amount: numbers.0, refunded: numbers.1))
+                index: index, step: feed.nextStep(in: index), at: now, kind: kind, event: event,
+                seats: seats, details: details))
     }
 
     /// Records that the order's tickets have changed, because it has lost seats or has another

@@ -114,10 +114,13 @@ extension EventShard {
             guard events.contains(event), let view = view(ofEvent: event) else { return nil }
             var change = FeedChange(position: position, at: row.at, kind: row.kind, event: view)
             change.seats = row.seats
-            change.formerStart = row.formerStart
-            change.changesEnd = row.eventMark == .endChanged
-            change.changesVenue = row.eventMark == .venueChanged
-            if row.kind != .eventChanged { describe(row, ofEvent: event, in: &change) }
+            if case .change(let mark, let formerStart) = row.eventDetails {
+                change.formerStart = formerStart
+                change.changesEnd = mark == .endChanged
+                change.changesVenue = mark == .venueChanged
+            } else {
+                describe(row, ofEvent: event, in: &change)
+            }
             return change
         }
         let index = OrderIndex(number: row.orderNumber)

@@ -50,12 +50,10 @@ extension EventShard {
                 events[index].row.createdAt < amendment.at,
                 amendment.at < events[index].row.content.lastsUntil
             else { continue }
-            // A change of an event has no money, so `amount` says what kind of change it is.
             let row = FeedRow(
                 index: amendment.index, step: VenueAmendment.firstStep | index.number,
-                at: amendment.at, kind: .eventChanged, orderNumber: 0,
-                subjectNumber: UInt64(index.number), status: .pending, seats: [],
-                amount: EventMark.venueChanged.rawValue, refunded: 0)
+                at: amendment.at, kind: .eventChanged, event: index, seats: [],
+                details: .change(.venueChanged, formerStart: nil))
             let position = FeedPosition(index: row.index, shard: id, step: row.step)
             changes.append((position, (row, index.number)))
         }

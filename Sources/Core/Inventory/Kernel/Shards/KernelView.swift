@@ -26,7 +26,7 @@ protocol FeedKernel: KernelView {
     mutating func appendToFeed(
         _ kind: FeedKind, ofOrder order: OrderIndex, subject: UInt64, at now: WallTime)
     mutating func appendToFeed(
-        ofEvent event: EventIndex, _ kind: FeedKind, seats: [SeatIndex], numbers: (Int64, Int64),
+        ofEvent event: EventIndex, _ kind: FeedKind, seats: [SeatIndex], details: EventDetails,
         at now: WallTime)
 }
 

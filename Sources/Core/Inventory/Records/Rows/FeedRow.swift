@@ -65,11 +65,10 @@ package struct FeedRow: Hashable, Sendable {
     package var subjectNumber: UInt64
     package var status: OrderStatus
     package var seats: [SeatIndex]
-    /// The order's amount. A change of an event reuses the field: for the number of the allotment
-    /// concerned, for an `EventMark`, or for the position of a wish that has got an offer.
+    /// The order's amount. For a change of an event, read `eventDetails` instead.
     package var amount: Int64
-    /// The amount refunded, or due back, for cancelled seats. A change of an event reuses the
-    /// field: for the event's former start, or for the end of an offer.
+    /// The amount refunded, or due back, for cancelled seats. For a change of an event, read
+    /// `eventDetails` instead.
     package var refunded: Int64
     package init(
         index: LogIndex, step: UInt32, at: WallTime, kind: FeedKind, orderNumber: UInt64,

@@ -34,8 +34,7 @@ extension LetterWriter {
             try add(refunds, of: order, to: &letter)
         } else if refunds.isEmpty, !facts.isComplete {
             // The refund is for an order that can't be found, so only the job knows about it.
-            let amount = job.number
-            letter.add(letter.wording.money.due, amount, order.show)
+            letter.add(letter.wording.money.due, job.amountDue, order.show)
         }
         return letter.paragraphs.isEmpty ? nil : finish(letter, to: payee)
     }

@@ -54,10 +54,10 @@ extension LetterWriter {
             }
         } else if known?.start.isAnnounced != true,
             let move = pending(.newDate, about: order).min(by: { $0.at < $1.at }),
-            move.number != show.start.rawValue
+            move.formerStart != show.start
         {
-            // No other former date is on record, so give only the new date. The job's `number` is
-            // the start before the move, so a move that was taken back doesn't get here.
+            // No other former date is on record, so give only the new date. A move that was taken
+            // back doesn't get here, because the show has its former start again.
             (heading, paragraphs) = (words.newDate, [words.movedTo(start)])
         }
         guard let former = known?.start.details else {

@@ -141,7 +141,7 @@ struct LetterWriter {
         }
         // The version of commit 6a18edf also saved this job, with an amount, beside the job of an
         // exchange. Skip it if its refunds were already announced.
-        guard job.number == 0 || refunds.isEmpty || hasUnreportedChanges(refunds),
+        guard job.amountDue == 0 || refunds.isEmpty || hasUnreportedChanges(refunds),
             var letter = Letter(\.changed, to: order)
         else { return nil }
         if let removal { letter.add(letter.wording.notValid, seats: removal.seats, of: order.show) }
