@@ -84,7 +84,7 @@ extension FeatureLevel {
     /// Whether the cluster, when it chooses seats, takes those beside free accessible seats last.
     var sparesCompanionSeats: Bool { self >= .v9 }
     /// Whether `offSaleAt` only ends the sale to the public, and may be after the show's start.
-    var keepsTillsOpen: Bool { self >= .v9 }
+    var letsSellersGoOn: Bool { self >= .v9 }
     /// Whether orders of archived events may leave memory. Every member can then read such files.
     var allowsColdOrders: Bool { self >= .v10 }
     /// Whether an expiry step deletes the rows of forgotten events only if it also trims the feed.

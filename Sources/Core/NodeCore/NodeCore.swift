@@ -46,7 +46,7 @@ package struct NodeCore: Sendable {
     var payments = PaymentDriver()
     var paymentWaiters = PaymentWaiters()
     var coldOrders = ColdOrderLoader()
-    var repair = ColdOrderRepair()
+    var coldOrderDamage = ColdOrderDamage()
 
     // This node's relation to the others.
     var clocks: Clocks
@@ -168,7 +168,7 @@ package struct NodeCore: Sendable {
         case .coldOrdersLoaded(let answers, let failed):
             receiveColdOrders(answers, failed: failed)
         case .coldOrdersDamaged:
-            repair.isDamaged = true
+            coldOrderDamage.isDamaged = true
         case .freeSpace(let bytes):
             recordFreeSpace(bytes: bytes, &effects)
         case .memory(let use):
@@ -309,7 +309,7 @@ extension NodeCore {
         watchState(&effects)
         watchSpace(&effects)
         watchMemory()
-        repairColdOrders(&effects)
+        replaceDamagedColdOrders(&effects)
         updateEligibility()
         for _ in 0..<min(Int(ticks), Self.ticksPerIterationMax) { raft.tick(effects: &raftEffects) }
         // Everything below depends on the node's role after the ticks.

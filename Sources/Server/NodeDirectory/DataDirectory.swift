@@ -144,10 +144,10 @@ package struct DataDirectory {
 
     /// Makes the next startup replace the shards' files with those of the downloaded snapshot, and
     /// keep the log.
-    package func requestRepair() throws(StartError) {
+    package func requestShardReplacement() throws(StartError) {
         var disk = PosixDisk()
         try failing(as: StartError.disk) { () throws(DiskError) in
-            try disk.writeFile(DirectoryLayout.repairName, in: incomingDirectory, [])
+            try disk.writeFile(DirectoryLayout.replaceShardsName, in: incomingDirectory, [])
         }
     }
 
@@ -191,9 +191,9 @@ package struct DataDirectory {
 /// | `restored` | which backup the node began with, and whether its events were paused |
 /// | `trapped` | the entry at which the node trapped |
 /// | `dev-clock` | `holdfast dev` made the directory; the seconds that its clock is ahead |
-/// | `damaged/` | what `Repair` has set aside |
+/// | `damaged/` | the damaged files that a startup has set aside |
 /// | `identity.initialising`, `identity.restoring` | the node is being created, or restored |
-/// | `identity.after.…` | it is being repaired |
+/// | `identity.after.…` | its damaged files are being set aside |
 package struct DirectoryLayout: Hashable, Sendable {
     package let path: String
 
@@ -213,7 +213,7 @@ package struct DirectoryLayout: Hashable, Sendable {
     static let trappedName = "trapped"
     /// While this file is in `incomingDirectory`, log and shards are being replaced.
     static let installationPlanName = "plan"
-    static let repairName = "repair"
+    static let replaceShardsName = "repair"
 
     package var identityFile: String { "\(path)/\(Self.identityName)" }
     package var logDirectory: String { "\(path)/wal" }

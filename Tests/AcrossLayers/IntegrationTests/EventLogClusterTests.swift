@@ -6,9 +6,9 @@ extension ClusterTests {
         @Test func eventLogShowsWhichKeyDidWhat() throws {
             try withCluster(.one) { cluster in
                 let globe = try Tenant("globe", in: cluster)
-                let till = try cluster.issue("till", "seller", by: globe.admin.text).text
+                let cashier = try cluster.issue("till", "seller", by: globe.admin.text).text
                 let event = "/events/\(globe.event)"
-                let moved = try globe.sell(2, exchanging: (try globe.sell(1), 1), as: till)
+                let moved = try globe.sell(2, exchanging: (try globe.sell(1), 1), as: cashier)
                 for call in [
                     Call(.patch, event, #"{"prices":{"*":900},"max_seats_per_user":null}"#),
                     .post(event + "/blocks", #"{"seat_ids":["S-A-9"],"allotment":"fans"}"#),

@@ -179,8 +179,8 @@ extension ClusterTests {
                 try KeptSale(in: cluster, key: key).exchanges
                     + (level < KeptEvening.level ? [] : KeptEvening.play(in: cluster, key: key))
                     + (level < KeptShop.level ? [] : KeptShop.play(in: cluster, key: key))
-                    + (level < KeptTill.level ? [] : KeptTill.play(in: cluster, key: key))
-                    + (level < 12 ? [] : KeptTill.handOver(in: cluster, key: key))
+                    + (level < KeptCashDesk.level ? [] : KeptCashDesk.play(in: cluster, key: key))
+                    + (level < 12 ? [] : KeptCashDesk.handOver(in: cluster, key: key))
             }
             let first = try sell("first")
             let saved = try Program.run(

@@ -56,7 +56,7 @@ import Testing
         world.apply(.shard(event.shard, .setAllotment(terms)))
     }
 
-    private mutating func holdAtTill(_ seat: UInt32) -> Outcome {
+    private mutating func holdAsCashier(_ seat: UInt32) -> Outcome {
         var hold = HoldSeats(
             event: event, hold: HoldID(beside: event, bits: world.bits()), user: "till",
             key: "\(seat)", seats: [SeatIndex(seat)], ttlSeconds: nil)
@@ -106,7 +106,7 @@ import Testing
         allot([0, 1])
         let tickets = try world.admittedAndWaiting(event)
         try pay(world.hold(event, seats: [0], user: "fan", allotment: fans))
-        try pay(holdAtTill(2))
+        try pay(holdAsCashier(2))
         let first = try pay(world.hold(event, 3, user: "ann", ticket: tickets[0]))
         _ = try exchange([3], of: first, for: [4], user: "ann")
         world.admit(event)
@@ -200,7 +200,7 @@ import Testing
         let between = try #require(text(second))
         #expect(between.split(separator: "\n").count == before.split(separator: "\n").count + 1)
         _ = world.cancel(orders[0])
-        try pay(holdAtTill(7))
+        try pay(holdAsCashier(7))
         world.change(event) { $0.maxSeatsPerUser = 9 }
         _ = world.block(event, [8])
         world.apply(.shard(event.shard, .giveOrder(GiveOrder(order: orders[1], user: "heir"))))

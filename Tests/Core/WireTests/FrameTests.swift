@@ -68,7 +68,7 @@ struct FrameTests {
             let victim = random.next(in: header...bytes.count - 1)
             bytes[victim] = random.next(in: 0...1) == 0 ? 0xFF : UInt8(random.next(in: 0...255))
         }
-        repairChecksum(&bytes)
+        recomputeChecksum(&bytes)
         var reader = FrameReader(seed: FrameSamples.seed)
         reader.feed(bytes)
         let outcome = Result { () throws(FrameError) in try reader.drain() }
@@ -143,7 +143,7 @@ struct FrameTests {
                     AppendRequest(term: Term(1), previous: .zero, entries: [], commit: .zero)),
                 sentAt: FrameSamples.sentAt, into: &bytes)
             bytes[FrameSamples.headBytes + offset + 7] = 0xFF
-            repairChecksum(&bytes)
+            recomputeChecksum(&bytes)
             var reader = FrameReader(seed: FrameSamples.seed)
             reader.feed(bytes)
             #expect(throws: FrameError.invalidField(.raft)) { try reader.next() }
@@ -176,7 +176,7 @@ struct FrameTests {
         #expect(throws: error) { try reader.next() }
     }
 
-    private func repairChecksum(_ bytes: inout [UInt8]) {
+    private func recomputeChecksum(_ bytes: inout [UInt8]) {
         var crc = CRC32C(seed: FrameSamples.seed.checksum)
         crc.update(bytes[..<20])
         crc.update(bytes[FrameSamples.headBytes...])

@@ -50,7 +50,7 @@ struct SnapshotInstallation {
 
     /// Writes the plan. Returns nil if the log already has everything in the snapshot.
     ///
-    /// In that case the snapshot may have been fetched to repair damaged files. This function then
+    /// In that case the snapshot may have been fetched to replace damaged files. This function then
     /// replaces the shards' files at once, and keeps the log. That needs no plan, because after a
     /// crash the log can bring any mix of old and new files to the same index.
     private mutating func makePlan() throws(StartError) -> LogBeginning? {
@@ -73,15 +73,16 @@ struct SnapshotInstallation {
             logContinuesSnapshot = log.continues(manifest.position)
             return log.beginning(after: manifest.position)
         }
-        let isRepair =
-            logContinuesSnapshot && FileSystem.exists("\(folder)/\(DirectoryLayout.repairName)")
+        let replacesOnlyShards =
+            logContinuesSnapshot
+            && FileSystem.exists("\(folder)/\(DirectoryLayout.replaceShardsName)")
         // `beginning` is nil if the log needn't be replaced.
-        guard beginning != nil || isRepair else { return nil }
+        guard beginning != nil || replacesOnlyShards else { return nil }
         try failing(as: StartError.store) { () throws(StoreError) in
             try SeatStore.adopt(directory: folder, by: identity.store)
         }
         guard let beginning else {
-            // This is a repair, which keeps the log. Mark the download as used, and move its files.
+            // Only damaged shards are replaced. Mark the download as used, and move its files.
             // If the process dies halfway, the node finds the remaining damage again.
             try failing(as: StartError.disk) { () throws(DiskError) in
                 for name in [

@@ -67,7 +67,8 @@ extension Node {
         switch ending {
         // After an oversell, the node stays up for a while to serve its metrics, so that the alert
         // can fire. Every other ending takes effect at once.
-        case .stopped, .failed, .distrusted, .repair, .restart, .disowned, .onlyCopy: end(ending)
+        case .stopped, .failed, .distrusted, .replaceShards, .restart, .disowned, .onlyCopy:
+            end(ending)
         case .oversold:
             phase = .quarantined(until: loop.now + Self.quarantine)
             mesh?.close()

@@ -231,7 +231,7 @@ final class SharedHealth: Sendable {
 /// Describes files that a running node has lost, and that its next startup needs.
 enum FileLoss: Equatable, Sendable {
     /// The node has written the log's files again, or somebody has put the files back.
-    case repaired
+    case backInPlace
     case log
     case identity
     /// The file may still be there, but the node may not use it.
@@ -252,7 +252,7 @@ enum FileLoss: Equatable, Sendable {
 
     var summary: StaticString {
         switch self {
-        case .repaired, .log, .identity: "files were deleted"
+        case .backInPlace, .log, .identity: "files were deleted"
         case .inaccessible: "files can't be used"
         }
     }
@@ -262,7 +262,7 @@ enum FileLoss: Equatable, Sendable {
             "so this node can't start again. Don't restart it before you have read \"Deleted "
             + "files\" in the runbook."
         return switch self {
-        case .repaired:
+        case .backInPlace:
             "Its Raft log or its identity was deleted, but is back in place. Nothing is lost. Stop "
                 + "whatever deletes files in its `data_dir`, and then restart the node."
         case .log: "Files of its Raft log were deleted and can't be written again, \(danger)"

@@ -36,7 +36,7 @@ extension Node {
         // This node isn't behind. It has downloaded the snapshot because its own files are damaged.
         case .arrived(let position) where core.needsFiles(of: position):
             logger.info("restarting to replace damaged files with another member's")
-            leave(.repair, within: Self.handOverTimeout)
+            leave(.replaceShards, within: Self.handOverTimeout)
         case .arrived(let position):
             handle(.snapshotArrived(position))
             // If the core still needs the snapshot, it has just halted, and the node restarts from

@@ -37,7 +37,7 @@ final class Node {
         /// The node restarts from a downloaded snapshot.
         case restart
         /// The node restarts from a snapshot only to replace damaged files.
-        case repair
+        case replaceShards
         /// The cluster that this node bootstrapped, or was about to, already exists without it.
         case disowned
         /// The cluster lacks this node's entries from this index on, and they may be sales.

@@ -170,9 +170,9 @@ package final class NodeProcess {
             let reason = DataDirectory(of: configuration).disown(keepingEntriesFrom: index)
             logger.error("ended", ["reason": "\(reason)"])
             return .exit(1)
-        case .repair:
+        case .replaceShards:
             do {
-                try DataDirectory(of: configuration).requestRepair()
+                try DataDirectory(of: configuration).requestShardReplacement()
             } catch {
                 logger.error("the repair can't begin", ["reason": "\(error)"])
             }

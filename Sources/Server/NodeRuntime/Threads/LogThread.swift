@@ -129,7 +129,7 @@ struct LogThread {
     private mutating func checkFiles() {
         filesCheckedAt = SystemClock.monotonicNow()
         let layout = DirectoryLayout(space.path)
-        var loss: FileLoss? = wereFilesDeleted ? .repaired : nil
+        var loss: FileLoss? = wereFilesDeleted ? .backInPlace : nil
         // `exists` is also false if the folder can't be accessed. So the identity counts as deleted
         // only if it is missing both before and after the check of access.
         let hasIdentity = FileSystem.exists(layout.identityFile)
@@ -139,7 +139,7 @@ struct LogThread {
             loss = .identity
             wereFilesDeleted = true
         } else if log.lacksFiles() {
-            loss = (try? log.rewriteMissingFiles()) == nil ? .log : .repaired
+            loss = (try? log.rewriteMissingFiles()) == nil ? .log : .backInPlace
             wereFilesDeleted = true
         }
         if loss != fileLoss { _ = outbox.offer(.filesLost(loss)) }

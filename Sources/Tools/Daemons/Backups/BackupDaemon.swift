@@ -58,7 +58,7 @@ struct BackupDaemon: ~Copyable {
         // Close the open log file at the end, because `holdfast offsite` copies only closed files.
         defer { try? folder.closeFile() }
         while !isStopped() {
-            try repair()
+            try beginAgainIfDamaged()
             if folder.isFileDue { try folder.closeFile() }
             try finishDownload()
             let bytes = try copyPage()
@@ -74,7 +74,7 @@ struct BackupDaemon: ~Copyable {
 
     /// Checks whether a file was removed or damaged. If so, the backup begins again with a new
     /// snapshot.
-    private mutating func repair() throws {
+    private mutating func beginAgainIfDamaged() throws {
         let loss = folder.missingFile.map { "\($0) has disappeared" }
         guard let flaw = try loss ?? survey.flaw(in: folder.path, upTo: folder.saved) else {
             return

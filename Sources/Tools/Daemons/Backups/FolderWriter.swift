@@ -174,7 +174,7 @@ struct FolderWriter: ~Copyable {
         }
     }
 
-    // MARK: snapshots and repairs
+    // MARK: snapshots and new beginnings
 
     /// Gives the downloaded snapshot its name, and also the drafts if they continue it. Removes
     /// what is left of failed downloads.

@@ -39,7 +39,7 @@ struct EntryFacts {
     var amendedBySellers: Set<HoldID> = []
     /// Whether the rules that level 12 added for box offices apply: the feed reports pay-later
     /// orders, and a lost dispute can still be won.
-    var hasTillRules = false
+    var hasCashierRules = false
     /// Whether an exchange keeps the sequence in which payments are refunded.
     var keepsRefundOrder = false
     /// Whether adding seats to a hold needs a turn in the waiting room, while presale seats don't.
@@ -83,7 +83,7 @@ extension EntryFacts {
         boundsWishes = level >= .v10
         inheritsTypes = level >= .v10
         storesDateHistory = level >= .v11
-        hasTillRules = level >= .v12
+        hasCashierRules = level >= .v12
         keepsRefundOrder = level >= .v12
         for logged in commands {
             switch logged.unattributed {
@@ -110,7 +110,7 @@ extension EntryFacts {
             case .shard(_, .amendHold(let amendment)):
                 amended.insert(amendment.hold)
                 if amendment.isBySeller { exemptFromTurns.insert(amendment.hold) }
-                if amendment.isBySeller, hasTillRules { amendedBySellers.insert(amendment.hold) }
+                if amendment.isBySeller, hasCashierRules { amendedBySellers.insert(amendment.hold) }
             case .shard(_, .correctOrder(let correction)):
                 if case .reissue(let reissue) = correction.action { asked.insert(reissue.hold) }
             case .shard(_, .cancelOrder(let command)):

@@ -20,7 +20,7 @@ extension PaymentRow {
             former.count <= disputes.count
             && zip(former, disputes).allSatisfy { old, new in
                 // From feature level 12 on, a lost dispute can still be won.
-                let isReversed = facts.hasTillRules && (old.status, new.status) == (.lost, .won)
+                let isReversed = facts.hasCashierRules && (old.status, new.status) == (.lost, .won)
                 return old.reference == new.reference
                     && (old.status == .open || old == new || isReversed)
             }

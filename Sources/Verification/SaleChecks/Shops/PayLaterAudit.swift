@@ -38,7 +38,7 @@ struct PayLaterAudit {
             let feedRows = changes.feed.filter { $0.orderNumber == row.number }
             let hold = changes.holds.last { $0.number == row.holdNumber }
             return priceFlaws(of: row, hold)
-                + (facts.hasTillRules ? feedFlaws(row, orders[row.number], own, feedRows) : [])
+                + (facts.hasCashierRules ? feedFlaws(row, orders[row.number], own, feedRows) : [])
         }
     }
 

@@ -63,7 +63,7 @@ package struct CommittedSale {
             ]
         }
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
-        books?.hasTillRules = batch.featureLevel >= .v12
+        books?.hasCashierRules = batch.featureLevel >= .v12
         if batch.featureLevel >= .v13, books?.upgradedAt == nil {
             books?.upgradedAt = entry.index
         }

@@ -190,7 +190,7 @@ extension Books {
     /// so.
     func bouncedRefunds(_ inventory: Inventory) -> [RefundID] {
         refunds.values.filter { refund in
-            hasTillRules && refund.row.status == .due
+            hasCashierRules && refund.row.status == .due
                 && refund.debt.request.flatMap { inventory.refund($0) }?.status == .confirmed
         }.map(\.row.id).sorted()
     }
@@ -204,7 +204,7 @@ extension Books {
                 guard let payment = payments[id] else { continue }
                 let own = byPayment[id, default: []].filter { $0.refund == nil }
                 let matchesPayment = own.allSatisfy {
-                    $0.names(payment.till) && $0.currency == payment.currency
+                    $0.names(payment.cashier) && $0.currency == payment.currency
                 }
                 if own.total == payment.amount - chargedBack(of: id), matchesPayment { continue }
                 flaws.append("\(payment) is booked as \(own)")
@@ -216,7 +216,7 @@ extension Books {
                 }
                 let isAsReported = own.filter { $0.kind == .payout }.allSatisfy { entry in
                     let payout = refund.payouts.first { $0.reference == entry.reference }
-                    return entry.names(payout?.till)
+                    return entry.names(payout?.cashier)
                         && entry.method == payout?.method ?? entry.method
                 }
                 if own.total == -refund.received, isAsReported { continue }
@@ -276,8 +276,8 @@ extension Books {
 
 extension LedgerEntry {
     /// Whether the entry names this API key as its seller. Nil matches any seller.
-    fileprivate func names(_ till: String?) -> Bool {
-        till.map { Owner($0).name == seller } ?? true
+    fileprivate func names(_ cashier: String?) -> Bool {
+        cashier.map { Owner($0).name == seller } ?? true
     }
 }
 

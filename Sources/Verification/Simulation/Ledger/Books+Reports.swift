@@ -7,7 +7,7 @@ extension Books {
     /// A cashier's or a shop's attempt to pay a refund.
     struct Payout {
         let reference: String
-        let till: String?
+        let cashier: String?
         let amount: Int64
         let entry: LogIndex
         var status: PayoutStatus
@@ -17,14 +17,14 @@ extension Books {
         /// rather than a repeat of this one. It does if the key differs, or if both reports have a
         /// reference and these differ.
         func differs(from other: String, by key: String) -> Bool {
-            guard let till else { return false }
-            return till != key || Set([other, reference]).subtracting([""]).count > 1
+            guard let cashier else { return false }
+            return cashier != key || Set([other, reference]).subtracting([""]).count > 1
         }
     }
 
     /// - Parameter owed: the amount that a till was told to pay out.
     mutating func take(
-        _ report: ObserveRefund, by till: String?, _ owed: Int64?, in entry: LogIndex
+        _ report: ObserveRefund, by cashier: String?, _ owed: Int64?, in entry: LogIndex
     ) {
         guard var refund = refunds[report.refund] else { return }
         switch report.status {
@@ -34,7 +34,7 @@ extension Books {
             refund.hasFailed = true
         case .paidOut:
             let payout = Payout(
-                reference: report.reference, till: till, amount: owed ?? refund.row.amount,
+                reference: report.reference, cashier: cashier, amount: owed ?? refund.row.amount,
                 entry: entry, status: report.payoutStatus ?? .succeeded, method: report.method)
             take(payout, of: &refund, report, owed)
         case .delayed: break
@@ -52,12 +52,13 @@ extension Books {
         let slot = refund.payouts.firstIndex { $0.reference == report.reference }
         if report.payoutStatus == nil, let first = slot.map({ refund.payouts[$0] }) ?? live {
             // The sender of such a report pays after this answer, unless it has done so before.
-            let isSame =
-                if let till = payout.till { !first.differs(from: report.reference, by: till) } else
-                { true }
+            var isSame = true
+            if let cashier = payout.cashier {
+                isSame = !first.differs(from: report.reference, by: cashier)
+            }
             let isRepeated = first.status == .succeeded || first.status == .pending && slot != nil
             expect(
-                !hasTillRules || isSame && isRepeated, .paidOnce,
+                !hasCashierRules || isSame && isRepeated, .paidOnce,
                 "\(user) has got \(report) after \(first)")
             if slot == nil { return }
         }

@@ -65,7 +65,7 @@ struct Books {
         let currency: String
         let amount: Int64
         /// The API key that has taken a pay-later order's money.
-        let till: String?
+        let cashier: String?
         let method: String
         /// The API key that has reported a seller's money, if the log names it.
         let reporter: String?
@@ -121,7 +121,7 @@ struct Books {
     /// user's erasure command. After that erasure, there is no address to inherit.
     private var holdsInheritingEmail: [HoldID: ErasePersonalData] = [:]
     /// Whether the current entry has the rules that level 12 has added for tills.
-    var hasTillRules = false
+    var hasCashierRules = false
     /// The first entry at feature level 13.
     var upgradedAt: LogIndex?
 
@@ -150,7 +150,7 @@ struct Books {
         switch (command, outcome) {
         case (.hold, .hold(let hold, .first)):
             holds[ErasePersonalData(user: hold.user), default: []].insert(hold.id)
-            if hasTillRules, hold.terms?.formerOrder != nil {
+            if hasCashierRules, hold.terms?.formerOrder != nil {
                 holdsInheritingEmail[hold.id] = ErasePersonalData(user: hold.user)
             }
         case (.giveOrder(let change), .order):
@@ -169,8 +169,8 @@ struct Books {
         case (.settlePayment(let report), .order(let order, .first)):
             if report.isPaid { check(report, for: order) }
             let reported = report.refundsIfUnused == true ? report.payment : nil
-            settle(order.id, inventory, till: key, reported: reported)
-        case (.bookPaid, .order(let order, .first)): settle(order.id, inventory, till: key)
+            settle(order.id, inventory, cashier: key, reported: reported)
+        case (.bookPaid, .order(let order, .first)): settle(order.id, inventory, cashier: key)
         case (_, .order(let order, .first)): settle(order.id, inventory)
         case (_, .payment(let payment, .first)): settle(payment.order, inventory)
         case (.moveStep(let step), .done): take(step, inventory)
@@ -205,7 +205,7 @@ struct Books {
         let hasNewUser = (change.user ?? account.user) != account.user
         if isRenamed || hasNewUser {
             account.formerHolders.append(Person(user: account.user, holder: old))
-            if !hasTillRules { account.knowsCreditors = false }
+            if !hasCashierRules { account.knowsCreditors = false }
         } else if change.annotations?.holder == TicketHolder() {
             // An empty holder erases the order's names, including those of former holders.
             account.formerHolders = account.formerHolders.map { Person(user: $0.user) }
@@ -247,7 +247,7 @@ struct Books {
             report.expectedAmount ?? payment.amount == payment.amount, .chargedAsShown,
             "\(order.user) has paid \(report), which is booked as \(payment.amount)")
         expect(
-            !hasTillRules || !payment.isPayLater || order.event.content.status != .cancelled
+            !hasCashierRules || !payment.isPayLater || order.event.content.status != .cancelled
                 || report.refundsIfUnused == true && !isBooking,
             .termsOfSale, "\(order.user) has paid \(report) for a cancelled show")
     }
@@ -258,8 +258,8 @@ struct Books {
     ///   - reported: the payment that a seller's report with `refundsIfUnused` names.
     ///   - credit: the amount that stays for seats of another event.
     private mutating func settle(
-        _ id: OrderID, _ inventory: Inventory, refunding refund: Int64? = nil, till: String? = nil,
-        reported: PaymentID? = nil, keeping credit: Int64 = 0
+        _ id: OrderID, _ inventory: Inventory, refunding refund: Int64? = nil,
+        cashier: String? = nil, reported: PaymentID? = nil, keeping credit: Int64 = 0
     ) {
         guard let order = inventory.order(id) else { return }
         open(order)
@@ -268,7 +268,7 @@ struct Books {
             order.status == .confirmed && $0.status == .succeeded && !$0.isSurplus
         }
         let first = reported.flatMap { payments[$0] ?? payments[booking?.id ?? $0] }
-        let paid = receivePayments(of: order, till: till, after: first)
+        let paid = receivePayments(of: order, cashier: cashier, after: first)
         let isBooking = order.confirmedAt != nil && accounts[id]?.isBooked == false
         // The money that the order no longer needs: new payments plus the fall in its worth. It is
         // negative if an exchange's new seats cost more than was paid for them.
@@ -322,7 +322,7 @@ struct Books {
     /// Records the order's new successful payments, and returns their sum. A payment by the
     /// provider `moved` is skipped, because it only represents money in another event's order.
     private mutating func receivePayments(
-        of order: OrderView, till: String?, after first: Payment?
+        of order: OrderView, cashier: String?, after first: Payment?
     ) -> Int64 {
         let new = order.payments.filter {
             $0.status == .succeeded && payments[$0.id] == nil && $0.provider != PaymentRow.moved
@@ -330,8 +330,9 @@ struct Books {
         for payment in new {
             payments[payment.id] = Payment(
                 currency: order.event.currency, amount: payment.amount,
-                till: payment.isPayLater ? till : nil, method: payment.method, reporter: till,
-                needsReview: first?.reporter.map { $0 != till && first?.method != "cash" })
+                cashier: payment.isPayLater ? cashier : nil, method: payment.method,
+                reporter: cashier,
+                needsReview: first?.reporter.map { $0 != cashier && first?.method != "cash" })
             chains[accounts[order.id]?.chain ?? order.id]?.payments.append(payment.id)
         }
         return new.reduce(0) { $0 + $1.amount }

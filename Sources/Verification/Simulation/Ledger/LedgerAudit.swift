@@ -51,16 +51,16 @@ struct LedgerAudit {
 }
 
 /// A simulated accountant who reads the ledger again and again, in small pages from any node. In
-/// runs with cashiers (`hasTills`), it also follows the feed of changes.
+/// runs with cashiers (`hasCashiers`), it also follows the feed of changes.
 struct Accountant: Participant {
     let interval = Milliseconds(150)
     private var random: PRNG
     private var request: RequestID?
     private var feed: (start: FeedQuery.Start, request: RequestID?)?
 
-    init(_ random: PRNG, hasTills: Bool) {
+    init(_ random: PRNG, hasCashiers: Bool) {
         self.random = random
-        if hasTills { feed = (.oldest, nil) }
+        if hasCashiers { feed = (.oldest, nil) }
     }
 
     mutating func act(_ cluster: inout NodeCluster, _: ArraySlice<NodeSale>) {

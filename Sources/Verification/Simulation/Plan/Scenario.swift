@@ -268,10 +268,10 @@ package struct ClientLoad: Hashable, Sendable {
     /// Whether sellers with issued keys exchange between events, keep fees and erase buyers.
     package var hasAgency = false
     /// Whether those sellers also reserve seats, set prices and pay refunds out.
-    package var hasTills = false
+    package var hasCashiers = false
     /// Whether those sellers also sell presales, leave out optional fields, and pay refunds out
     /// from outdated lists.
-    var hasVariedTills = false
+    var hasVariedCashiers = false
     /// Whether somebody exchanges each of their seats for another show, and then cancels it.
     package var hasExchangeChainClient = false
     /// Whether a hold changes while somebody pays for it.

@@ -122,8 +122,8 @@ extension Scenario {
             clientLoad.postponesShows = true
             limits.retirement = limits.retirement ?? RetentionPolicy(drawnFrom: &random)
             openSalesOftenAtCurrentLevel()
-        case .tills: addTills()
-        case .variedTills: clientLoad.hasVariedTills = true
+        case .tills: addCashiers()
+        case .variedTills: clientLoad.hasVariedCashiers = true
         case .exchangeChains: addExchangeChains()
         case .upgradeFromLevel11: limits.featureLevelAtFirst = .v11
         case .lostPaymentProgram: limits.losesPaymentProgram = true
@@ -140,7 +140,7 @@ extension Scenario {
         case .wishesWithCrowds: clientLoad.hasCrowds = true
         case .ownCheckout: addOwnCheckout(&random)
         case .hostedCheckout:
-            if !clientLoad.hasTills { addTills() }
+            if !clientLoad.hasCashiers { addCashiers() }
             clientLoad.hasHostedCheckout = true
         case .seatPrices: clientLoad.pricesSeats = true
         case .tornLog: tearsLog = true
@@ -175,9 +175,9 @@ extension Scenario {
 
     /// Adds a theatre's cashiers. There are few other buyers, so that the bank's disputes mostly
     /// hit the cashiers' sales.
-    private mutating func addTills() {
+    private mutating func addCashiers() {
         clientLoad.hasAgency = true
-        clientLoad.hasTills = true
+        clientLoad.hasCashiers = true
         clientLoad.operationsPerSecond = 10
         clientLoad.webhookInterval = Milliseconds(250)
         // An order needs time for several changes before its event is archived.
@@ -190,7 +190,7 @@ extension Scenario {
     /// Nobody takes cash, because a refund that waits for its payout would keep its event from
     /// being purged.
     private mutating func addExchangeChains() {
-        addTills()
+        addCashiers()
         clientLoad.hasExchangeChainClient = true
         clientLoad.hasAgency = false
         clientLoad.blocksSeats = false

@@ -186,7 +186,7 @@ extension SimulationRun {
                     "event \(waiting?.event.text ?? "that was cancelled") still has "
                         + (left ?? "orders"))
             }
-            if bank != nil { cluster.closeTills() }
+            if bank != nil { cluster.closeCashDesks() }
             runWithoutClients(for: Milliseconds(100))
         }
     }
@@ -204,7 +204,7 @@ extension SimulationRun {
             }
             runWithoutClients(for: Milliseconds(50))
             repeatNotice(at: cluster.leader ?? NodeID(1))
-            cluster.closeTills()
+            cluster.closeCashDesks()
             // Stops repeating the bank's webhooks 20 s before the deadline, so that all attempts of
             // their calls can end. A won dispute is repeated until the cluster is upgraded, which a
             // dead member may prevent for ever.

@@ -62,8 +62,8 @@ package struct SimulationRun {
         cluster.provider.hasForgottenRefunds = scenario.limits.beganWithBackup
         cluster.provider.confirmsAtOnce = Variant.immediateConfirmation.isChosen(by: scenario.seed)
         cluster.provider.hasPartialDisputes =
-            scenario.clientLoad.hasVariedTills
-            || scenario.clientLoad.hasTills && cluster.provider.confirmsAtOnce
+            scenario.clientLoad.hasVariedCashiers
+            || scenario.clientLoad.hasCashiers && cluster.provider.confirmsAtOnce
         cluster.provider.isTroubled = Variant.troubledProvider.isChosen(by: scenario.seed)
         // Separate generators, so that a fault's draws don't affect the clients.
         var random = PRNG(seed: ~scenario.seed)
@@ -72,14 +72,14 @@ package struct SimulationRun {
             NodeClient($0, scenario, PRNG(seed: random.next()))
         }
         participants = scenario.clientLoad.participants(seed: scenario.seed)
-        let hasTills = scenario.clientLoad.hasTills
-        if hasTills { cluster.safety.sale.books = Books() }
-        if hasTills || Variant.bank.isChosen(by: scenario.seed) {
+        let hasCashiers = scenario.clientLoad.hasCashiers
+        if hasCashiers { cluster.safety.sale.books = Books() }
+        if hasCashiers || Variant.bank.isChosen(by: scenario.seed) {
             bank = Bank(
                 PRNG(seed: mix64(scenario.seed ^ 0xBA2C)),
-                disputesDebts: scenario.clientLoad.hasVariedTills)
+                disputesDebts: scenario.clientLoad.hasVariedCashiers)
             participants.append(
-                Accountant(PRNG(seed: mix64(scenario.seed ^ 0xACC7)), hasTills: hasTills))
+                Accountant(PRNG(seed: mix64(scenario.seed ^ 0xACC7)), hasCashiers: hasCashiers))
         }
         serials = Array(repeating: 0, count: clients.count)
         self.random = random
@@ -95,7 +95,7 @@ package struct SimulationRun {
         let sections = load.hasWishes ? WishOrganizer.sections : NodeSale.sections
         sales.append(
             cluster.openSale(ttlSeconds: load.ttlSeconds, sections: sections) {
-                if load.hasTills { Agency.prepare(&$0, number: 0) }
+                if load.hasCashiers { Agency.prepare(&$0, number: 0) }
             })
         setTimers()
         runFaults()
@@ -222,7 +222,7 @@ package struct SimulationRun {
             sale.event, ttlSeconds: scenario.clientLoad.ttlSeconds,
             onSaleAt: sales.count % 3 == 1 ? opening : nil,
             maxSeatsPerUser: sales.count % 4 == 2 ? 4 : nil
-        ) { if scenario.clientLoad.hasTills { Agency.prepare(&$0, number: sales.count) } }
+        ) { if scenario.clientLoad.hasCashiers { Agency.prepare(&$0, number: sales.count) } }
         pendingSaleRequest = cluster.submit(event, to: cluster.leader ?? NodeID(1))
         set(.newSale, after: scenario.clientLoad.saleInterval)
     }

@@ -6,16 +6,16 @@ import Primitives
 /// named tickets of several types, exchange them within and between events, cancel for a fee,
 /// correct orders, and erase their buyers. API keys are replaced, and the old ones are still tried.
 struct Agency: Participant {
-    var interval: Milliseconds { Milliseconds(hasTills ? 20 : 40) }
+    var interval: Milliseconds { Milliseconds(hasCashiers ? 20 : 40) }
     static let salesMax = 3
     static let types = ["adult", "child"]
     private static let organizer = Requester(name: "office", maySell: true, mayOrganize: true)
 
-    /// Whether every second step is a cashier's action from `Agency+Tills.swift`.
-    private let hasTills: Bool
+    /// Whether every second step is a cashier's action from `Agency+Cashiers.swift`.
+    private let hasCashiers: Bool
     /// Whether the tills also sell presales, leave out optional fields, and pay refunds out from
     /// outdated lists.
-    let hasVariedTills: Bool
+    let hasVariedCashiers: Bool
     private var lastPresale: EventID?
     var random: PRNG
     private(set) var inbox = Inbox()
@@ -24,28 +24,28 @@ struct Agency: Participant {
 
     init(_ random: PRNG, _ load: ClientLoad) {
         self.random = random
-        hasTills = load.hasTills
-        hasVariedTills = load.hasVariedTills
+        hasCashiers = load.hasCashiers
+        hasVariedCashiers = load.hasVariedCashiers
     }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
         inbox.collect(from: cluster)
         step += 1
-        if hasVariedTills, let sale = sales.last, sale.event != lastPresale {
+        if hasVariedCashiers, let sale = sales.last, sale.event != lastPresale {
             lastPresale = sale.event
             cluster.submit(Self.beginPresale(at: sale), by: &random)
-        } else if hasVariedTills, step % 8 == 0 {
+        } else if hasVariedCashiers, step % 8 == 0 {
             let change = changeOfPresale(
                 at: sales.suffix(Self.salesMax).pick(&random),
                 level: cluster.safety.sale.inventory.appliedLevel)
             cluster.submit(change, by: &random)
-        } else if hasVariedTills, step % 8 == 4,
+        } else if hasVariedCashiers, step % 8 == 4,
             let change = growth(in: cluster.safety.sale.inventory)
         {
             inbox.expect(cluster.submit(withAnyKey(change), by: &random))
         }
-        if hasTills, keys.count >= 2, step % 2 == 0 {
-            for operation in workAtTills(sales, cluster.safety.sale) {
+        if hasCashiers, keys.count >= 2, step % 2 == 0 {
+            for operation in workAtCashDesks(sales, cluster.safety.sale) {
                 inbox.expect(cluster.submit(operation, by: &random))
             }
             return
@@ -84,14 +84,14 @@ struct Agency: Participant {
         }
         let key = IssueKey(
             digest: Digest256(high: bits, low: 0), name: "agent \(keys.count % 2)", role: "seller",
-            organization: hasTills ? Self.organization : nil, issuer: "office")
+            organization: hasCashiers ? Self.organization : nil, issuer: "office")
         keys.append(key)
         return .keys(.issue(key))
     }
 
     /// Returns the operation as a request by one of the agency's keys.
     mutating func withAnyKey(_ operation: WriteOperation) -> WriteOperation {
-        .by(anyKey(), hasVariedTills ? varied(operation) : operation)
+        .by(anyKey(), hasVariedCashiers ? varied(operation) : operation)
     }
 
     /// Adds the presale's name to a hold that needs it, and leaves out each optional field in one
@@ -121,7 +121,7 @@ struct Agency: Participant {
     }
 
     mutating func anyKey() -> Requester {
-        if hasTills, random.next(below: 8) == 0 { return [Self.shop, Self.rival].pick(&random) }
+        if hasCashiers, random.next(below: 8) == 0 { return [Self.shop, Self.rival].pick(&random) }
         if random.next(below: 2) == 0 { return Self.organizer }
         let key = keys.suffix(3).pick(&random)
         return Requester(
@@ -135,7 +135,7 @@ struct Agency: Participant {
             let price = SectionPrice(section: "*", amount: [0, 900, 4_000].pick(&random))
             return TicketType(id: id, name: id, prices: id == "child" ? [price] : [])
         }
-        if hasTills { change.ticketTypes?.append(Self.freeType) }
+        if hasCashiers { change.ticketTypes?.append(Self.freeType) }
         return .amendEvent(change)
     }
 
@@ -156,7 +156,7 @@ struct Agency: Participant {
     }
 
     mutating func payment(for hold: HoldView) -> WriteOperation {
-        if hasTills, hold.terms?.formerOrder == nil, random.next(below: 3) == 0 {
+        if hasCashiers, hold.terms?.formerOrder == nil, random.next(below: 3) == 0 {
             return checkout(of: hold)
         }
         let forms: [PurchaseForm] = [
@@ -196,12 +196,12 @@ struct Agency: Participant {
         var hold = NewHold(
             event: sale.event, user: user, key: "a\(step)", seats: seats, ttlSeconds: 1,
             options: options, annotations: annotations, holdBits: bits)
-        hold.isBySeller = hasTills
+        hold.isBySeller = hasCashiers
         return hold
     }
 
     func guest() -> Annotations {
-        let address = hasTills ? Self.addresses[0] : nil
+        let address = hasCashiers ? Self.addresses[0] : nil
         return Annotations(holder: TicketHolder(name: "Guest \(step)", email: address))
     }
 

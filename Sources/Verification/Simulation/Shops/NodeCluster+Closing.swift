@@ -32,7 +32,7 @@ extension NodeCluster {
 
     /// After the sale, staff refund by hand what the provider can't. They also release the seats
     /// that would otherwise wait for a report, or for hours.
-    mutating func closeTills() {
+    mutating func closeCashDesks() {
         let inventory = safety.sale.inventory
         let node = leader ?? NodeID(1)
         let bounced = safety.sale.bouncedRefunds

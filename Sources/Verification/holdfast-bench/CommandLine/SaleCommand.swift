@@ -43,7 +43,7 @@ extension SaleOptions: BenchCommand {
         case "--nodes": nodes = try arguments.addresses()
         case "--key-file": keyFile = try arguments.value()
         case "--provider": provider = try arguments.address()
-        case "--till": tillFile = try arguments.value()
+        case "--till": cashBookFile = try arguments.value()
         case "--small": break
         case "--buyers": buyers = try arguments.integer(in: 1...4_000)
         case "--think-ms":
@@ -78,7 +78,7 @@ struct SaleOptions: Hashable, Sendable {
     var holdTTL = Milliseconds.seconds(4)
     /// The file that records what the shop collects without a provider. If nil, there is no shop,
     /// and everybody pays through the simulated provider.
-    var tillFile: String?
+    var cashBookFile: String?
     /// The seed for every buyer's choices. The results also depend on timing.
     var seed: UInt64 = 1
     /// The file that receives the sale's progress in thousandths, as four digits and a line feed.

@@ -29,7 +29,7 @@ struct LoadSetup {
             case .holds: holds
             case .purchase, .sellout:
                 PurchaseWorkload(
-                    holds, payee: payee ?? (options.paysCash ? .till(driver.key) : .provider))
+                    holds, payee: payee ?? (options.paysCash ? .cashDesk(driver.key) : .provider))
             case .refuse: try takeSeats(of: events[0])
             case .seatmap: ReadWorkload.seatMaps(eventID: events[0], nodes: nodes)
             case .revalidate: ReadWorkload.knownSeatMaps(eventID: events[0], nodes: nodes)

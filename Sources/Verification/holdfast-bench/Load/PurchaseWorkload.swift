@@ -7,7 +7,7 @@ final class PurchaseWorkload: Workload {
     enum Payee {
         case provider
         /// A seller who commits with `paid`.
-        case till(AdminKey)
+        case cashDesk(AdminKey)
         /// A seller who commits with `paying`, and then reports the payment.
         case checkout(AdminKey)
     }
@@ -48,7 +48,7 @@ final class PurchaseWorkload: Workload {
     private var key: AdminKey? {
         switch payee {
         case .provider: nil
-        case .till(let key), .checkout(let key): key
+        case .cashDesk(let key), .checkout(let key): key
         }
     }
 
@@ -60,7 +60,7 @@ final class PurchaseWorkload: Workload {
             object.field("idempotency_key", hold.id)
             switch payee {
             case .provider: object.field("payment_token", "tok_visa")
-            case .till:
+            case .cashDesk:
                 object.object("paid") { paid in
                     paid.field("method", "cash")
                     paid.field("reference", "till")
@@ -85,7 +85,7 @@ final class PurchaseWorkload: Workload {
             guard status == 202, let payment = HoldAnswer(body)?.payment else { return .wrong }
             steps[connection] = .report(payment: payment)
             return .preparation
-        case (.commit?, .provider), (.commit?, .till), (.report?, _):
+        case (.commit?, .provider), (.commit?, .cashDesk), (.report?, _):
             return status == 200 ? .good : status == 402 ? .refused : .wrong
         }
     }

@@ -31,7 +31,7 @@ struct SaleFixture {
                 holdTTLSeconds: Int(options.holdTTL.rawValue / 1_000)...60))
         writer = SaleWriter(
             eventID: eventID, run: name, stadium: stadium, key: driver.key,
-            cards: options.tillFile == nil ? .simulated : .stripe)
+            cards: options.cashBookFile == nil ? .simulated : .stripe)
     }
 
     /// Sells every seat to the people that `visitors` supplies, then audits each confirmed order.

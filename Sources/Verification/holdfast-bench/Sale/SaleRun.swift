@@ -24,7 +24,7 @@ final class SaleRun {
     private let options: SaleOptions
     private let progress: Progress
     private let progressFile: ProgressFile?
-    private let till: Till?
+    private let cashBook: CashBook?
     private let visitors: any VisitorSource
     private let mapReader: Caller
     private var buyers: [Buyer] = []
@@ -54,7 +54,7 @@ final class SaleRun {
         self.writer = writer
         progress = driver.progress
         progressFile = try options.progressFile.map(ProgressFile.init)
-        till = try options.tillFile.map(Till.init)
+        cashBook = try options.cashBookFile.map(CashBook.init)
         self.visitors = visitors
         pool = SeatPool(seatCount: options.stadium.seatCount)
         random = PRNG(seed: options.seed)
@@ -109,7 +109,7 @@ final class SaleRun {
         guard pool.count > 0, let visitor = visitors.next(),
             let plan = SessionPlan.draw(
                 number: sessions + 1, pool, options.stadium, thinkMax: options.thinkMax,
-                in: till != nil, &random)
+                in: cashBook != nil, &random)
         else { return .nothingFree }
         sessions += 1
         return .session(
@@ -171,19 +171,21 @@ final class SaleRun {
 
     private func takeMoney(of session: BuyerSession) {
         let number = session.plan.number
-        updateTill { () throws(BenchError) in
-            try till?.take(
+        updateCashBook { () throws(BenchError) in
+            try cashBook?.take(
                 options.stadium.price(of: session.seats), reference: writer.reference(of: number),
                 session: number)
         }
     }
 
     private func giveMoneyBack(to session: BuyerSession) {
-        updateTill { () throws(BenchError) in try till?.giveBack(session: session.plan.number) }
+        updateCashBook { () throws(BenchError) in
+            try cashBook?.giveBack(session: session.plan.number)
+        }
     }
 
-    /// Writes to the till's file. A failure becomes a finding.
-    private func updateTill(_ write: () throws(BenchError) -> Void) {
+    /// Writes to the cash book. A failure becomes a finding.
+    private func updateCashBook(_ write: () throws(BenchError) -> Void) {
         do { try write() } catch { findings.add("the till's books can't be written", "\(error)") }
     }
 
@@ -222,7 +224,7 @@ final class SaleRun {
 
 /// The shop's own record of the money that it collects. The file has a line `reference,amount` for
 /// each transaction, and refunds are negative.
-final class Till {
+final class CashBook {
     private var disk = PosixDisk()
     private let path: String
     private let file: FileHandle

@@ -95,7 +95,7 @@ struct BookFileTests {
     }
 
     /// If the blanks did not reach the end of the torn line, they are a torn line themselves.
-    @Test func aRepairThatWasCutShortIsRepaired() throws {
+    @Test func aTornLineThatWasPartlyBlankedIsBlankedAgain() throws {
         let whole = try bytes(of: disk())
         let last = try #require(whole.dropLast().lastIndex(of: UInt8(ascii: "\n"))) + 1
         for length in [last + 1, last + 30, whole.count - 1, whole.count] {

@@ -182,7 +182,7 @@ extension CreateEvent {
     func timeError(endingAt end: WallTime?, _ level: FeatureLevel) -> EventChangeError? {
         if let onSaleAt, let end, onSaleAt >= end { return .saleWithoutTime }
         if let onSaleAt, onSaleAt > lastsUntil { return .saleAfterStart }
-        if let end, end > startsAt, !level.keepsTillsOpen { return .offSaleAfterStart }
+        if let end, end > startsAt, !level.letsSellersGoOn { return .offSaleAfterStart }
         return nil
     }
 }
@@ -191,7 +191,7 @@ extension EventContent {
     /// Whether the request may take seats although the sale is closed. Sellers may go on after
     /// `offSaleAt`. But a pause stops them, too, because a restore from a backup pauses all events
     /// to keep seats from being sold twice.
-    func isOpenAtTill(isBySeller: Bool, _ level: FeatureLevel) -> Bool {
-        isBySeller && status == .onSale && level.keepsTillsOpen
+    func staysOpen(isBySeller: Bool, _ level: FeatureLevel) -> Bool {
+        isBySeller && status == .onSale && level.letsSellersGoOn
     }
 }

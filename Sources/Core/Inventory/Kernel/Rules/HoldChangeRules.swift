@@ -146,7 +146,7 @@ extension EventShard {
         let row = holds.row(at: plan.slot)
         let index = row.eventIndex
         guard let content = events[index].content else { throw .notFound(.event) }
-        if content.isClosed(at: now), !content.isOpenAtTill(isBySeller: command.isBySeller, level) {
+        if content.isClosed(at: now), !content.staysOpen(isBySeller: command.isBySeller, level) {
             throw .saleClosed(content.status)
         }
         let pool = pool(ofHold: row.number)

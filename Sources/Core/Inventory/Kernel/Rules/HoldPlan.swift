@@ -41,7 +41,7 @@ extension EventShard {
         if plan.terms != nil { try checkExchange(of: command, &plan) }
         var isClosed =
             content.isClosed(at: now)
-            && !content.isOpenAtTill(isBySeller: command.isBySeller, level)
+            && !content.staysOpen(isBySeller: command.isBySeller, level)
         // A planted bug, which only the simulator can switch on.
         plant(.closedEventSold) { isClosed = false }
         if isClosed { throw .saleClosed(content.status) }

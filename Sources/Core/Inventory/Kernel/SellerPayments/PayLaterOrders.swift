@@ -98,11 +98,11 @@ extension EventShard {
 
     /// Records how the payment was made. A pay-later order also gets the till that collects it as
     /// its seller. Call this before the money enters the ledger.
-    mutating func recordTill(of index: PaymentIndex, method: String?) {
-        let till = payments[index].row.reservedUntil == nil ? nil : requestingKey
-        guard till != nil || method != nil else { return }
+    mutating func recordCashier(of index: PaymentIndex, method: String?) {
+        let cashier = payments[index].row.reservedUntil == nil ? nil : requestingKey
+        guard cashier != nil || method != nil else { return }
         updatePayment(index) {
-            $0.seller = till ?? $0.seller
+            $0.seller = cashier ?? $0.seller
             $0.method = method ?? $0.method
         }
     }

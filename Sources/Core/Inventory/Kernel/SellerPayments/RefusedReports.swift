@@ -113,7 +113,7 @@ extension EventShard {
 
     /// Refuses the money for a pay-later order that another till has collected. Two tills may use
     /// the same reference, and a record of that one would refuse the first till's retry, too.
-    func decideRefusal(ofSecondTill report: SettlePayment, _ index: PaymentIndex)
+    func decideRefusal(ofSecondCashier report: SettlePayment, _ index: PaymentIndex)
         -> Decision<SettlementPlan>
     {
         let payment = payments[index].row

@@ -129,7 +129,7 @@ extension EventShard {
             guard payment.reservedUntil != nil, !isRepeated(command, of: payment) else {
                 return nil
             }
-            return decideRefusal(ofSecondTill: command, index)
+            return decideRefusal(ofSecondCashier: command, index)
         }
         if !refundsIfUnused, let refusal = refusal(toCollect: index) {
             return decideRefusal(refusal, of: index)
@@ -219,7 +219,7 @@ extension EventShard {
     private mutating func capture(
         _ index: PaymentIndex, as report: SettlePayment, at now: WallTime
     ) {
-        recordTill(of: index, method: report.method)
+        recordCashier(of: index, method: report.method)
         if level.relaysProviders, let key = requestingKey, key != payments[index].row.seller {
             updatePayment(index) { $0.reporter = key }
         }

@@ -243,7 +243,7 @@ extension NodeCore {
 
     /// Handles a command whose orders can't be read. One unreadable order must not keep holds from
     /// expiring, or other events from being archived.
-    /// - Returns: false if the work has to wait for a repair.
+    /// - Returns: false if the work has to wait until damaged files are replaced.
     private mutating func workAround(_ work: ColdOrderWork, _ effects: inout Effects) -> Bool {
         switch work {
         case .command(.shard(let shard, .expireDue(var step)), _):

@@ -2,7 +2,7 @@ import HTTPProtocol
 import Testing
 
 /// Sales with the rows of feature levels 11 and 12, and the answers that never change.
-enum KeptTill {
+enum KeptCashDesk {
     static let level = 11
 
     /// A type for sellers only, a moved show, two pay-later orders, and a refund that is paid out.

@@ -34,7 +34,9 @@ extension Agency {
     }
 
     /// Returns the requests of one random action of a cashier.
-    mutating func workAtTills(_ sales: ArraySlice<NodeSale>, _ log: CommittedSale) -> [Operation] {
+    mutating func workAtCashDesks(_ sales: ArraySlice<NodeSale>, _ log: CommittedSale)
+        -> [Operation]
+    {
         let sale = sales.suffix(Self.salesMax).pick(&random)
         let sold = any(of: inbox.orders.filter { $0.status == .confirmed }.suffix(3))
         let unpaid = any(of: inbox.unpaidOrders.suffix(3))
@@ -73,7 +75,7 @@ extension Agency {
         // Pays a refund out by hand, sometimes twice.
         case (27...29, _, _, _):
             var list = inbox.owed.filter { $0.wait == .payout }
-            if hasVariedTills {
+            if hasVariedCashiers {
                 list =
                     list.filter { $0.provider == PaymentRow.external }.suffix(4) + inbox.owedEarlier
             }
@@ -203,7 +205,7 @@ extension Agency {
         .payOutRefund(
             refund.id, reference: ["", "slip 1", "slip 2"].pick(&random),
             method: [nil, "cash", "transfer"].pick(&random),
-            expectedAmount: hasVariedTills && random.next(below: 3) > 0 ? refund.amount : nil)
+            expectedAmount: hasVariedCashiers && random.next(below: 3) > 0 ? refund.amount : nil)
     }
 
     /// Reads the list of open refunds, or an order in that list.

@@ -25,7 +25,7 @@ extension DataDirectory {
         "\(successorPrefix)\(Hex.encode(identity.node.incarnation.rawValue))"
     }
     private static let successorPrefix = "\(DirectoryLayout.identityName).after."
-    /// Keeps the damaged files for inspection, until the next repair. If they may be the only copy,
+    /// Keeps the damaged files for inspection, until the next damage. If they may be the only copy,
     /// they are then renamed to `damaged.before.…`, with their successor's incarnation.
     private var damagedDirectory: String { "\(path)/damaged" }
 
@@ -133,7 +133,7 @@ extension DataDirectory {
         return successor
     }
 
-    /// Empties the folder `damaged`. Files from an earlier repair may be removed if the node has
+    /// Empties the folder `damaged`. Files from earlier damage may be removed if the node has
     /// rejoined its peers since, because the peers have everything that it had. Otherwise, the
     /// files may be the only copy, so their folder is renamed.
     private func prepareDamagedDirectory(
@@ -142,7 +142,7 @@ extension DataDirectory {
         let hasEarlier =
             (try? disk.list(directory: damagedDirectory))?
             .contains(DirectoryLayout.identityName) ?? false
-        // `hadOtherVoters` is nil if the node hasn't learned the voters since the earlier repair,
+        // `hadOtherVoters` is nil if the node hasn't learned the voters since the earlier damage,
         // so it has never rejoined.
         if hasEarlier, hadOtherVoters(than: identity.node.node) == nil {
             let incarnation = Hex.encode(identity.node.incarnation.rawValue)

@@ -1,4 +1,4 @@
-// Repairs damaged cold orders, which are the orders of archived events that are only in the files.
+// Replaces damaged cold orders, which are the orders of archived events that are only in the files.
 //
 // Startup doesn't read them, so a node finds their damage while it runs. It then fetches another
 // member's snapshot, and replaces its shards' files but not its log. So it forgets nothing that it
@@ -7,8 +7,8 @@
 package import Primitives
 package import Raft
 
-/// Whether this node needs a repair, and how often it has asked for a snapshot.
-struct ColdOrderRepair: Sendable {
+/// Whether this node's cold orders are damaged, and how often it has asked for a snapshot.
+struct ColdOrderDamage: Sendable {
     var isDamaged = false
     fileprivate var askedAt = MonotonicTime.zero
     fileprivate var askCount = 0
@@ -21,7 +21,7 @@ extension NodeCore {
 
     /// Asks a member for its snapshot if this node's cold orders are damaged. A leader that can't
     /// apply its next entry also transfers leadership. Called with each tick.
-    mutating func repairColdOrders(_ effects: inout Effects) {
+    mutating func replaceDamagedColdOrders(_ effects: inout Effects) {
         if isLeading, isStuckOnColdOrders {
             // Transfer leadership, preferably to a voter that has got past this entry. Just
             // stepping down could leave no leader, because this node may have the longest log, and
@@ -31,19 +31,21 @@ extension NodeCore {
             }
             _ = transferLeadership(to: ahead)
         }
-        guard repair.isDamaged, now.monotonic >= repair.askedAt + Self.askInterval else { return }
+        guard coldOrderDamage.isDamaged, now.monotonic >= coldOrderDamage.askedAt + Self.askInterval
+        else { return }
         let others = raft.otherVoters.filter { wasHeard($0) }
         guard !others.isEmpty else { return }
-        repair.askedAt = now.monotonic
-        repair.askCount = repair.askCount + 1
+        coldOrderDamage.askedAt = now.monotonic
+        coldOrderDamage.askCount += 1
         // Ask one member `asksPerMember` times, then the next, and so on in a circle.
-        effects.snapshotSource = others[repair.askCount / Self.asksPerMember % others.count]
+        effects.snapshotSource =
+            others[coldOrderDamage.askCount / Self.asksPerMember % others.count]
     }
 
     /// Whether this node should restart with the files of a snapshot that has arrived. It keeps its
     /// log, so the log must have the snapshot's last entry.
     package func needsFiles(of snapshot: LogPosition) -> Bool {
-        repair.isDamaged && raft.term(at: snapshot.index) == snapshot.term
+        coldOrderDamage.isDamaged && raft.term(at: snapshot.index) == snapshot.term
     }
 
     /// Whether this node should make a snapshot for the peer. A damaged node usually doesn't,
@@ -51,7 +53,7 @@ extension NodeCore {
     /// entries that the peer lacks. It tries anyway, because a failed snapshot makes it transfer
     /// leadership to a member that can help.
     package func givesSnapshot(to peer: NodeID) -> Bool {
-        guard repair.isDamaged else { return true }
+        guard coldOrderDamage.isDamaged else { return true }
         guard isLeading else { return false }
         let logLacksPeersEntry = raft.term(at: health.digests.appliedIndex(of: peer)) == nil
         return logLacksPeersEntry
