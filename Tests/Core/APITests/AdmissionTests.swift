@@ -115,8 +115,8 @@ private let callers: [String?] = [
 @Test func aKeyThatIsNotKnownIsRefusedEvenWhereNoneIsNeeded() throws {
     var client = Client()
     client.configuration.openSales = true
-    for key in ["wrong", "Buyer-key", "buyer-key ", "buyer-keyx", " "] {
-        client.key = key == "buyer-key " ? "buyer-key  x" : key
+    for key in ["wrong", "Buyer-key", "buyer-key  x", "buyer-keyx", " "] {
+        client.key = key
         #expect(try status(client, .hold) == 401, "\(key)")
     }
     #expect(try status(client, .health) == 200)

@@ -88,8 +88,8 @@ struct MailJob: Hashable {
     /// Whether the job is about this refund.
     func concerns(_ other: Refund) -> Bool {
         if let refund { return other.id == refund }
-        // The version of commit 6a18edf saved jobs for all refunds, with an amount and without an
-        // id.
+        // Version 0.2.0 saved jobs for all refunds with an amount and without an id, and an outbox
+        // may still have them.
         return other.at == at && !other.isRenewed && (other.reason == .goodwill || amountDue > 0)
     }
 

@@ -139,8 +139,8 @@ struct LetterWriter {
         guard removal != nil || !refunds.isEmpty, !hasNewReader(order) else {
             return unlessAlreadySent(tickets(order))
         }
-        // The version of commit 6a18edf also saved this job, with an amount, beside the job of an
-        // exchange. Skip it if its refunds were already announced.
+        // Version 0.2.0 also saved this job, with an amount, beside the job of an exchange, and an
+        // outbox may still have it. Skip it if its refunds were already announced.
         guard job.amountDue == 0 || refunds.isEmpty || hasUnreportedChanges(refunds),
             var letter = Letter(\.changed, to: order)
         else { return nil }
