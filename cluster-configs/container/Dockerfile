@@ -10,7 +10,7 @@ WORKDIR /holdfast
 COPY Package.swift ./
 COPY Sources Sources
 COPY Tests Tests
-COPY scripts/parts/package/programs scripts/parts/package/
+COPY scripts scripts
 ARG COMMIT=unknown
 RUN HOLDFAST_COMMIT=$COMMIT scripts/parts/package/programs /programs holdfast holdfast-payments
 
