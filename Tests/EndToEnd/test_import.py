@@ -325,6 +325,16 @@ def test_an_interrupted_unimport_is_finished_by_the_next_one(
     assert "booked 2 of 2" in show.load(table) and balance(show) == 400
 
 
+def test_seats_stay_off_sale_if_their_table_is_not_imported_again(
+        cluster: Cluster, tmp_path: Path) -> None:
+    show, first, second = Show(cluster, tmp_path), numbered(range(1, 3)), numbered(range(3, 5))
+    show.load(first)
+    show.load(second)
+    run(*show.command("order", "unimport", show.id, "--yes"))
+    assert "event unblock" in show.load(first) and show.letters().startswith("BBXXA")
+    assert "event unblock" not in show.load(second) and show.letters().startswith("BBBBA")
+
+
 def test_unimport_sends_no_mail_and_keeps_sold_and_changed_orders(
         cluster: Cluster, tmp_path: Path) -> None:
     with Theatre(cluster, tmp_path).mailing() as globe:

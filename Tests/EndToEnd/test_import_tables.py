@@ -54,7 +54,12 @@ def test_a_table_gives_its_orders_at_once_or_as_its_refusal_advises(
     title, *lines = case.splitlines()
     table = "".join(f"{line}\n" for line in lines if line[0] not in "!>=")
     refusals, notes, orders = ([line[2:] for line in lines if line[0] == mark] for mark in "!>=")
-    event = cluster.make_event("Lear", HALLS[title.partition("@")[2]], {"*": 4500})
+    hall = title.partition("@")[2]
+    venue = {"name": "Globe", "sections": HALLS[""], "time_zone": "America/New_York"}
+    event = (
+        cluster.make_event("Lear", HALLS[hall], {"*": 4500}) if hall != "new-york"
+        else cluster.make_event("Lear", HALLS[""], {"*": 4500},
+                                venue_id=cluster.ask("POST", "/venues", venue)["venue_id"]))
     show = Show(cluster, tmp_path, event)
     done = attempt(*show.importing(table))
     assert done.returncode == (1 if refusals else 0), done.stdout

@@ -172,15 +172,19 @@ struct OrderImport {
             throw error
         }
         try fence.restorePause(hasResumed: !jobs.isEmpty)
-        let imported = sale.orders.filter(\.isImported).flatMap {
-            $0.listedSeats + (sale.lostSeats[$0.id] ?? [])
-        }
+        // An order that was taken back and hasn't returned may be in another table.
+        let current = sale.orders.filter { $0.isImported && !$0.isUnimported }
+        let references = Set(
+            table.map(\.paymentReference) + current.compactMap { $0.payment?.reference })
+        let imported = sale.orders.filter {
+            $0.isImported && references.contains($0.payment?.reference ?? "")
+        }.flatMap { $0.listedSeats + (sale.lostSeats[$0.id] ?? []) }
         let left = try fence.release(imported: Set(imported))
         if !left.isEmpty {
             Self.report([
-                "\(left.count) seats of an unfinished import aren't in this table, and stay off "
-                    + "sale. Import their table again. If they aren't sold, run `holdfast event "
-                    + "unblock \(shellLine([event.id] + left))`, and repeat this import"
+                "\(left.count) seats of an unfinished or mistaken import aren't in this table, "
+                    + "and stay off sale. Import their table again. If they aren't sold, run "
+                    + "`holdfast event unblock \(shellLine([event.id] + left))`, and repeat this import"
             ])
         }
         // Orders have placeholder users if their user has too many, or after an interrupted run.

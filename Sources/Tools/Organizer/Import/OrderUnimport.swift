@@ -61,7 +61,7 @@ enum OrderUnimport {
                 try takeBack(order, client)
             }
             writeToStandardError(
-                "note: the seats stay off sale until the next import ends. If there is none, run "
+                "note: the seats stay off sale until you import their orders. If you won't, run "
                     + "`holdfast event allot \(id) import --closes-at "
                     + "\(SystemClock.wallNow().text) --then public`\n"
             )

@@ -46,8 +46,8 @@ enum TicketState {
             if word == "1" || Vocabulary.yes.has(word) { return true }
             return word == "0" || text.isEmpty || Vocabulary.no.has(word) ? false : nil
         }
-        let isReason = header.plainWords.contains("reason")
-        let subject = Self(header)
+        let isReason = header.plainWords.contains("reason") || header.hasSuffix("ed by")
+        let subject = header.plainWords == ["returned"] ? .cancelled : Self(header)
         let answers = subject == .paid ? Set(values.map(answer)) : [nil]
         var states: [String: Self] = [:]
         for value in values {
@@ -90,6 +90,9 @@ struct CellTime {
         let head = text.prefix { $0 != ":" }
         var date = numbers(in: head)
         guard !date.isEmpty else { return nil }
+        if text.count == 8, 20_000_101...20_991_231 ~= date[0] {
+            date = [date[0] / 10_000, date[0] / 100 % 100, date[0] % 100]
+        }
         let words = text.plainWords
         if let minutes = numbers(in: text[head.endIndex...]).first, var hour = date.popLast() {
             if words.contains("am") || words.contains("pm") { hour %= 12 }
@@ -122,6 +125,18 @@ struct CellTime {
         if days.isEmpty, minute == nil || !date.isEmpty { return nil }
     }
 
+    /// Reads a date that has a month's name, but no year.
+    init?(_ text: String, in year: Substring) {
+        guard text.contains(where: \.isLetter) else { return nil }
+        self.init("\(year) \(text)")
+    }
+
+    /// Whether all that this says is true of a complete time.
+    func mayBe(_ other: Self) -> Bool {
+        (minute == nil || minute == other.minute)
+            && (days.isEmpty || days.contains { other.days.contains($0) })
+    }
+
     /// How many minutes a zone must be from UTC for a show's start to read like this. Nil if no
     /// zone is that far. For a date alone, the show must start after 09:00 in that zone.
     func zoneDistance(from start: WallTime) -> Int64? {
@@ -137,6 +152,12 @@ struct CellTime {
 extension Currency {
     private static let symbols = ["EUR": "€", "GBP": "£", "JPY": "¥", "INR": "₹"]
 
+    /// Signs that are words, with the currencies that use them.
+    private static let localSigns = [
+        "zł": ["PLN"], "kr": ["SEK", "NOK", "DKK", "ISK"], "fr": ["CHF"], "kč": ["CZK"],
+        "ft": ["HUF"], "lei": ["RON"],
+    ]
+
     /// Currencies whose code ends in D, such as USD and CAD, are taken to be dollars.
     var signs: [String] { [code, Self.symbols[code] ?? (code.hasSuffix("D") ? "$" : code)] }
 
@@ -145,6 +166,8 @@ extension Currency {
         let names = ["euro": "€", "euros": "€", "dollar": "$", "dollars": "$", "pounds": "£"]
         let words = text.plainWords
         let symbols = text.filter(\.isCurrencySymbol).map(String.init)
+        let bracketed = String(text.drop { $0 != "(" }.filter(\.isLetter)).lowercased()
+        if let codes = Self.localSigns[bracketed] { return !codes.contains(code) }
         // If the event's own symbol isn't known, any symbol but the euro's may be it.
         return words.contains { Vocabulary.currency.has($0) && $0 != code.lowercased() }
             || (symbols + words.compactMap { names[$0] }).contains {

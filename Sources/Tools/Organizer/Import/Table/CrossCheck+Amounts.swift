@@ -8,6 +8,8 @@ extension CrossCheck {
         let column: Column
         /// Without their signs, by line number.
         let values: [Int: Int64]
+        /// Whether some lines have no amount.
+        let hasGaps: Bool
 
         subscript(sale: Sale) -> Int64? { values[sale.line.number] }
 
@@ -18,12 +20,13 @@ extension CrossCheck {
 
         var isFee: Bool {
             let isWhole = column.isNamed(.net) && (agreesSomewhere || column.isNamed(.received))
-            return column.isNamed(.fee) && !column.isNamed(.including) && !isWhole
+            let isNetRefund = column.isNamed(.net) && column.isNamed(.refund)
+            return column.isNamed(.fee) && !column.isNamed(.including) && !isWhole && !isNetRefund
         }
 
         /// Whether some lines have a negative amount, and the others have none.
         var isOccasionalDebit: Bool {
-            values.values.contains(0)
+            (values.values.contains(0) || hasGaps)
                 && column.cells.allSatisfy { self[$0.sale] == 0 || $0.text.hasPrefix("-") }
         }
 
@@ -87,6 +90,9 @@ extension CrossCheck {
             let isOfLine = isPrice(sales.sum(\.amount), of: sale.tickets.count)
             roles =
                 differ ? [.amount] : isOfLine ? [.amount, .orderTotal] : [.orderTotal, .amount]
+        } else if let sales = repeatedTotal(among: long) {
+            sale = sales[1]
+            roles = [.orderTotal, .amount]
         } else {
             return nil
         }
@@ -99,10 +105,31 @@ extension CrossCheck {
                 sale.line, table.moneyColumn, "is ambiguous. Add \(options)"), remedy: choices[0])
     }
 
+    /// Finds an order with the price of all its seats on each line, such as 135.00 three times.
+    /// - Parameter orders: those with several lines.
+    private func repeatedTotal(among orders: [[Sale]]) -> [Sale]? {
+        guard !table.hasTotals, !table.isExport, !table.isChosen(table.moneyColumn),
+            orders.allSatisfy({ Set($0.map { table.signedMoney(in: $0.line) }).count == 1 })
+        else { return nil }
+        let singlePrices = Set(table.salesByOrder.filter { $0.count == 1 }.map { $0[0].amount })
+        return orders.first { sales in
+            let amount = table.signedMoney(in: sales[0].line)
+            // A quantity explains the amount, and has a check of its own.
+            let count = sales[0].line.cells[.quantity].flatMap { Int8($0.idText) } ?? 1
+            return count <= 1 && amount / Int64(sales[0].tickets.count) > highestPrice
+                && isPrice(amount, of: sales.reduce(0) { $0 + $1.tickets.count })
+                && !singlePrices.contains(amount)
+        }
+    }
+
     /// Nil if the column has anything but amounts in the event's currency.
     private func amounts(in column: Column) -> Amounts? {
         let isCount = column.isNamed(.count) && !column.isNamed(.refund)
-        guard !column.isNamed(.notMoney), !isCount,
+        // "Refunded to date" has amounts, but "Refund date" and "Discount code" don't.
+        let isDeduction =
+            column.isNamed(.refund, .discount)
+            && column.cells.allSatisfy { [".", ","].contains($0.text.dropLast(2).suffix(1)) }
+        guard !column.isNamed(.notMoney) || isDeduction, !isCount,
             !table.currency.isContradicted(by: column.header)
         else { return nil }
         var values: [Int: Int64] = [:]
@@ -118,7 +145,8 @@ extension CrossCheck {
             column.cells.contains { $0.text == "1" }
             && column.cells.allSatisfy { ["0", "1"].contains($0.text) }
         return values.isEmpty || areAnswers && !isCountOfRefunds(column)
-            ? nil : Amounts(column: column, values: values)
+            ? nil
+            : Amounts(column: column, values: values, hasGaps: values.count < table.sales.count)
     }
 
     private func isCountOfRefunds(_ column: Column) -> Bool {
@@ -174,14 +202,23 @@ extension CrossCheck {
 
     /// Finds a payment or a total that differs by more than the table's fees and taxes.
     private func otherPayment(_ amounts: Amounts, _ all: [Amounts]) -> Contradiction? {
-        let fees = all.filter(\.isFee)
+        // A fee may have any header, so each small amount may explain a difference.
+        let fees = all.filter { other in
+            other.isFee
+                || !other.column.isNamed(.refund, .discount, .received, .total, .price)
+                    && table.sales.allSatisfy { other[$0] ?? 0 <= $0.amount / 4 }
+        }
         let isPaid = amounts.column.isNamed(.received)
         guard isPaid || !readsPayments && !table.hasTotals, !table.hasDeductions else { return nil }
         let sale = table.sales.first { sale in
             let order = table.orders[sale.order]
-            guard let value = amounts[sale], !readings(of: sale).contains(value) else {
-                return false
-            }
+            // Under "Total", the price of one seat doesn't confirm a line with several.
+            let isTotal = amounts.column.isNamed(.total) && !amounts.column.isNamed(.price)
+            let readings = isTotal ? [sale.amount, order.amount] : self.readings(of: sale)
+            guard let value = amounts[sale], !readings.contains(value) else { return false }
+            // What the seller has received lacks the fees.
+            let takings = fees.filter(\.isFee).reduce(sale.amount) { $0 &- ($1[sale] ?? 0) }
+            if value == takings, !amounts.column.words.contains("paid") { return false }
             // A total may also cover fees, and lines that aren't read as part of this order.
             let hasOtherLines =
                 table.leftOut[order.number] != nil || table.numberColumn == nil && !isPaid
@@ -195,7 +232,7 @@ extension CrossCheck {
                     let extra = sales.sum { fee[$0] ?? 0 }
                     return sums + sums.map { $0 &+ extra }
                 }
-                return readings(of: sale).contains { sums.contains(value &- $0) }
+                return readings.contains { sums.contains(value &- $0) }
             }
         }
         guard let sale, let value = amounts[sale] else { return nil }
@@ -238,9 +275,12 @@ extension CrossCheck {
             let full = sale.amount &+ value
             if role == .discount {
                 let unit = sale.tickets[0].price
+                // A percentage is taken of the full price.
+                let isReduced = fullPrices.contains {
+                    table.amount(sale.line, at: amounts.column.index, of: $0) == $0 - unit
+                }
                 if !prices.contains(unit),
-                    fullPrices.contains(full) || fullPrices.contains(unit + value)
-                        || value > sale.amount
+                    isReduced || fullPrices.contains(full) || value > sale.amount
                 {
                     return false
                 }
@@ -251,6 +291,12 @@ extension CrossCheck {
         }
         guard let sale else { return nil }
         var roles = [role]
+        // "Discounted price" is what remains, and not what is deducted.
+        if role == .discount, amounts.column.isNamed(.price),
+            table.sales.allSatisfy({ amounts[$0] ?? 0 >= $0.amount / 2 })
+        {
+            roles.insert(.amount, at: 0)
+        }
         if role == .refunded, isRepeated(amounts) {
             roles.insert(
                 .orderRefunded,

@@ -1,6 +1,7 @@
 import CommandSupport
 import Primitives
 import SeatingPlans
+import SystemIO
 
 /// Compares a table's reading with the columns that it has ignored.
 ///
@@ -56,14 +57,20 @@ struct CrossCheck {
     /// Settling a contradiction changes what later checks see, so only the first one is returned.
     var first: Contradiction? {
         guard !table.isExport else { return ambiguousAmount }
-        let suspects = columns.filter {
-            !$0.isNamed(.otherSubject) && !table.sheet.chosenColumns.contains($0.index)
+        let unchosen = columns.filter { !table.sheet.chosenColumns.contains($0.index) }
+        let related = unchosen.filter { !$0.isNamed(.otherSubject) }
+        let suspects = related.filter { !$0.isNamed(.nearSubject) }
+        let checks: [(check: (Column) -> Contradiction?, candidates: [Column])] = [
+            (otherShow, suspects), (otherState, related), (otherCurrency, related),
+            (otherCount, suspects), (otherSeats, suspects), (otherRow, suspects),
+        ]
+        for (check, candidates) in checks {
+            for column in candidates { if let found = check(column) { return found } }
         }
-        for check in [otherShow, otherState, otherCurrency, otherCount, otherSeats, otherRow] {
-            for column in suspects { if let found = check(column) { return found } }
-        }
-        return rangesReadAsIDs ?? otherOrders(among: suspects) ?? otherAmount(among: suspects)
-            ?? ambiguousAmount
+        let deductions =
+            unchosen.filter { $0.isNamed(.discount) } + related.filter { $0.isNamed(.refund) }
+        return rangesReadAsIDs ?? otherOrders(among: suspects)
+            ?? otherAmount(among: suspects + deductions) ?? ambiguousAmount
     }
 
     /// - Parameter roles: the readings that would settle it, with the most likely one first.
@@ -99,7 +106,7 @@ struct CrossCheck {
             // No series has so many shows.
             if values.count > 1_000 { return nil }
         }
-        let times = values.compactMap(CellTime.init)
+        let times = values.compactMap { CellTime($0) ?? CellTime($0, in: start.text.prefix(4)) }
         let name = table.event.name?.lowercased()
         var own = values.filter { $0.lowercased() == name }
         if let name, own.isEmpty, column.cells.count == table.sales.count {
@@ -118,8 +125,15 @@ struct CrossCheck {
             let distances = times.map { $0.zoneDistance(from: start) ?? .max }
             let isNearUTC = table.event.timeZone?.hasPrefix("Europe") ?? true
             let distanceMax: Int64 = isNamed || shareMinute || !isNearUTC ? .max - 1 : 180
-            own = values.indices.filter { distances[$0] <= distanceMax && (isNamed || areStarts) }
-                .sorted { distances[$0] < distances[$1] }.map { values[$0] }
+            // A matinee in the venue's zone may read like the evening's show in UTC.
+            let local = table.event.timeZone.flatMap { localTime(start, in: $0) }
+                .flatMap { CellTime(String($0.prefix("2031-01-16 19:30".count))) }
+            func rank(_ index: Int) -> Int64 {
+                guard let local, times[index].mayBe(local) else { return distances[index] }
+                return -1
+            }
+            own = values.indices.filter { rank($0) <= distanceMax && (isNamed || areStarts) }
+                .sorted { rank($0) < rank($1) }.map { values[$0] }
             if isNamed, own.isEmpty, !times[0].days.isEmpty {
                 return contradiction(
                     column, first.sale, "isn't this event's start, \(start.text)",
@@ -143,13 +157,16 @@ struct CrossCheck {
             isNamed || hasPaid && !column.isNamed(.state)
             || values.contains { $0.lowercased() == "paid" }
         // Under "Payment" alone, unknown words are methods, and under "State" they are places.
-        let mustBeKnown =
-            isNamed && column.words.contains { $0.contains("sta") || $0 == "etat" }
-            && (hasPaid || ![["state"], ["estado"], ["stato"]].contains(column.words))
+        let isStatus =
+            column.words.contains { $0.contains("sta") || $0 == "etat" }
+            && ![["state"], ["estado"], ["stato"]].contains(column.words)
+        let mustBeKnown = isNamed && (isStatus || hasPaid)
         let isRequired = TicketState(column.header) == .paid
         let found = table.sales.first { sale in
             let text = sale.line.allCells[column.index]
-            return switch states[text ?? ""] {
+            let state = states[text ?? ""]
+            if column.isNamed(.nearSubject), state != .cancelled { return false }
+            return switch state {
             // Beside "Refunded at", the refund's amount says whether the buyer keeps the seats.
             case .cancelled: !column.isNamed(.refund) || !table.hasRefund(sale.line)
             case .unpaid: sale.amount > 0 || !isRequired
@@ -157,7 +174,9 @@ struct CrossCheck {
             case .partial:
                 (isAboutPayment || column.isNamed(.refund)) && !table.hasRefund(sale.line)
             case .paid, .uneventful: false
-            case nil: mustBeKnown && values.count > 1 && text != nil
+            case nil:
+                mustBeKnown && values.count > 1 && text != nil
+                    || column.isNamed(.state) && Vocabulary.cancelled.isIn(text?.plainWords ?? [])
             }
         }
         guard let found else { return nil }
@@ -191,9 +210,12 @@ struct CrossCheck {
     }
 
     private func otherCount(_ column: Column) -> Contradiction? {
+        // Unlike tickets, programmes and drinks aren't part of every line.
+        let isOnEachLine = column.cells.count { Int8($0.text) ?? 0 > 0 } == table.sales.count
         let isNamed =
             column.isOnly(.count, with: .numberDetail, .filler, .total, .paid)
             && column.words != ["order", "count"]
+            || column.isNamed(.quantity) && isOnEachLine
         guard !column.isNamed(.refund, .cancelled, .fee, .price, .discount),
             isNamed || column.cells.allSatisfy({ Int8($0.text) != nil })
         else { return nil }
@@ -272,7 +294,7 @@ struct CrossCheck {
 
     /// Without order numbers, a total that stands on three lines would be booked three times.
     private func otherOrders(among suspects: [Column]) -> Contradiction? {
-        guard table.numberColumn == nil, table.hasTotals else { return nil }
+        guard table.numberColumn == nil else { return nil }
         var best: (score: Int, column: Column, sale: Sale)?
         for column in suspects where column.cells.count == table.sales.count {
             let groups = Dictionary(grouping: column.cells, by: \.text)
@@ -282,7 +304,8 @@ struct CrossCheck {
                 guard count > 1, sale.amount > 0 else { return false }
                 let isCode = text.contains(where: \.isNumber)
                 let isHigh = sale.amount / Int64(sale.tickets.count) > highestPrice
-                return isPrice(sale.amount, of: count) && isHigh || isCode && (isHigh || isNamed)
+                let isSum = isPrice(sale.amount, of: count) && isHigh
+                return table.hasTotals ? isSum || isCode && (isHigh || isNamed) : isSum && isNamed
             }
             guard let repeated, CellTime(repeated.text) == nil,
                 !repeated.text.dropLast(2).hasSuffix("."), !column.isNamed(.fee, .price, .count),

@@ -184,7 +184,9 @@ extension OrderTable {
         let isAnswer = name.plainWords.allSatisfy {
             Vocabulary.yes.has($0) || Vocabulary.no.has($0)
         }
-        return !isAnswer && Self.isOneLine(name, bytesMax: 256) ? name : nil
+        // "Visitor" may also say "returning".
+        let isWord = name.allSatisfy(\.isLowercase)
+        return !isAnswer && !isWord && Self.isOneLine(name, bytesMax: 256) ? name : nil
     }
 
     func ticketType(in line: Line) throws(PlanError) -> String? {

@@ -12,6 +12,26 @@ extension OrderTable {
         return errors
     }
 
+    /// Finds the further lines of an order that isn't paid, if only first lines have a status.
+    var missingStatuses: [PlanError] {
+        guard let numberColumn, !statusColumns.isEmpty else { return [] }
+        let orders = Dictionary(grouping: sheet.lines) { $0.cells[numberColumn] }.values
+            .filter { $0.count > 1 }.sorted { $0[0].number < $1[0].number }
+        let laterLines = orders.flatMap { $0.dropFirst() }
+        return statusColumns.flatMap { index, states -> [PlanError] in
+            guard states[""] == nil, laterLines.allSatisfy({ $0.allCells[index] == nil }) else {
+                return []
+            }
+            return orders.compactMap { lines in
+                guard let state = states[lines[0].allCells[index] ?? ""],
+                    [.cancelled, .unpaid, .failed, .pending].contains(state)
+                else { return nil }
+                return sheet.makeError(
+                    lines[1], at: index, "is empty; repeat the order's status, or write paid")
+            }
+        }
+    }
+
     private var highestPrice: Int64 { event.prices.compactMap(\.amount).max() ?? 0 }
 
     /// Reports totals that would be booked for other seats than they were paid for.

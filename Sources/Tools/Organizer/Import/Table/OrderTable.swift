@@ -47,7 +47,7 @@ struct OrderTable {
     /// The columns with a guest's name or its parts, for lines that name no buyer.
     private(set) var guestColumns: [Int] = []
     private let choices: [ColumnChoice]
-    private var statusColumns: [(index: Int, states: [String: TicketState])] = []
+    private(set) var statusColumns: [(index: Int, states: [String: TicketState])] = []
     private var indexByNumber: [String: Int] = [:]
     /// What each order cost, by its number, if the table has totals and not prices.
     private var totals: [String: Int64] = [:]
@@ -120,7 +120,7 @@ struct OrderTable {
         }
         settleAmounts(Dictionary(lines.map { ($0.number, $0) }) { first, _ in first })
         if !voidLines.isEmpty { notes.append("lines that aren't paid: \(voidLines.count)") }
-        errors += implausibilities
+        errors += missingStatuses + implausibilities
     }
 
     // MARK: columns
@@ -302,11 +302,17 @@ struct OrderTable {
                 removed.insert(exact)
                 continue
             }
-            let seats = back.tickets.filter { !$0.isAnyPlace }
-            let others =
-                amount < 0 ? seats.compactMap { bySeat[$0.seat] } : seats.isEmpty ? [] : own
-            let earlier = others.first { sold[$0].number < line.number && !removed.contains($0) }
-            guard let sale = (amount < 0 ? own.first : nil) ?? earlier else { continue }
+            // A table may have its newest line first, so only the orders' numbers show a resale.
+            func isResale(_ number: String) -> Bool {
+                number.count == back.order.count && number > back.order
+                    && (number + back.order).allSatisfy(\.isNumber)
+            }
+            let hasSeats = back.tickets.contains { !$0.isAnyPlace }
+            let others = back.seats.compactMap { bySeat[$0] }.filter {
+                !removed.contains($0) && !isResale(sales[$0].order)
+            }
+            let returned = amount < 0 ? own + others : hasSeats ? own : []
+            guard let sale = returned.first else { continue }
             errors.append(
                 sheet.makeError(
                     line, .status,

@@ -65,7 +65,7 @@ struct Vocabulary {
         """
         ok free comp complimentary issued printed sent emailed mailed downloaded transferred
         delivered shipped collected fulfilled scanned used unused redeemed checked attended noshow
-        registered gedruckt versendet versandt eingecheckt kostenlos gratuit gratis
+        registered posted gedruckt versendet versandt eingecheckt kostenlos freikarte gratuit gratis
         """)
     static let partly = Self(
         "partial partially partly teilweise teilerstattet teilbezahlt partiellement parcialmente")
@@ -83,7 +83,7 @@ struct Vocabulary {
         """
         order ticket booking attendee item line transaction registration reservation invoice
         financial reason fully is was at on in date flag am de del di du la en commande billet
-        pedido ordine
+        pedido ordine full online
         """)
 
     // MARK: headers
@@ -92,18 +92,20 @@ struct Vocabulary {
     static let otherSubject = Self(
         """
         deliver* ship* dispatch* fulfil* *mail sms newsletter marketing consent opt member* loyalty
-        points lifetime subscription insurance protection policy print* scan* check checkin gate
-        door doors entrance age birth* phone zip postcode card cash days parking dinner meal survey
-        previous old preferred requested payout settlement capacity available max limit position
+        points lifetime subscription insurance protect* policy print* gate pickup collection call
+        door doors entrance age birth* phone zip postcode days parking dinner meal survey aid gdpr
+        previous old preferred requested payout settlement capacity available max limit waiver
         refundable *versand liefer* zustell* einlass eingang alter geburt* livraison envoi porte
         envío entrega puerta spedizione consegna verzend* bezorg* wysyłk* dostaw*
         """)
+    /// Such a column matters only if it has a cancellation, a refund or a currency.
+    static let nearSubject = Self("card cash position scan* check checkin")
     static let net = Self("net netto neto")
     static let fee = Self(
         """
         fee fees tax taxes vat gst net netto neto subtotal commission donation tip levy surcharge
         service processing postage shipping delivery insurance *gebühr *steuer mwst ust spende
-        nettop* nettob* versand* frais tva ht don iva btw moms
+        proceeds earnings erlös nettop* nettob* versand* frais tva ht don iva btw moms
         """)
     static let including = Self("incl including inc inkl with")
     static let refund = Self(
@@ -131,12 +133,13 @@ struct Vocabulary {
         "price face list value regular original *preis prix tarif precio prezzo *prijs cena")
     static let listPrice = Self("face list base regular original grundpreis listenpreis")
     static let notMoney = Self("id no nr number code ref reference date at on method")
+    static let quantity = Self("quantit* quantidade qty qté cantidad")
     static let count = Self(
         """
         quantit* quantidade qty qté count tickets seats places persons people guests attendees
         admissions admits pax party group units *anzahl menge stück stückzahl stk karten plätze
         personen nb billets cantidad entradas biglietti posti aantal ilość liczba počet antal antall
-        määrä kpl darab adet количество 枚数 数量
+        määrä kpl darab adet items admit adults количество 枚数 数量
         """)
     /// Words that may stand beside those for an amount or a count.
     static let numberDetail = Self(
@@ -180,6 +183,6 @@ struct Vocabulary {
     static let currency = Self(
         """
         usd eur gbp chf cad aud nzd jpy cny inr sek nok dkk isk pln czk huf ron bgn try rub uah brl
-        mxn ars clp zar sgd hkd krw aed ils thb
+        mxn ars clp zar sgd hkd krw aed ils thb ngn kes egp sar idr myr php vnd twd
         """)
 }
