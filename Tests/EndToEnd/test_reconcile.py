@@ -128,6 +128,11 @@ def test_reconcile_prints_each_difference_and_nothing_else(shop: Checkout) -> No
     assert "named shopp" in shop.type(command + "p")[1]
     shop.export(f"{HEADER},status", "ch_1,80,EUR,,paid", "re_1,40,EUR,ch_1,failed")
     assert "provider 80.00 EUR, ledger 40.00" in shop.type(command)[1]
+    # A refund that was made twice under one key, beside a refund of last month's charge.
+    shop.export(f"{HEADER},date", "ch_1,80,EUR,,1 May", "a,40,EUR,ch_1,2 May",
+                "a,40,EUR,ch_1,4 May", "re_0,5,EUR,ch_0,4 May")
+    text = shop.type(command)[1]
+    assert "provider 0.00 EUR, ledger 40.00" in text and "such as ch_0" in text
     shop.export("id,Amount,Amount Refunded,Currency,Status", "ch_1,80,40,eur,Disputed")
     assert "Dispute Status; export all" in shop.type(f"{command} --from 2999-01-01T00:00Z")[1]
     shop.export()

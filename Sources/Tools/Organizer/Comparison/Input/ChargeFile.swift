@@ -77,6 +77,8 @@ struct ChargeFile {
     private(set) var missingColumns: [String] = []
     /// Whether a charge is disputed, and the file doesn't say how that has ended.
     private(set) var hasUnknownOutcome = false
+    /// The charges that the file lacks although it has their refunds, as a month's export does.
+    private(set) var chargesWithOnlyRefunds: [String] = []
 
     init(_ path: String, for purpose: Purpose = .repair) throws {
         self.purpose = purpose
@@ -160,10 +162,14 @@ struct ChargeFile {
     private mutating func readShopsList(_ table: ChargeTable, _ path: String) throws(CommandError) {
         var rows: [ShopRow] = []
         var listed: Set<[String?]> = []
+        let furtherColumns = table.names.filter { !Self.shopColumns.contains($0) && $0 != "status" }
         try table.forEachRow(of: path) { [purpose] line in
             let row = try ShopRow(line)
-            // Exports that were joined may overlap.
-            let cells = [row.reference, row.refundOf, row.currency.code, "\(row.amount)"]
+            // Exports that were joined may overlap. But if a further cell differs, such as a date,
+            // the provider has done the same thing twice. Only a status may change in between.
+            let cells =
+                [row.reference, row.refundOf, row.currency.code, "\(row.amount)"]
+                + furtherColumns.map { line[$0] }
             let counts = !ChargeColumns.hasFailed(line) && listed.insert(cells).inserted
             if counts || purpose == .repair { rows.append(row) }
         }
@@ -187,7 +193,8 @@ struct ChargeFile {
                     refunded: own.sum(\.amount), currency: row.currency, isOwn: true,
                     refunds: own.map { ($0.reference, $0.amount) }))
         }
-        if let charge = refunds.keys.min() {
+        chargesWithOnlyRefunds = refunds.keys.sorted()
+        if purpose == .repair, let charge = chargesWithOnlyRefunds.first {
             throw CommandError("\(path) has a refund of \(charge), but not that charge")
         }
     }

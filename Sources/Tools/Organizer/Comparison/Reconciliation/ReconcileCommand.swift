@@ -45,6 +45,11 @@ package enum ReconcileCommand {
         if let seller = expected.seller, !payments.contains(where: { $0.seller == seller }) {
             warn("the ledger has no payment that a key named \(seller) took")
         }
+        if let first = file.chargesWithOnlyRefunds.first {
+            warn(
+                "\(path) has refunds of charges that it lacks, \(file.chargesWithOnlyRefunds.count) "
+                    + "in all, such as \(first). To compare those, export further back")
+        }
         let found = Reconciliation.differences(
             between: file.charges, and: payments, expecting: expected)
         if arguments.form == .json {
@@ -99,7 +104,8 @@ extension Reconciliation.Difference {
     private var advice: String {
         switch kind {
         case .unknown:
-            "The charge is unknown to the ledger. Look it up, and then report or refund it"
+            "The charge is unknown to the ledger. Look it up. Unless staff have booked an order "
+                + "with this money, report or refund it"
         case .missing:
             "The charge is missing from the file. Look it up at the provider. If it has failed, "
                 + "collect the money or take the seats back"
