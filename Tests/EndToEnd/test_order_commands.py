@@ -89,6 +89,8 @@ def test_show_finds_the_order_of_any_charge_or_payout(cluster: Cluster) -> None:
 
 def test_only_a_providers_dispute_needs_the_secret(cluster: Cluster) -> None:
     sale = Sale(cluster)
+    in_cents = sale.type("dispute", sale.id, sale.payment, "dp_1", "lost", "4500", code=1)
+    assert "more than the payment" in in_cents
     text = sale.type("dispute", sale.id, sale.payment, "dp_1", "lost", "45.00")
     assert "dispute dp_1 lost 45.00 EUR" in text
     assert "less what their bank has taken back" in sale.type("cancel", sale.id, code=1)

@@ -99,6 +99,13 @@ enum OrderRepairs {
             throw CommandError.misused("STATUS must be open, lost or won")
         }
         let amount = try order.currency.minorUnits(of: positionals[4])
+        // A lost dispute can't be corrected. Exchange rates may put it a little above its payment.
+        if let paid = order.payments.first(where: { $0.id == positionals[1] })?.amount,
+            amount / 2 > paid
+        {
+            let payment = "\(order.currency.text(paid)) \(order.currency.code)"
+            throw CommandError("AMOUNT is far more than the payment, which is \(payment)")
+        }
         try report(
             Dispute(id: positionals[2], status: status, amount: amount), of: positionals[1],
             of: order,
