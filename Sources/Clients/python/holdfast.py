@@ -237,7 +237,7 @@ class PaymentFields(Annotations, total=False):
     # Money that you are about to take. The seats wait for your report. Only for sellers.
     # - seconds: How long to keep the seats, up to a week, or longer for a `reservation`. Without
     #   it, they are kept until you report the outcome.
-    # - reservation: If true, the guest pays later, at any till. The order lasts until the show's
+    # - reservation: If true, the guest pays later, to a seller. The order lasts until the show's
     #   `ends_at`, or else until six hours after its start.
     paying: dict[str, Any]
     # The amount that the buyer was shown, in minor units. If the hold costs something else, nothing
@@ -257,7 +257,7 @@ class Payment(TypedDict):
     status: Literal["pending", "cancelling", "succeeded", "declined", "cancelled"]
     # How the buyer paid, such as `cash`. Absent if that isn't known.
     method: NotRequired[str]
-    # True if the guest may pay later, at any till. Otherwise absent.
+    # True if the guest may pay later, to a seller. Otherwise absent.
     reservation: NotRequired[bool]
     # The seller's or the provider's id for the payment. Only sellers see the provider's, and only
     # in `payments`.

@@ -233,7 +233,7 @@ export interface PaymentFields extends Annotations {
      */
     seconds?: number;
     /**
-     * If true, the guest pays later, at any till. The order lasts until the show's `ends_at`, or
+     * If true, the guest pays later, to a seller. The order lasts until the show's `ends_at`, or
      * else until six hours after its start.
      */
     reservation?: boolean;
@@ -258,7 +258,7 @@ export interface Payment {
   status: "pending" | "cancelling" | "succeeded" | "declined" | "cancelled";
   /** How the buyer paid, such as `cash`. Absent if that isn't known. */
   method?: string;
-  /** True if the guest may pay later, at any till. Otherwise absent. */
+  /** True if the guest may pay later, to a seller. Otherwise absent. */
   reservation?: boolean;
   /**
    * The seller's or the provider's id for the payment. Only sellers see the provider's, and only in

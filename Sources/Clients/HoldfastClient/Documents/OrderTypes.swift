@@ -85,7 +85,7 @@ public struct Order: Decodable, Hashable, Sendable {
         public let status: String
         /// How the buyer paid, such as `cash`. Absent if that isn't known.
         public let method: String?
-        /// True if the guest may pay later, at any till. Otherwise absent.
+        /// True if the guest may pay later, to a seller. Otherwise absent.
         public let reservation: Bool?
         /// The seller's or the provider's id for the payment. Only sellers see the provider's, and
         /// only in `payments`.

@@ -285,7 +285,7 @@ public struct PaymentFields: Encodable, Hashable, Sendable {
         /// How long to keep the seats, up to a week, or longer for a `reservation`. Without it,
         /// they are kept until you report the outcome.
         public var seconds: Int?
-        /// If true, the guest pays later, at any till. The order lasts until the show's `ends_at`,
+        /// If true, the guest pays later, to a seller. The order lasts until the show's `ends_at`,
         /// or else until six hours after its start.
         public var reservation: Bool?
 
