@@ -67,8 +67,9 @@ struct CrossCheck {
         for (check, candidates) in checks {
             for column in candidates { if let found = check(column) { return found } }
         }
-        let deductions =
-            unchosen.filter { $0.isNamed(.discount) } + related.filter { $0.isNamed(.refund) }
+        // "Refunded to card" is money, but "Credit card" has a card's digits.
+        let refunds = related.filter { $0.isNamed(.refund) && !$0.words.contains("credit") }
+        let deductions = refunds + unchosen.filter { $0.isNamed(.discount) }
         return rangesReadAsIDs ?? otherOrders(among: suspects)
             ?? otherAmount(among: suspects + deductions) ?? ambiguousAmount
     }
@@ -160,7 +161,7 @@ struct CrossCheck {
         let isStatus =
             column.words.contains { $0.contains("sta") || $0 == "etat" }
             && ![["state"], ["estado"], ["stato"]].contains(column.words)
-        let mustBeKnown = isNamed && (isStatus || hasPaid)
+        let mustBeKnown = isNamed && isStatus || column.isNamed(.state) && hasPaid
         let isRequired = TicketState(column.header) == .paid
         let found = table.sales.first { sale in
             let text = sale.line.allCells[column.index]
