@@ -8,6 +8,7 @@ Each call repeats its request, unchanged, until a node answers or the time is up
 you make the call, so that you can make it again after `OutcomeUnknown` or a crash.
 """
 
+import _socket
 import atexit
 import base64
 import contextlib
@@ -43,6 +44,8 @@ GROUPS_FRESH_SECONDS = 5.0
 WEBHOOK_AGE_SECONDS_MAX = 300
 
 _Result = TypeVar("_Result")
+# Common firewalls block a request without one.
+_USER_AGENT = "holdfast-python"
 _PENDING = "the payment provider hasn't answered yet"
 # The words that the API has in places where other paths have an id.
 _FIXED_SEGMENTS = ("|entries|flush|hall|list|members|open|owed|reports|results|search|snapshot"
@@ -1158,7 +1161,8 @@ class Client:
         if not re.fullmatch("/[!-~]*", path):
             raise ValueError("path must begin with / and be percent-encoded")
         content = None if body is None else json.dumps(body).encode()
-        headers = {"accept": "application/json", "content-type": "application/json", **headers}
+        headers = {"accept": "application/json", "content-type": "application/json",
+                   "user-agent": _USER_AGENT, **headers}
         if self._strict:
             headers.setdefault("prefer", "handling=strict")
         if self._api_key:
@@ -1318,8 +1322,11 @@ class _Attempt:
                 if self.is_over:
                     return _Failure(self._reason, was_sent=False)
                 self._link = connection.sock
-            # Windows doesn't promise that `shutdown` wakes a thread that is reading.
-            connection.sock.settimeout(seconds if os.name == "nt" else None)
+            # Under eventlet, `settimeout` alone would leave a kept TLS connection non-blocking.
+            connection.sock.setblocking(True)
+            if os.name == "nt":
+                # Windows doesn't promise that `shutdown` wakes a thread that is reading.
+                connection.sock.settimeout(seconds)
             answer = self._exchange(connection)
             with self._lock:
                 if self.is_over:  # The answer may have been cut short.
@@ -1354,8 +1361,7 @@ class _Attempt:
                     # Otherwise the kernel would go on sending the request after the close.
                     self._link.setsockopt(
                         socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
-                    # Not `link.shutdown`, which would take TLS away under the thread that uses it.
-                    socket.socket.shutdown(self._link, socket.SHUT_RDWR)
+                    _shut_down(self._link)
 
     def _await_connection(self, seconds: float) -> http.client.HTTPConnection | str:
         def connect() -> None:
@@ -1388,6 +1394,15 @@ class _Attempt:
         is_json = self._method != "HEAD" and (is_due or "json" in fields.get("content-type", ""))
         document = json.loads(received) if is_json and (received or is_due) else None
         return Answer(response.status, fields, received, document)
+
+
+def _shut_down(link: Any) -> None:
+    """Wakes the thread that reads from the socket."""
+    if isinstance(link, _socket.socket):
+        # Not `link.shutdown`, which would take TLS away under that thread.
+        _socket.socket.shutdown(link, socket.SHUT_RDWR)
+    else:
+        link.shutdown(socket.SHUT_RDWR)  # eventlet and gevent have classes of their own.
 
 
 class _Pool:
@@ -1636,7 +1651,7 @@ class _Silence:
         """Any status will do, because an edge hides this path."""
         try:
             with contextlib.closing(_process().pool.connect(node, PROBE_SECONDS_MAX)) as link:
-                link.request("GET", "/healthz")
+                link.request("GET", "/healthz", headers={"user-agent": _USER_AGENT})
                 link.getresponse().close()
         except (OSError, http.client.HTTPException):
             return False

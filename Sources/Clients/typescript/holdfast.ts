@@ -1437,7 +1437,7 @@ export class Client {
     const cancelAlarm = this.#clock.alarm(seconds, () => control.abort());
     try {
       const attempt = await withCallId({ ...init, signal: control.signal }, callId, node);
-      const response = await fetch(url, attempt);
+      const response = await fetch(url, sentOnlyOnce(attempt));
       const { status, headers } = response;
       const content = new Uint8Array(await response.arrayBuffer());
       // Browsers hide redirects behind status 0.
@@ -1452,15 +1452,35 @@ export class Client {
       // Its message would quote the answer.
       if (error instanceof SyntaxError) return { reason: "the answer isn't JSON", wasSent: true };
       if (control.signal.aborted) return { reason: "no answer in time", wasSent: true };
-      // Node.js tells if there never was a connection. Otherwise, the request may have arrived.
-      const code = (error as { cause?: { code?: string } }).cause?.code ?? "";
-      const neverConnected = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT"];
-      return { reason: code || String(error), wasSent: !neverConnected.includes(code) };
+      return failureOf(error);
     } finally {
       endWatch();
       cancelAlarm();
     }
   }
+}
+
+/** If a kept connection breaks, Bun and Deno would resend a write and hide the lost attempt. */
+function sentOnlyOnce(request: RequestInit): RequestInit {
+  if (["GET", "HEAD"].includes(request.method ?? "")) return request;
+  // Bun repeats nothing on a new connection, and Deno can't repeat a stream.
+  if ("Bun" in globalThis) return { ...request, keepalive: false };
+  if (!("Deno" in globalThis)) return request;
+  return { ...request, body: new Blob([`${request.body ?? ""}`]).stream() };
+}
+
+/** Unless the runtime says that there never was a connection, the request may have arrived. */
+function failureOf(error: unknown): { reason: string; wasSent: boolean } {
+  const cause = (error as { cause?: unknown }).cause ?? error;
+  // Deno has no codes, and its message has the URL, whose ids may be secrets.
+  const { code = /client error \((\w+)\)/.exec(String(cause))?.[1] } = cause as { code?: string };
+  const neverConnected = [
+    "ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "UND_ERR_CONNECT_TIMEOUT", // Node.js
+    "ConnectionRefused", // Bun
+    "Connect", // Deno
+  ];
+  const reason = code ?? String(error).replace(/https?:\/\/\S+/g, "the node");
+  return { reason, wasSent: !neverConnected.includes(reason) };
 }
 
 function newCallId(): string {

@@ -12,6 +12,7 @@ from cluster import wait_until
 from commands import run
 from remote import Client
 from silent_machine import Machine
+from wire import Server, answer
 
 HOLDING = ("hold", "evt_1", "k", {"user_id": "u", "seat_ids": ["A-1"]})
 
@@ -32,6 +33,14 @@ def test_a_client_for_each_buyer_opens_no_new_connection(driver, machine):
         Client(driver, [machine.url], f"token-{buyer}").do(*HOLDING)
     # `fetch` may open a second one before it has put the first one back.
     assert len(set(machine.connections)) <= 2
+
+
+def test_a_request_names_its_user_agent_because_firewalls_want_one(driver):
+    def echo(request, connection):
+        connection.sendall(answer(200, request.headers))
+
+    with Server(echo) as server:
+        assert Client(driver, [server.url], "key").do("order", "ord_1").get("user-agent")
 
 
 def test_a_kept_connection_that_breaks_counts_as_a_lost_attempt(driver, machine):

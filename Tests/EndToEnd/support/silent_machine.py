@@ -79,6 +79,11 @@ class Node(http.server.BaseHTTPRequestHandler):
     def answer(self):
         machine, scripted = self.server, None
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        is_chunked = self.headers["Transfer-Encoding"] == "chunked"
+        while is_chunked:
+            size = int(self.rfile.readline(), 16)
+            self.rfile.read(size + len("\r\n"))
+            is_chunked = size > 0
         if self.path in ("/healthz", "/readyz"):
             machine.probes += 1
         else:
