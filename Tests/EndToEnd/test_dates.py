@@ -16,7 +16,7 @@ def cluster(start_cluster):
     return start_cluster(node_count=1)
 
 
-def event_command(cluster, *words, answer=None):
+def event_command(cluster, *words, answer=None, is_refused=False):
     """Runs `holdfast event`. With an answer, it runs at a terminal."""
     keyboard, terminal = os.openpty()
     with open(keyboard, "wb", buffering=0) as keys, open(terminal, "rb") as typed:
@@ -26,7 +26,7 @@ def event_command(cluster, *words, answer=None):
              "--key-file", cluster.folder / "admin-key"],
             stdin=typed if answer else subprocess.DEVNULL, capture_output=True, text=True,
             check=False)
-    assert done.returncode == (1 if answer == "no" else 0), done.stderr
+    assert done.returncode == (1 if answer == "no" or is_refused else 0), done.stderr
     return done
 
 
@@ -78,3 +78,22 @@ def test_resuming_a_show_long_after_its_date_needs_a_yes_at_a_terminal(cluster):
     event_command(cluster, "resume", event, answer="no")
     assert "archived" in event_command(cluster, "resume", event).stderr
     assert read(cluster, event)["status"] == "on_sale"
+
+
+def test_a_time_without_an_offset_is_the_venues_local_time(cluster):
+    venue = read(cluster, cluster.make_event("Zoned", HALL, {"S": 1}, starts_at=START))["venue_id"]
+    add = ["add", "--venue", venue, "--name", "Local", "--currency", "EUR", "--price", "S=1",
+           "--starts", "2999-07-16T19:30"]
+    assert "has no time zone" in event_command(cluster, *add, is_refused=True).stderr
+    cluster.ask("PATCH", f"/venues/{venue}", {"time_zone": "Europe/Berlin"})
+    event = json.loads(event_command(cluster, *add).stdout)
+    assert event["starts_at"] == "2999-07-16T17:30:00.000Z"
+    for (verb, *words), field in [(["set", "--on-sale"], "on_sale_at"),
+                                  (["cancel", "--at"], "cancel_at")]:
+        changed = event_command(cluster, verb, event["event_id"], *words, "2999-03-31 01:59:30")
+        assert json.loads(changed.stdout)[field] == "2999-03-31T00:59:30.000Z"
+    allot = ["allot", event["event_id"], "fans", "S-A-1", "--closes-at"]
+    assert "19:30:00.000Z is in the past" in event_command(
+        cluster, *allot, "2020-01-16T20:30", answer="no").stderr
+    for time, reason in [("2999-03-31T02:30", "is skipped"), ("2999-10-27T02:30", "comes twice")]:
+        assert reason in event_command(cluster, *allot, time, is_refused=True).stderr

@@ -57,6 +57,7 @@ def test_a_signal_ends_open_requests_and_removes_the_files(tmp_path, stop):
         assert re.fullmatch(r"http://127\.0\.0\.1:\d+", dev.url) and list(tmp_path.iterdir())
         assert send(dev, "GET", "/readyz").status == 200
         assert refusal(dev.buy, dev.event(), payment_token="tok_visa").status == 422
+        assert refusal(Client([dev.url]).hold, dev.event(), key="k", user_id="ann").status == 401
         with socket.create_connection(("127.0.0.1", dev.url.split(":")[-1])) as unfinished:
             unfinished.sendall(b"POST /venues HTTP/1.1\r\n")
             dev.process.send_signal(stop)
@@ -124,6 +125,14 @@ def test_it_runs_as_a_containers_first_process(tmp_path):
         with open(f"/proc/{dev.process.pid}/task/{dev.process.pid}/children") as children:
             os.kill(int(children.read()), signal.SIGTERM)
         assert dev.process.wait() == 0
+
+
+def test_the_buyers_page_sells_without_a_key_if_payments_are_simulated(dev):
+    assert "isOpenSale = true" in send(dev, "GET", "/pages/common/settings.js").text
+    event, buyer = dev.event(), Client([dev.url], Client([dev.url]).begin_session()["token"])
+    assert Client([dev.url]).payment_form(event)["provider"] == "simulated"
+    hold = buyer.hold(event, key="k", pick={"quantity": 1})
+    assert buyer.buy(hold["hold_id"], key="k", payment_token="tok_visa")["status"] == "confirmed"
 
 
 def test_one_user_has_no_rate_limit(dev):
@@ -284,6 +293,17 @@ def test_a_scheduled_cancellation_refunds_its_orders(dev):
     dev.advance(HOUR)
     assert dev.admin.owed_refunds() == []
     assert {dev.status(order) for order in orders} == {"cancelled"}
+
+
+def test_cancel_in_counts_from_the_nodes_clock(dev, tmp_path):
+    dev.advance(DAY)
+    event = dev.event()
+    (tmp_path / "key").write_text(dev.keys["admin"])
+    before = dev.advance(0).replace(microsecond=0)
+    answer = run(HOLDFAST, "event", "cancel", event, "--in", 10, "--json", "--url", dev.url,
+                 "--key-file", tmp_path / "key")
+    start = datetime.fromisoformat(json.loads(answer)["cancel_at"]) - timedelta(minutes=10)
+    assert before - timedelta(seconds=1) <= start <= dev.advance(0)
 
 
 def test_slow_refunds_that_were_due_before_an_advance_end_during_it(dev):

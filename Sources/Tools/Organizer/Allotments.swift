@@ -27,9 +27,11 @@ enum Allotments {
                         "there is no allotment \(name); to create it, name its seats")
                 }
             }
-            try confirm(despite: DateWarnings(arguments, client).pastTimes, arguments)
+            let times = EventTimes(arguments)
+            let terms = try terms(by: arguments, times)
+            try confirm(despite: DateWarnings(arguments, client, times).pastTimes, arguments)
             let answer = try client.sendWrite(
-                .put, path("/events", event, path("/allotments", name)), try terms(by: arguments))
+                .put, path("/events", event, path("/allotments", name)), terms)
             if seats.isEmpty {
                 return printAllotments(answer.document.map { [$0] } ?? [], arguments, answer)
             }
@@ -38,7 +40,8 @@ enum Allotments {
     }
 
     /// The request body for the options. `none` removes a value.
-    private static func terms(by arguments: ParsedArguments) throws -> [UInt8] {
+    private static func terms(by arguments: ParsedArguments, _ times: EventTimes) throws -> [UInt8]
+    {
         var fields: [JSONValue.Member] = []
         for field in ["code", "then"] {
             guard let text = arguments.value("--\(field)") else { continue }
@@ -46,8 +49,7 @@ enum Allotments {
         }
         for (option, field) in [("--opens-at", "opens_at"), ("--closes-at", "closes_at")] {
             guard let text = arguments.value(option) else { continue }
-            let time = try momentOrNone(text, option)
-            fields.append(.init(field, time.map { .string($0) } ?? .null))
+            fields.append(.init(field, try times.timeOrNull(text, option)))
         }
         return jsonBody(fields)
     }

@@ -7,7 +7,8 @@ package enum EventCommand {
     private static let id = Parameter.positional("ID")
     private static let name = Parameter.option("--name NAME", "the name that buyers see")
     private static let starts = Parameter.option(
-        "--starts TIME", "start of the event, such as 2027-01-16T19:30+01:00")
+        "--starts TIME", "start of the event, such as 2027-01-16T19:30+01:00.",
+        "If the venue has a time zone, times need no offset")
     private static let price = Parameter.option(
         "--price SECTION=AMOUNT",
         "a section's price, such as STALLS=45.00; STALLS-A=60 for a row, STALLS-A-5=20 for a seat, "
@@ -176,7 +177,8 @@ package enum EventCommand {
     }
 
     private static func resume(_ arguments: ParsedArguments) throws {
-        let warnings = DateWarnings(arguments, try OrganizerClient(arguments))
+        let warnings = DateWarnings(
+            arguments, try OrganizerClient(arguments), EventTimes(arguments))
         try confirm(despite: try warnings.ofResuming(arguments.positionals[0]), arguments)
         try setStatus(.onSale, arguments)
     }

@@ -54,8 +54,3 @@ extension WallTime {
 func moment(_ text: String, _ option: String) throws(CommandError) -> String {
     try WallTime(typed: text, for: option).text
 }
-
-/// Like `moment`, but returns nil for `none`.
-func momentOrNone(_ text: String, _ option: String) throws(CommandError) -> String? {
-    text == "none" ? nil : try moment(text, option)
-}

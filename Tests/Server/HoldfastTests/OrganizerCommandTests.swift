@@ -135,10 +135,10 @@ struct OrganizerCommandTests {
         for wrong in [["--in", "0"], ["--in", "\(Int64.max)"], ["--in", "1", "--undo"]] {
             #expect(try shell.type(["event", "cancel", "e", "--yes"] + wrong) == 2)
         }
-        try #require(shell.requests.count == 3)
+        try #require(shell.requests.count == 4)
         #expect(shell.requests[0] == #"PATCH /events/e {"cancel_at":"2999-01-01T00:00:00.000Z"}"#)
         #expect(shell.requests[1] == #"PATCH /events/e {"cancel_at":null}"#)
-        #expect(shell.requests[2].hasPrefix(#"PATCH /events/e {"cancel_at":""#))
+        #expect(shell.requests[3].hasPrefix(#"PATCH /events/e {"cancel_at":""#))
     }
 
     @Test(arguments: [("on_sale", ["--in", "10"]), ("cancelled", ["--undo"])])

@@ -82,6 +82,8 @@ final class DevProcess: DevHost {
             NewCluster.keyEntry(name: "shop", key: folder.keys.buyer, role: "buyer"),
         ]
         let program = provider.map { #""url": "http://\#($0)", "webhook_secret_file": "secret""# }
+        // The buyer's page has no key, and can pay only through a provider.
+        let isOpenSale = options.payments == .simulated
         let text = """
             {
                 "cluster_id": "\(folder.clusterID)", "node_id": 1, "data_dir": ".",
@@ -93,7 +95,7 @@ final class DevProcess: DevHost {
                 "buyer_tokens": [{"kid": "\(DevFolder.tokenKeyID)", "secret_file": "shop-key"}],
                 "payment_provider": {"kind": "\(options.payments.rawValue)", \(program ?? "")},
                 "open_reads": true, "seller_seats_per_hold_max": 100, "request_log": "all",
-                "log_segment_bytes": 1048576,
+                "open_sales": \(isOpenSale), "log_segment_bytes": 1048576,
             }
             """
         // None of these files is read from the disk.

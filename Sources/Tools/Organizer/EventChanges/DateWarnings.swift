@@ -7,6 +7,7 @@ import SystemIO
 struct DateWarnings {
     private let arguments: ParsedArguments
     private let client: OrganizerClient
+    private let times: EventTimes
 
     /// How long an event without an end time is assumed to occupy its hall.
     private static let lengthMin = Milliseconds.seconds(3_600)
@@ -15,8 +16,10 @@ struct DateWarnings {
     /// The default of `archive_after_days`.
     private static let archiveAge = Milliseconds.seconds(30 * 86_400)
 
-    init(_ arguments: ParsedArguments, _ client: OrganizerClient) {
-        (self.arguments, self.client) = (arguments, client)
+    init(_ arguments: ParsedArguments, _ client: OrganizerClient, _ times: EventTimes) {
+        self.arguments = arguments
+        self.client = client
+        self.times = times
     }
 
     /// Warnings about times in the past. Such a time opens or closes a sale at once, or starts a
@@ -103,6 +106,6 @@ struct DateWarnings {
     }
 
     private func typed(_ option: String) -> WallTime? {
-        arguments.value(option).flatMap { try? WallTime(typed: $0, for: option) }
+        arguments.value(option).flatMap { try? times.time($0, option) }
     }
 }

@@ -7,6 +7,7 @@ import SystemIO
 /// them.
 struct EventEdit {
     private let arguments: ParsedArguments
+    private let times: EventTimes
     /// Each section's price as it was typed, because an amount can't be parsed until the event's
     /// currency is known.
     private let priceTexts: [(section: String, amount: String)]
@@ -14,8 +15,9 @@ struct EventEdit {
     /// How many times to try if somebody else changes the event first.
     private static let attemptsMax = 5
 
-    private init(_ arguments: ParsedArguments) throws(CommandError) {
+    private init(_ arguments: ParsedArguments, _ times: EventTimes) throws(CommandError) {
         self.arguments = arguments
+        self.times = times
         var texts: [(section: String, amount: String)] = []
         for text in arguments.values("--price") {
             guard let equals = text.lastIndex(of: "=") else {
@@ -31,11 +33,11 @@ struct EventEdit {
     }
 
     static func add(_ arguments: ParsedArguments) throws {
-        let edit = try EventEdit(arguments)
+        let venue = try arguments.required("--venue")
+        let edit = try EventEdit(arguments, EventTimes(arguments, atVenue: venue))
         let currency = Currency(try arguments.required("--currency"))
         let prices = try edit.prices(currency, changing: [])
         var fields = try edit.fields()
-        let venue = try arguments.required("--venue")
         fields.append(.init("venue_id", .string(venue)))
         fields.append(.init("currency", .string(currency.code)))
         fields.append(.init("prices", .object(prices)))
@@ -47,7 +49,7 @@ struct EventEdit {
         let client = try OrganizerClient(arguments)
         // The event is created in the group (cluster) that has its venue.
         let group = GroupID(ofID: venue.utf8)
-        let warnings = DateWarnings(arguments, client)
+        let warnings = DateWarnings(arguments, client, edit.times)
         // A person is asked before the event is created. A script is only warned, further below.
         if arguments.allowsQuestions { try confirm(despite: warnings.ofNewEvent(nil), arguments) }
         var answer = try client.create(
@@ -64,11 +66,12 @@ struct EventEdit {
     }
 
     static func set(_ arguments: ParsedArguments) throws {
-        let edit = try EventEdit(arguments)
+        let edit = try EventEdit(arguments, EventTimes(arguments))
         let fields = try edit.fields()
         let client = try OrganizerClient(arguments)
         let eventPath = path("/events", arguments.positionals[0])
-        let warnings = try DateWarnings(arguments, client).ofChange(to: arguments.positionals[0])
+        let warnings = try DateWarnings(arguments, client, edit.times).ofChange(
+            to: arguments.positionals[0])
         try confirm(despite: warnings, arguments)
         guard arguments.value("--price") != nil else {
             guard !fields.isEmpty else {
@@ -97,15 +100,14 @@ struct EventEdit {
         var fields: [JSONValue.Member] = []
         if let name = arguments.value("--name") { fields.append(.init("name", .string(name))) }
         if let text = arguments.value("--starts") {
-            fields.append(.init("starts_at", .string(try moment(text, "--starts"))))
+            fields.append(.init("starts_at", .string(try times.time(text, "--starts").text)))
         }
-        let times = [
+        let optionalTimes = [
             ("--ends", "ends_at"), ("--on-sale", "on_sale_at"), ("--off-sale", "off_sale_at"),
         ]
-        for (option, field) in times {
+        for (option, field) in optionalTimes {
             guard let text = arguments.value(option) else { continue }
-            let time = try momentOrNone(text, option)
-            fields.append(.init(field, time.map { .string($0) } ?? .null))
+            fields.append(.init(field, try times.timeOrNull(text, option)))
         }
         if let text = arguments.value("--max-seats") {
             let number = text == "none" ? nil : try Self.number(text, "--max-seats")
@@ -171,7 +173,8 @@ enum EventCancellation {
             throw CommandError.misused("cancel takes only one of --in, --at and --undo")
         }
         if isUndo { return try send(nil, arguments) }
-        if let time { return try send(try moment(time, "--at"), arguments) }
+        let times = EventTimes(arguments)
+        if let time { return try send(try times.time(time, "--at").text, arguments) }
         guard let minutes else {
             return try EventCommand.end(.cancelled, arguments) {
                 "Cancel \($0) and refund all orders?"
@@ -180,9 +183,8 @@ enum EventCancellation {
         guard let count = Int64(minutes), 1...minutesMax ~= count else {
             throw CommandError.misused("--in must be a number of minutes, 1 to \(minutesMax)")
         }
-        var text: [UInt8] = []
-        (SystemClock.wallNow() + .seconds(60 * count)).appendRFC3339(to: &text)
-        try send(String(decoding: text, as: UTF8.self), arguments)
+        let end = try times.clusterNow() + .seconds(60 * count)
+        try send(min(end, WallTime.rfc3339Range.upperBound).text, arguments)
     }
 
     /// - Parameter time: nil takes the cancellation back.
