@@ -96,7 +96,7 @@ let package = Package(
             path: "Sources/Payments/holdfast-payments"),
 
         .target(
-            name: "HoldfastClient", dependencies: ["Primitives"],
+            name: "HoldfastClient", dependencies: ["HTTPProtocol"],
             path: "Sources/Clients/HoldfastClient"),
 
         // The simulator, checkers and load generators. None of them runs in production.

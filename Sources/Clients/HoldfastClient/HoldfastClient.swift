@@ -17,7 +17,7 @@ public struct HoldfastClient: Sendable {
     let timeLimit: Duration
     var isStrict: Bool
     let time: ClientClock
-    let transport: Transport
+    let roundTrip: RoundTrip
     /// Nil if no node is ever probed.
     let silence: Silence?
 
@@ -42,13 +42,24 @@ public struct HoldfastClient: Sendable {
         strict: Bool = false
     ) {
         self.init(
+            node: node, others: others, key: key, timeLimit: timeLimit, strict: strict,
+            transport: ConnectionPool.shared)
+    }
+
+    /// Creates a client that sends its requests through your own HTTP client.
+    public init(
+        node: URL, others: [URL] = [], key: String? = nil, timeLimit: Duration = .seconds(30),
+        strict: Bool = false, transport: any HoldfastTransport
+    ) {
+        let silence = Silence(memory: .shared, roundTrip: transport.roundTrip)
+        self.init(
             nodes: [node] + others, key: key, timeLimit: timeLimit, strict: strict,
-            silence: .shared, transport: WebRoundTrip.send)
+            silence: silence, roundTrip: silence.roundTrip)
     }
 
     init(
         nodes: [URL], key: String?, timeLimit: Duration, strict: Bool = false,
-        time: ClientClock = .system, silence: Silence? = nil, transport: @escaping Transport
+        time: ClientClock = .system, silence: Silence? = nil, roundTrip: @escaping RoundTrip
     ) {
         self.nodes = nodes
         self.key = key
@@ -56,7 +67,7 @@ public struct HoldfastClient: Sendable {
         isStrict = strict
         self.time = time
         self.silence = silence
-        self.transport = transport
+        self.roundTrip = roundTrip
     }
 
     func log(_ retry: Retry) {

@@ -4,39 +4,17 @@ import Testing
 
 @testable import HoldfastClient
 
-#if canImport(FoundationNetworking)
-    import FoundationNetworking
-#endif
+private let transports = [ConnectionPool.shared, FoundationTransport()]
 
-/// A node that is frozen: its kernel takes a request, and nobody answers.
-private final class FrozenNode: Sendable {
-    let url: URL
-    private let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue) | O_NONBLOCK, 0)
-
-    init() throws {
-        var address = sockaddr_in()
-        address.sin_family = sa_family_t(AF_INET)
-        address.sin_addr.s_addr = INADDR_LOOPBACK.bigEndian
-        var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-        let isListening = withUnsafeMutablePointer(to: &address) { [listener] in
-            $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                bind(listener, $0, length) == 0 && listen(listener, 1) == 0
-                    && getsockname(listener, $0, &length) == 0
-            }
-        }
-        try #require(isListening)
-        url = try #require(URL(string: "http://127.0.0.1:\(address.sin_port.bigEndian)"))
-    }
-
-    deinit { close(listener) }
-
-    func stopListening() { shutdown(listener, Int32(SHUT_RD)) }
-
+/// A listener alone is like a frozen node: its kernel takes a request, and nobody answers.
+extension Listener {
     /// Makes an attempt, and abandons it once it has arrived. Returns when the client has closed.
-    func abandon(_ request: URLRequest, cancelling: Bool = true) async throws {
-        let trip = Task { try await WebRoundTrip.send(request) }
-        try await wait(for: POLLIN, on: listener)
-        let connection = accept(listener, nil, nil)
+    fileprivate func abandon(
+        _ request: HoldfastRequest, of transport: any HoldfastTransport, cancelling: Bool = true
+    ) async throws {
+        let trip = Task { try await transport.roundTrip(request) }
+        try await wait(for: POLLIN, on: descriptor)
+        let connection = accept(descriptor, nil, nil)
         defer { close(connection) }
         try await wait(for: POLLIN, on: connection)
         if cancelling { trip.cancel() }
@@ -61,7 +39,7 @@ private func allWrites() throws -> [(method: String, path: [String])] {
 
 @Test(.timeLimit(.minutes(2)))
 func allAttemptsOfEveryWriteHaveOneIDAndAbandonedOnesAreClosed() async throws {
-    let (node, writes) = (try FrozenNode(), try allWrites())
+    let (node, writes) = (try Listener(), try allWrites())
     #expect(writes.contains { $0 == ("PATCH", ["orders", "{id}"]) })
     var used: Set<String> = []
     for (method, path) in writes {
@@ -71,11 +49,11 @@ func allAttemptsOfEveryWriteHaveOneIDAndAbandonedOnesAreClosed() async throws {
             time: ClientClock(now: { .now }, wait: { _ in })
         ) { request in
             let count = ids.withLock { ids in
-                ids.append(request.value(forHTTPHeaderField: "Holdfast-Call") ?? "")
+                ids.append(request.headers["Holdfast-Call"] ?? "")
                 return ids.count
             }
             if count > 1 { return WebAnswer(status: [504, 503, 429, 204][count - 2]) }
-            try await node.abandon(request)
+            try await node.abandon(request, of: ConnectionPool.shared)
             return nil
         }
         client.onRetry = { _ in }
@@ -94,26 +72,31 @@ private func foundationGetsTimeToCloseAnAbandonedAttempt(_ outcome: Attempts.Out
 }
 
 /// Nothing listens at the port, so each attempt ends by itself at about the time of `cancel`.
-@Test(.timeLimit(.minutes(2))) func anAttemptMayBeAbandonedJustAsItEnds() async throws {
-    let node = try FrozenNode()
-    node.stopListening()
+@Test(.timeLimit(.minutes(2)), arguments: transports)
+func anAttemptMayBeAbandonedJustAsItEnds(_ transport: any HoldfastTransport) async throws {
+    let node = try Listener(refuses: true)
+    let request = HoldfastRequest(url: node.url.appending(path: "shop"), timeout: .seconds(600))
     for step in 0..<500 {
-        let trip = Task { try await WebRoundTrip.send(URLRequest(url: node.url)) }
+        let trip = Task { try await transport.roundTrip(request) }
         try await Task.sleep(for: .microseconds(step))
         trip.cancel()
         #expect(try await trip.value == nil)
     }
+    withExtendedLifetime(node) {}
 }
 
 /// Foundation's own timeout is a minute.
-@Test(.timeLimit(.minutes(1))) func anAttemptEndsAndClosesAtTheTimeoutOfItsRequest() async throws {
-    let node = try FrozenNode()
-    try await node.abandon(URLRequest(url: node.url, timeoutInterval: 1), cancelling: false)
+@Test(.timeLimit(.minutes(1)), arguments: transports)
+func anAttemptEndsAndClosesAtTheTimeoutOfItsRequest(_ transport: any HoldfastTransport) async throws
+{
+    let node = try Listener()
+    let request = HoldfastRequest(url: node.url.appending(path: "shop"), timeout: .seconds(1))
+    try await node.abandon(request, of: transport, cancelling: false)
 }
 
 @Test(arguments: [(nil, 10.0), ("25", 35), ("-1", 10), ("1e99", 10)] as [(String?, Double)])
 func anAttemptGetsTenSecondsBeyondTheWaitThatItAsksFor(wait: String?, seconds: Double) throws {
     let call = Call("GET", ["changes"], query: ["wait_seconds": wait])
     let node = try #require(URL(string: "http://a:1"))
-    #expect(try call.request(to: node, key: nil, isStrict: false).timeoutInterval == seconds)
+    #expect(try call.request(to: node, key: nil, isStrict: false).timeout == .seconds(seconds))
 }

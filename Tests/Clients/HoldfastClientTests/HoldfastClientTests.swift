@@ -4,20 +4,16 @@ import Testing
 
 @testable import HoldfastClient
 
-#if canImport(FoundationNetworking)
-    import FoundationNetworking
-#endif
-
 // Calls against a cluster that answers from a script.
 
 /// Gives each request the next answer, and records the requests.
 private final class Script: Sendable {
-    private let state: Mutex<(answers: [WebAnswer?], requests: [URLRequest])>
+    private let state: Mutex<(answers: [WebAnswer?], requests: [HoldfastRequest])>
     private let now = Mutex(ContinuousClock.now)
 
     init(_ answers: [WebAnswer?]) { state = Mutex((answers, [])) }
 
-    var requests: [URLRequest] { state.withLock { $0.requests } }
+    var requests: [HoldfastRequest] { state.withLock { $0.requests } }
 
     func client(timeLimit: Duration = .seconds(30), strict: Bool = false) -> HoldfastClient {
         HoldfastClient(
@@ -48,7 +44,7 @@ private let hold = #"""
 func onlyAStrictClientPrefersStrictHandling(_ strict: Bool) async throws {
     let script = Script([answer(201, hold)])
     _ = try await script.client(strict: strict).hold(["A-1"], of: "evt_1", for: "u", key: "k")
-    let preference = script.requests.first?.value(forHTTPHeaderField: "Prefer")
+    let preference = script.requests.first?.headers["Prefer"]
     #expect(preference == (strict ? "handling=strict" : nil))
 }
 
@@ -62,13 +58,13 @@ func onlyAStrictClientPrefersStrictHandling(_ strict: Bool) async throws {
     #expect(abs(held.expiresAt.timeIntervalSince1970 - 1_795_376_993.139) < 0.001)
     let requests = script.requests
     #expect(
-        requests.compactMap(\.url?.absoluteString)
+        requests.map(\.url.absoluteString)
             == ["http://a:1", "http://b:2", "http://c:3", "http://a:1"].map {
                 $0 + "/events/evt_1/reservations"
             })
-    #expect(Set(requests.map(\.httpBody)).count == 1)
-    #expect(String(decoding: requests[0].httpBody ?? Data(), as: UTF8.self).contains("once"))
-    #expect(requests.allSatisfy { $0.value(forHTTPHeaderField: "Authorization") == "Bearer k-1" })
+    #expect(Set(requests.map(\.body)).count == 1)
+    #expect(String(decoding: requests[0].body ?? Data(), as: UTF8.self).contains("once"))
+    #expect(requests.allSatisfy { $0.headers["Authorization"] == "Bearer k-1" })
 }
 
 @Test func ticketsAndNamesTravelBothWays() async throws {
@@ -82,7 +78,7 @@ func onlyAStrictClientPrefersStrictHandling(_ strict: Bool) async throws {
         ["A-1"], of: "evt_1", for: "u-1", key: "once", tickets: ["A-1": "child"], reference: "b-7",
         metadata: ["club": "7"], holder: Holder(name: "Ann"))
     let rest = try await script.client().cancel("ord_1", refund: 0)
-    let sent = script.requests.map { String(decoding: $0.httpBody ?? Data(), as: UTF8.self) }
+    let sent = script.requests.map { String(decoding: $0.body ?? Data(), as: UTF8.self) }
     for field in [
         #""tickets":{"A-1":"child"}"#, #""reference":"b-7""#, #""metadata":{"club":"7"}"#,
         #""holder":{"name":"Ann"}"#,
@@ -109,7 +105,7 @@ func onlyAStrictClientPrefersStrictHandling(_ strict: Bool) async throws {
         try await script.client(timeLimit: .milliseconds(50)).erase("u")
     }
     #expect(failure?.group == 0)
-    #expect(script.requests.last?.url?.query == "group=1")
+    #expect(script.requests.last?.url.query == "group=1")
 }
 
 @Test func aRefusalIsThrownAtOnce() async throws {
@@ -136,7 +132,7 @@ func aCommitSendsTheExpectedAmountOnlyIfItHasOne(_ amount: Int64?) async throws 
     let refusal = await #expect(throws: Problem.self) {
         try await script.client().pay(for: "hold_1", fields: fields, key: "k")
     }
-    let sent = String(decoding: script.requests.first?.httpBody ?? Data(), as: UTF8.self)
+    let sent = String(decoding: script.requests.first?.body ?? Data(), as: UTF8.self)
     #expect(sent.contains(#""expected_amount":2500"#) == (amount != nil))
     #expect(sent.contains("expected_amount") == (amount != nil))
     #expect(refusal?.amount == 4_000)
@@ -170,25 +166,23 @@ func aRequestToWaitDoesNotSettleALostAnswer(_ status: Int, _ code: String) async
     let script = Script([nil, wait, answer(504), answer(204), answer(204)])
     let client = script.client()
     for _ in 1...2 { try await client.release("hold_1") }
-    let ids = script.requests.map { $0.value(forHTTPHeaderField: "Holdfast-Call") }
+    let ids = script.requests.map { $0.headers["Holdfast-Call"] }
     #expect(ids.map(ids.firstIndex) == [0, 0, 2, 2, 4])
 }
 
 /// An answer as it arrives from an edge.
-private func refusal(_ status: Int, afterLostAttempt: Bool = false) throws -> WebAnswer {
-    let head = HTTPURLResponse(
-        url: try #require(URL(string: "http://a:1")), statusCode: status, httpVersion: nil,
-        headerFields: afterLostAttempt ? ["Holdfast-Lost-Attempt": "true"] : [:])
+private func refusal(_ status: Int, afterLostAttempt: Bool = false) -> WebAnswer {
+    let headers = afterLostAttempt ? [("Holdfast-Lost-Attempt", "true")] : []
     let body = #"{"code": "any", "status": \#(status), "detail": ""}"#
-    return WebAnswer(try #require(head), Data(body.utf8))
+    return WebAnswer(HoldfastResponse(status: status, headers: headers, body: Data(body.utf8)))
 }
 
 @Test func aRefusedHoldSaysWhetherTheClientOrTheEdgeHasLostAnAttempt() async throws {
-    let taken = try refusal(409)
+    let taken = refusal(409)
     for (answers, isLost) in [
-        ([taken], false), ([try refusal(503), taken], false), ([nil, taken], true),
-        ([try refusal(409, afterLostAttempt: true)], true),
-        ([try refusal(503, afterLostAttempt: true), taken], true),
+        ([taken], false), ([refusal(503), taken], false), ([nil, taken], true),
+        ([refusal(409, afterLostAttempt: true)], true),
+        ([refusal(503, afterLostAttempt: true), taken], true),
     ] as [([WebAnswer?], Bool)] {
         let problem = await #expect(throws: Problem.self) {
             try await Script(answers).client().hold(["A-1"], of: "evt_1", for: "u", key: "k")
@@ -197,10 +191,20 @@ private func refusal(_ status: Int, afterLostAttempt: Bool = false) throws -> We
     }
 }
 
+@Test func equalRefusalsOfDifferentCallsAreEqual() async throws {
+    var problems: [Problem?] = []
+    for answers in [[refusal(409)], [nil, refusal(409)], [refusal(410)]] {
+        problems.append(
+            await #expect(throws: Problem.self) { try await Script(answers).client().order("o") })
+    }
+    #expect(problems[0]?.requestID != problems[1]?.requestID)
+    #expect(problems[0] == problems[1] && problems[0] != problems[2] && Set(problems).count == 2)
+}
+
 @Test func anEdgesLostAttemptOrItsOwnErrorPageLeavesTheOutcomeUnknown() async throws {
-    let lost = try [429, 503].map { try refusal($0, afterLostAttempt: true) }
+    let lost = [429, 503].map { refusal($0, afterLostAttempt: true) }
     for first in lost + [answer(503, "<h1>")] {
-        let client = Script([first, try refusal(503)]).client(timeLimit: .milliseconds(50))
+        let client = Script([first, refusal(503)]).client(timeLimit: .milliseconds(50))
         await #expect(throws: NoAnswer.self) { try await client.release("hold_1") }
     }
 }
@@ -215,7 +219,7 @@ private func refusal(_ status: Int, afterLostAttempt: Bool = false) throws -> We
     var client = script.client()
     client.onWarning = { line in lines.withLock { $0.append(line) } }
     _ = try await client.call("DELETE", ["users", "ann", "personal-data"], query: ["q": "secret"])
-    let ids = Set(script.requests.map { $0.value(forHTTPHeaderField: "X-Request-Id") })
+    let ids = Set(script.requests.map { $0.headers["X-Request-Id"] })
     let id = try #require(ids.count == 1 ? ids.first ?? nil : nil)
     let limit = "429 rate_limited (limit holds-by-user: 20 per 60 s)"
     let reasons = [
@@ -245,7 +249,7 @@ func anErrorNamesItsRequest(_ status: Int?) async throws {
     let error = await #expect(throws: (any Error).self) {
         try await script.client(timeLimit: .milliseconds(50)).release("hold_1")
     }
-    let id = try #require(script.requests.first?.value(forHTTPHeaderField: "X-Request-Id"))
+    let id = try #require(script.requests.first?.headers["X-Request-Id"])
     #expect((error as? NoAnswer)?.requestID ?? (error as? Problem)?.requestID == id)
     #expect(error?.localizedDescription.hasSuffix("(request \(id))") == true)
 }
@@ -265,7 +269,7 @@ func anErrorNamesItsRequest(_ status: Int?) async throws {
     let merged = try await script.client().events()
     #expect(merged.events.map(\.id) == ["evt_1", "evt_2", "evt_3", "evt_4"])
     #expect(merged.next == "b")
-    #expect(script.requests.last?.url?.query == "group=2&q=")
+    #expect(script.requests.last?.url.query == "group=2&q=")
 }
 
 @Test func pathsAndQueriesAreEscaped() async throws {
@@ -277,7 +281,7 @@ func anErrorNamesItsRequest(_ status: Int?) async throws {
     #expect(page.events.isEmpty)
     try await script.client().release("hold/1")
     #expect(
-        script.requests.compactMap(\.url?.absoluteString) == [
+        script.requests.map(\.url.absoluteString) == [
             "http://a:1/groups", "http://a:1/events?q=Caf%C3%A9%20%26%20Co",
             "http://a:1/reservations/hold%2F1",
         ])

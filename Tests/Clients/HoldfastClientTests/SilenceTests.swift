@@ -4,10 +4,6 @@ import Testing
 
 @testable import HoldfastClient
 
-#if canImport(FoundationNetworking)
-    import FoundationNetworking
-#endif
-
 // Calls while a node's machine is silent. Tests/EndToEnd/clients/test_silence.py has the same cases
 // for the other clients.
 
@@ -23,17 +19,17 @@ private final class Machines: Sendable {
     let cutOff = Mutex<Set<String>>([])
 
     func clients() -> () -> HoldfastClient {
-        let silence = Silence(transport: answer)
+        let silence = Silence(memory: .init(), roundTrip: answer)
         let nodes = ["http://a:1/", "http://b:2"].compactMap { URL(string: $0) }
         return {
             HoldfastClient(
                 nodes: nodes, key: nil, timeLimit: .seconds(600), silence: silence,
-                transport: self.answer)
+                roundTrip: self.answer)
         }
     }
 
-    @Sendable private func answer(_ request: URLRequest) async -> WebAnswer? {
-        let (node, isProbe) = (request.url?.host ?? "", request.url?.path == "/healthz")
+    @Sendable private func answer(_ request: HoldfastRequest) async -> WebAnswer? {
+        let (node, isProbe) = (request.url.host ?? "", request.url.path == "/healthz")
         if isProbe { probed.withLock { $0 += node } } else { asked.withLock { $0 += node } }
         try? await until {
             let probes = probed.withLock { $0.count { $0 == "a" } }
@@ -101,7 +97,7 @@ private func until(_ condition: () async throws -> Bool) async throws {
     @Test func aWriteWithoutAKeyStaysWithASilentNode() async throws {
         let (client, machines) = (machines.clients()(), machines)
         let write = Task { try await client.call("POST", ["keys"]) }
-        try await until { client.silence?.covers(client.nodes[0]) == true }
+        try await until { client.silence?.isSilent(client.nodes[0]) == true }
         // Time for a wrong client to leave.
         try await Task.sleep(for: .milliseconds(300))
         machines.silent.withLock { $0 = [] }

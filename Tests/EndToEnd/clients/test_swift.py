@@ -1,9 +1,10 @@
 """The Swift client on two real groups. Building it takes a minute."""
 
 import pytest
-from commands import run
+from commands import attempt, run, trusting
 from swift_programs import build
 from two_groups import TOKEN_SECRET
+from wire import Server
 
 pytestmark = pytest.mark.slow
 
@@ -19,6 +20,22 @@ def test_the_released_swift_program_runs_on_the_current_client(swift_programs, s
     output = run(swift_programs / "buyer", site.url, site.key, site.show(1), "S-A-1")
     # Its first address is dead, so the client logs retries on standard error.
     assert output.splitlines()[-1].startswith("ord_")
+
+
+def test_swift_talks_only_to_a_server_whose_certificate_it_trusts(
+        swift_programs, site, folder, tls):
+    def forward(request, connection):
+        requests.append(request)
+        connection.sendall(site.forward(request))
+
+    requests = []
+    with Server(forward, tls) as edge:
+        command = [swift_programs / "buyer", edge.url, site.key, site.show(1), "S-A-1"]
+        trust = trusting(folder / "certificate.pem")
+        other_name = [str(word).replace("127.0.0.1", "localhost") for word in command]
+        assert attempt(*command).returncode and attempt(*trust, *other_name).returncode
+        assert not requests
+        assert run(*trust, *command).splitlines()[-1].startswith("ord_")
 
 
 def test_the_released_swift_client_sells_seats(release, site, tmp_path):

@@ -39,7 +39,8 @@ extension HoldfastClient {
 
     /// Reads all pages of a list in one group.
     func rows<Row: Decodable>(_ first: Call) async throws -> [Row] {
-        var (call, rows) = (first, [Row]())
+        var call = first
+        var rows = [Row]()
         while true {
             let page: Page<Row> = try await document(call)
             rows += page.data

@@ -31,6 +31,16 @@ public struct Problem: Error, Decodable, Hashable, Sendable {
     /// if the call is a hold, it may still have one.
     public internal(set) var afterLostAnswer = false
 
+    /// Ignores `requestID` and `afterLostAnswer`, which differ between calls.
+    public static func == (a: Self, b: Self) -> Bool { a.compared == b.compared }
+
+    /// Hashes the properties that `==` compares.
+    public func hash(into hasher: inout Hasher) { hasher.combine(compared) }
+
+    private var compared: [AnyHashable?] {
+        [code, status, detail, conflicts, reason, movedTo, admittedAt, gate, amount, currency]
+    }
+
     /// A seat that isn't available.
     public struct Conflict: Decodable, Hashable, Sendable {
         /// The seat's section, row and label, joined by `-`, such as `STALLS-A-1`.

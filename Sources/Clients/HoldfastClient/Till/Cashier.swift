@@ -163,7 +163,8 @@ private struct Cashier {
                 guard sale.step != .undoing, sale.step != .charging || error is Failure,
                     let code = finalCode(of: error)
                 else { throw error }
-                (sale.step, sale.failure) = (.undoing, code)
+                sale.step = .undoing
+                sale.failure = code
             }
             try await save()
         }
@@ -184,7 +185,9 @@ private struct Cashier {
         guard hold.userID == sale.purchase.user else { throw Failure(code: "other_user") }
         if hold.status == "payment_pending" { throw Failure(code: "payment_pending") }
         if hold.status == "booked" { throw Failure(code: "hold_committed") }
-        (sale.eventID, sale.amount, sale.currency) = (hold.eventID, hold.amount, hold.currency)
+        sale.eventID = hold.eventID
+        sale.amount = hold.amount
+        sale.currency = hold.currency
         return .locking
     }
 
@@ -216,7 +219,8 @@ private struct Cashier {
                 paid: .init(method: "none", reference: key, amount: 0, currency: order.currency))
             _ = try await client.pay(for: purchase.hold, fields: paid, key: key)
         }
-        (sale.orderID, sale.paymentID) = (order.id, order.payment?.id)
+        sale.orderID = order.id
+        sale.paymentID = order.payment?.id
         // The order of a booked exchange shows the new seats' whole price, and not the difference.
         let isBookedExchange = order.exchange != nil && order.status != "pending"
         sale.amount = isBookedExchange ? max(0, amount ?? sale.amount) : order.amount
@@ -318,11 +322,14 @@ private struct Cashier {
     /// Refunds a charge that the cluster has refused to book. The cluster doesn't know that money,
     /// so `payRefunds` would never return it.
     private mutating func giveBack(_ charge: String) async throws {
-        let (key, made) = ("back-\(sale.purchase.key)", try await till.findRefunds(of: charge))
+        let key = "back-\(sale.purchase.key)"
+        let made = try await till.findRefunds(of: charge)
         guard made[key] == nil else { return }
         if try await findBooking() != nil {
             // A repair has booked it meanwhile.
-            (sale.step, sale.failure, sale.isUnbooked) = (.booking, nil, false)
+            sale.step = .booking
+            sale.failure = nil
+            sale.isUnbooked = false
             try await save()
             try await run()
         }
@@ -344,7 +351,9 @@ private struct Cashier {
         let found = try await client.orders(paidBy: references, at: event, where: isOwn)
         guard let (order, payment) = found.first(where: { $0.0.userID == user }) ?? found.first
         else { return nil }
-        (sale.eventID, sale.orderID, sale.paymentID) = (order.eventID, order.id, payment.id)
+        sale.eventID = order.eventID
+        sale.orderID = order.id
+        sale.paymentID = payment.id
         return order
     }
 

@@ -37,8 +37,11 @@ public struct TillRecord: Codable, Hashable, Sendable {
 
     /// Creates a record from a row of your table.
     public init(key: String, kind: String, revision: Int, isDone: Bool, json: String) {
-        (self.key, self.kind, self.revision) = (key, kind, revision)
-        (self.isDone, self.json) = (isDone, json)
+        self.key = key
+        self.kind = kind
+        self.revision = revision
+        self.isDone = isDone
+        self.json = json
     }
 
     /// The sale, or nil if the record is of another kind. To continue an unfinished sale, pass its
@@ -75,8 +78,12 @@ public struct Purchase: Codable, Hashable, Sendable {
         key: String, user: String, hold: String, expectedAmount: Int64? = nil,
         reference: String? = nil, details: [String: String] = [:]
     ) {
-        (self.key, self.user, self.hold, self.details) = (key, user, hold, details)
-        (self.expectedAmount, self.reference) = (expectedAmount, reference)
+        self.key = key
+        self.user = user
+        self.hold = hold
+        self.details = details
+        self.expectedAmount = expectedAmount
+        self.reference = reference
     }
 }
 

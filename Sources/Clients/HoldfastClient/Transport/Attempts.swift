@@ -28,8 +28,8 @@ struct Attempts {
     private static let redirectsMax = 5
     private static let pauseMin = Duration.milliseconds(100)
     private static let pauseMax = Duration.seconds(2)
-    /// An abandoned attempt's connection must be closed before the next attempt. Foundation closes
-    /// it on its own queue just after the transfer has ended, and doesn't say when (Swift 6.3).
+    /// An abandoned attempt's connection must be closed before the next attempt. Foundation's
+    /// client closes it just after the transfer has ended, and doesn't say when (Swift 6.3).
     private static let closingTime = Duration.milliseconds(20)
 
     private let nodes: [URL]
@@ -76,7 +76,8 @@ struct Attempts {
     /// Tries another node after a pause, which grows each time.
     private mutating func afterBackoff() -> Step {
         defer { pause = min(pause * 2, Self.pauseMax) }
-        (redirects, unavailable) = (0, 0)
+        redirects = 0
+        unavailable = 0
         return Step(node: nextNode(), pause: pause)
     }
 

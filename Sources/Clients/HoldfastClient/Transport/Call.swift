@@ -1,8 +1,5 @@
 import Foundation
-
-#if canImport(FoundationNetworking)
-    import FoundationNetworking
-#endif
+import HTTPProtocol
 
 /// A request that is the same at every node and each time it is sent.
 struct Call {
@@ -22,7 +19,7 @@ struct Call {
         _ method: String, _ path: [String], query: [String: String?] = [:], body: Data? = nil,
         key: String? = nil
     ) {
-        self.method = method
+        self.method = method.uppercased()
         self.path = path
         self.query = query.compactMapValues { $0 }
         self.body = body
@@ -94,40 +91,38 @@ struct Call {
     }
 
     private var target: String {
-        let free = CharacterSet.alphanumerics.intersection(CharacterSet(charactersIn: "\0"..."~"))
-            .union(CharacterSet(charactersIn: "-._~"))
-        func escaped(_ text: String) -> String {
-            text.addingPercentEncoding(withAllowedCharacters: free) ?? ""
-        }
-        let pairs = query.map { "\(escaped($0.key))=\(escaped($0.value))" }.sorted()
-        return path.map { "/" + escaped($0) }.joined()
+        let pairs = query.map { "\(percentEncoded($0.key))=\(percentEncoded($0.value))" }.sorted()
+        return path.map { "/" + percentEncoded($0) }.joined()
             + (pairs.isEmpty ? "" : "?" + pairs.joined(separator: "&"))
     }
 
-    func request(to node: URL, key bearerToken: String?, isStrict: Bool) throws -> URLRequest {
-        guard let url = URL(string: node.base + target) else { throw URLError(.badURL) }
+    func request(to node: URL, key bearerToken: String?, isStrict: Bool) throws -> HoldfastRequest {
+        guard let url = URL(string: node.base + target), method.allSatisfy(\.isLetter) else {
+            throw URLError(.badURL)
+        }
+        if let idempotencyKey, !idempotencyKey.fitsInHeader {
+            throw Problem(code: "invalid_field", status: 400, detail: "The key isn't printable.")
+        }
         // A node gives up on a forwarded request after 10 s.
         let wait = query["wait_seconds"].flatMap { UInt8($0) } ?? 0
-        var request = URLRequest(url: url, timeoutInterval: 10 + TimeInterval(wait))
-        request.httpMethod = method
-        request.httpBody = body
-        if body != nil { request.setValue("application/json", forHTTPHeaderField: "Content-Type") }
-        if isStrict { request.setValue("handling=strict", forHTTPHeaderField: "Prefer") }
-        if let bearerToken {
-            request.setValue("Bearer \(bearerToken)", forHTTPHeaderField: "Authorization")
+        var request = HoldfastRequest(
+            method: method, url: url, body: body, timeout: .seconds(10 + Int(wait)))
+        if body != nil { request.headers["Content-Type"] = "application/json" }
+        if isStrict { request.headers["Prefer"] = "handling=strict" }
+        // Without a malformed key, the call gets 401 if it needs one.
+        if let bearerToken, bearerToken.fitsInHeader {
+            request.headers["Authorization"] = "Bearer \(bearerToken)"
         }
-        request.setValue(requestID, forHTTPHeaderField: "X-Request-Id")
-        if let id { request.setValue(id, forHTTPHeaderField: "Holdfast-Call") }
-        if let idempotencyKey {
-            // Foundation would silently drop such a header.
-            guard !idempotencyKey.utf8.contains(where: { $0 < 0x20 }) else {
-                throw Problem(
-                    code: "invalid_field", status: 400, detail: "The key isn't printable.")
-            }
-            request.setValue(idempotencyKey, forHTTPHeaderField: "Idempotency-Key")
-        }
+        request.headers["X-Request-Id"] = requestID
+        request.headers["Holdfast-Call"] = id
+        request.headers["Idempotency-Key"] = idempotencyKey
         return request
     }
+}
+
+extension String {
+    /// A line break would end the header, and begin another.
+    fileprivate var fitsInHeader: Bool { utf8.allSatisfy { $0 >= 0x20 } }
 }
 
 extension URL {
@@ -155,9 +150,9 @@ extension HoldfastClient {
         var call = call.withNewID()
         call.requestID = "req_" + UUID().uuidString.lowercased().filter { $0 != "-" }
         let end = time.now() + timeLimit
-        // `covers` says whether a node is *silent*, which means that it doesn't even answer probes.
+        // A *silent* node doesn't even answer probes.
         var attempts = Attempts(nodes: silence?.inOrder(nodes) ?? nodes) {
-            silence?.covers($0) ?? false
+            silence?.isSilent($0) ?? false
         }
         var node = attempts.first
         var mayHaveTakenEffect = false
@@ -165,10 +160,12 @@ extension HoldfastClient {
         // there runs to its end, because the node may merely be far away.
         var abandonedNodes: Set<String> = []
         while true {
+            silence?.probeSilent(among: nodes)
             let others =
                 abandonedNodes.contains(node.base) ? [] : nodes.filter { $0.base != node.base }
             let (answer, wasAbandoned) = try await attempt(call, at: node, against: others)
-            if answer?.status ?? 0 >= 500 { silence?.recordFailure(of: node) }
+            if let answer, answer.status >= 500 { silence?.recordFailure(of: node) }
+            if let leader = answer?.location { silence?.probeSilent(among: [leader]) }
             if wasAbandoned { abandonedNodes.insert(node.base) }
             var outcome = answer?.outcome ?? (wasAbandoned ? .silent : .unknown)
             if answer?.mayHideAnEffect == true { mayHaveTakenEffect = true }
@@ -208,9 +205,9 @@ extension HoldfastClient {
         try Task.checkCancellation()
         let request = try call.request(to: node, key: key, isStrict: isStrict)
         // A task of its own, so that a caller who cancels still learns what became of the request.
-        let trip = Task { try await transport(request) }
+        let trip = Task { try await roundTrip(request) }
+        guard let silence, !others.isEmpty else { return (try await trip.value, false) }
         let watch = Task {
-            guard let silence, !others.isEmpty else { return }
             try await silence.watch(node, against: others)
             if call.isReadOrKeyed { trip.cancel() }
         }

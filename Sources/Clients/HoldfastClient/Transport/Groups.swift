@@ -20,13 +20,17 @@ extension HoldfastClient {
     func inEachGroup<Value>(_ work: (Int?) async throws -> Value) async throws -> [Value] {
         let groups = try await groups()
         guard groups.count > 1 else { return [try await work(nil)] }
-        var (values, refusal, failure): ([Value], Problem?, GroupFailure?) = ([], nil, nil)
+        var values: [Value] = []
+        var refusal: Problem?
+        var failure: GroupFailure?
         for group in groups {
             do {
                 values.append(try await work(group))
             } catch let problem as Problem where [401, 421].contains(problem.status) {
                 if refusal?.status != 401 { refusal = problem }
-            } catch let error where error is NoAnswer || (error as? Problem)?.status ?? 0 >= 500 {
+            } catch let problem as Problem where problem.status >= 500 {
+                failure = failure ?? GroupFailure(group: group, cause: problem)
+            } catch let error as NoAnswer {
                 failure = failure ?? GroupFailure(group: group, cause: error)
             }
         }
@@ -65,7 +69,8 @@ extension EventPage {
             page.next.flatMap { next in page.events.last.map { (last: $0, next: next) } }
         }.min { isBefore($0.last, $1.last) }
         events = pages.flatMap(\.events).sorted(by: isBefore).filter { event in
-            end.map { !isBefore($0.last, event) } ?? true
+            guard let end else { return true }
+            return !isBefore(end.last, event)
         }
         next = end?.next ?? pages.compactMap(\.next).first
     }

@@ -1,16 +1,12 @@
 import Foundation
 import Synchronization
 
-#if canImport(FoundationNetworking)
-    import FoundationNetworking
-#endif
-
 /// Detects nodes that have fallen silent, such as after a power cut, so that calls avoid them.
 ///
 /// If an answer is late, the node gets a probe (`GET /healthz`). A slow node still answers that,
 /// and a silent node doesn't. Probes run in the background, so they never delay a call.
-final class Silence: Sendable {
-    private struct Record {
+struct Silence: Sendable {
+    fileprivate struct Record {
         var isSilent = false
         var checkedAt: ContinuousClock.Instant?
         /// How many probes the node has answered.
@@ -18,9 +14,14 @@ final class Silence: Sendable {
         var failedAt: ContinuousClock.Instant?
     }
 
-    /// Shared by all clients, because a program may make a client for each buyer, and each would
-    /// otherwise have to detect a silent node again.
-    static let shared = Silence(transport: WebRoundTrip.send)
+    /// What is known about the nodes.
+    final class Memory: Sendable {
+        /// Shared by all clients, because a program may make a client for each buyer, and each
+        /// would otherwise have to detect a silent node again.
+        static let shared = Memory()
+
+        fileprivate let records = Mutex([String: Record]())
+    }
 
     /// An attempt may go unanswered this long before its node is probed.
     private static let probeDelay = Duration.milliseconds(250)
@@ -28,19 +29,17 @@ final class Silence: Sendable {
     private static let probeTimeout = Duration.milliseconds(500)
     private static let probeInterval = Duration.seconds(1)
     private static let failureMemory = Duration.seconds(60)
-    private static let probeSecondsMax = 2.0
+    private static let probeTimeMax = Duration.seconds(2)
     private static let pollInterval = Duration.milliseconds(50)
 
-    private let transport: Transport
-    private let records = Mutex([String: Record]())
+    let memory: Memory
+    let roundTrip: RoundTrip
 
-    init(transport: @escaping Transport) { self.transport = transport }
+    func isSilent(_ node: URL) -> Bool { withRecord(of: node) { $0.isSilent } }
 
-    /// Whether the node is silent. If so, this also begins to find out whether it is back.
-    func covers(_ node: URL) -> Bool {
-        guard withRecord(of: node, { $0.isSilent }) else { return false }
-        check(node, against: [])
-        return true
+    /// Begins to find out whether the silent ones are back.
+    func probeSilent(among nodes: [URL]) {
+        for node in nodes where isSilent(node) { check(node, against: []) }
     }
 
     /// Records a 5xx answer, so that `inOrder` puts the node last. Probes wouldn't detect a node
@@ -62,7 +61,7 @@ final class Silence: Sendable {
         for other in others { check(other, against: [node] + others.filter { $0 != other }) }
         while true {
             check(node, against: others)
-            if covers(node) { return }
+            if isSilent(node) { return }
             try await Task.sleep(for: Self.pollInterval)
         }
     }
@@ -93,8 +92,8 @@ final class Silence: Sendable {
     /// refuse this path.
     private func probe(_ node: URL) async -> Bool {
         guard let url = URL(string: node.base + "/healthz") else { return false }
-        let request = URLRequest(url: url, timeoutInterval: Self.probeSecondsMax)
-        guard (try? await transport(request)) != nil else { return false }
+        let request = HoldfastRequest(url: url, timeout: Self.probeTimeMax)
+        guard (try? await roundTrip(request)) != nil else { return false }
         withRecord(of: node) { record in
             record.answerCount += 1
             record.isSilent = false
@@ -104,6 +103,6 @@ final class Silence: Sendable {
 
     private func withRecord<Value: Sendable>(of node: URL, _ work: (inout Record) -> Value) -> Value
     {
-        records.withLock { work(&$0[node.base, default: Record()]) }
+        memory.records.withLock { work(&$0[node.base, default: Record()]) }
     }
 }

@@ -1,12 +1,5 @@
 import Foundation
-import Synchronization
-
-#if canImport(FoundationNetworking)
-    import FoundationNetworking
-#endif
-
-/// Sends a request once. Returns nil if there was no answer.
-typealias Transport = @Sendable (URLRequest) async throws -> WebAnswer?
+import HTTPProtocol
 
 /// A node's answer to one attempt.
 struct WebAnswer: Sendable {
@@ -66,91 +59,23 @@ struct WebAnswer: Sendable {
 }
 
 extension WebAnswer {
-    init(_ head: HTTPURLResponse, _ body: Data) {
-        let location = head.value(forHTTPHeaderField: "Location")
-        let seconds = head.value(forHTTPHeaderField: "Retry-After").flatMap { Int($0) }
+    init(_ response: HoldfastResponse) {
+        let headers = response.headers
+        // A redirect leads to the same path at another node.
+        let origin = headers["location"].flatMap { HTTPURL($0) }?.origin
         self.init(
-            status: head.statusCode, location: location.flatMap(URL.init(string:))?.origin,
-            retryAfter: seconds.map { .seconds($0) }, body: body,
-            warning: head.value(forHTTPHeaderField: "Holdfast-Warning"),
-            isAfterLostAttempt: head.value(forHTTPHeaderField: "Holdfast-Lost-Attempt") == "true",
-            limit: head.value(forHTTPHeaderField: "RateLimit-Policy"))
-    }
-}
-
-extension URL {
-    /// The scheme, host and port. A redirect leads to the same path at another node.
-    fileprivate var origin: URL? {
-        var parts = URLComponents(url: self, resolvingAgainstBaseURL: false)
-        parts?.path = ""
-        parts?.query = nil
-        return parts?.url
+            status: response.status, location: origin.flatMap { URL(string: $0) },
+            retryAfter: headers["retry-after"].flatMap { Int($0) }.map { .seconds($0) },
+            body: response.body, warning: headers["holdfast-warning"],
+            isAfterLostAttempt: headers["holdfast-lost-attempt"] == "true",
+            limit: headers["ratelimit-policy"])
     }
 }
 
 extension Problem {
     init(code: String, status: Int, detail: String) {
-        (self.code, self.status, self.detail, conflicts) = (code, status, detail, nil)
-        (reason, movedTo, admittedAt, gate, amount, currency) = (nil, nil, nil, nil, nil, nil)
-    }
-}
-
-/// Sends one request over a connection of its own. Connections are never reused because of a bug:
-/// if a server closes a reused connection instead of answering, as a killed node does, Foundation
-/// sends the request again unseen, and hangs if the request has a body (Swift 6.3).
-final class WebRoundTrip: NSObject, URLSessionDataDelegate {
-    private let body = Mutex(Data())
-    private let answers: AsyncStream<WebAnswer>.Continuation
-
-    private init(_ answers: AsyncStream<WebAnswer>.Continuation) { self.answers = answers }
-
-    /// Sends the request, without following redirects. Returns nil if there is no answer, or if the
-    /// caller's task is cancelled first.
-    ///
-    /// Even after a cancellation, it returns only when Foundation has ended the transfer. A node
-    /// goes on with a request while its connection is open, so an earlier return would let the
-    /// caller's retry overlap with this attempt.
-    static func send(_ request: URLRequest) async throws -> WebAnswer? {
-        let (answers, continuation) = AsyncStream.makeStream(of: WebAnswer.self)
-        let configuration = URLSessionConfiguration.ephemeral
-        configuration.urlCache = nil
-        // Foundation ignores a timeout that was passed to the request's initializer (Swift 6.3).
-        configuration.timeoutIntervalForRequest = request.timeoutInterval
-        let session = URLSession(
-            configuration: configuration, delegate: WebRoundTrip(continuation), delegateQueue: nil)
-        let task = session.dataTask(with: request)
-        task.resume()
-        session.finishTasksAndInvalidate()
-        // Waits for the delegate to finish the stream, which has at most one answer. The wait has a
-        // task of its own, because a cancelled task would stop waiting at once.
-        let completion = Task { await answers.reduce(nil) { $1 } as WebAnswer? }
-        return await withTaskCancellationHandler {
-            await completion.value
-        } onCancel: {
-            // Foundation crashes if a transfer is cancelled just as it ends (Swift 6.3). Cancelling
-            // on the delegate's queue avoids that race, provided that no cache delays the
-            // cancellation. That is why `urlCache` is nil.
-            session.delegateQueue.addOperation { task.cancel() }
-        }
-    }
-
-    func urlSession(_: URLSession, dataTask _: URLSessionDataTask, didReceive data: Data) {
-        body.withLock { $0.append(data) }
-    }
-
-    /// Declines redirects, because Foundation would follow them without the `Authorization` header.
-    /// `HoldfastClient.answer(to:)` follows them instead.
-    func urlSession(
-        _: URLSession, task _: URLSessionTask, willPerformHTTPRedirection _: HTTPURLResponse,
-        newRequest _: URLRequest, completionHandler: @escaping (URLRequest?) -> Void
-    ) {
-        completionHandler(nil)
-    }
-
-    func urlSession(_: URLSession, task: URLSessionTask, didCompleteWithError error: (any Error)?) {
-        if error == nil, let head = task.response as? HTTPURLResponse {
-            answers.yield(WebAnswer(head, body.withLock { $0 }))
-        }
-        answers.finish()
+        self.init(
+            code: code, status: status, detail: detail, conflicts: nil, reason: nil, movedTo: nil,
+            admittedAt: nil, gate: nil, amount: nil, currency: nil)
     }
 }
