@@ -1,11 +1,13 @@
-"""scripts/client-types makes the clients' types from /openapi.json."""
+"""Scripts make the clients' types from /openapi.json, and their page from their code."""
 
 import copy
 import json
+import re
 
+import holdfast
 import pytest
 from cluster import ROOT
-from commands import attempt
+from commands import attempt, run
 
 
 @pytest.fixture(scope="module")
@@ -23,6 +25,17 @@ def complaint(schemas):
                    input=json.dumps({"components": {"schemas": schemas}}))
     assert bool(done.returncode) == bool(done.stdout)
     return done.stdout
+
+
+def test_the_page_of_signatures_is_current_and_has_each_call_in_each_language():
+    run(ROOT / "scripts/client-calls", "--check")
+    page = (ROOT / "Sources/Documentation/Reference/ClientCalls.md").read_text()
+    calls = {name.replace("_", "") for name in vars(holdfast.Client) if name[0] != "_"}
+    python, typescript, swift = (
+        set(re.findall(r"\bclient\.(\w+)\(", block.lower().replace("_", "")))
+        for block in page.split("```text")[1:])
+    assert python == typescript == calls
+    assert swift ^ calls == {"buy", "pay", "events"}
 
 
 def test_the_types_equal_the_description(schemas):
