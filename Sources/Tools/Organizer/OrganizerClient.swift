@@ -5,6 +5,21 @@ import Inventory
 import SystemIO
 import Primitives
 
+/// How an `OrganizerClient` reaches its cluster. Tests put a node in memory here.
+protocol ClusterConnection {
+    var nodes: [String] { get }
+    var makeCopy: @Sendable () throws -> ClusterClient { get }
+    func answerOfAnyNode(to call: ClusterClient.Call) throws(CommandError) -> ClusterClient.Answer
+    func wait(_ span: Milliseconds)
+    func groups(at url: String) -> ReachedGroups
+    func groupsThatKnowKey(at url: String) -> ReachedGroups
+    func stream(
+        _ url: String, silence: Milliseconds, accept: String?,
+        _ take: @escaping (ResponseHead, [UInt8]) -> ClusterClient.Demand) throws(CommandError)
+}
+
+extension ClusterClient: ClusterConnection {}
+
 /// The API calls that an organizer's commands make. Each is idempotent, so it may be retried.
 ///
 /// A *group* is one of several clusters that share an address. Lists such as `/events` are read
@@ -21,7 +36,7 @@ struct OrganizerClient {
         }
     }
 
-    private let client: ClusterClient
+    private let client: any ClusterConnection
     private var url: String { client.nodes[0] }
 
     /// The answer for a venue includes all of its seats.
@@ -29,11 +44,12 @@ struct OrganizerClient {
 
     /// - Parameter spares: the nodes that take over if the one in `--url` fails.
     init(_ arguments: ParsedArguments, spares: [String] = []) throws(CommandError) {
-        client = try ClusterClient(keyFile: arguments.keyFile, of: "an organizer")
+        let client = try ClusterClient(keyFile: arguments.keyFile, of: "an organizer")
         client.nodes = [arguments.url] + spares
+        self.client = client
     }
 
-    private init(_ client: ClusterClient) { self.client = client }
+    init(_ client: any ClusterConnection) { self.client = client }
 
     /// Makes the same client for another thread.
     var makeCopy: @Sendable () throws -> OrganizerClient {

@@ -27,7 +27,7 @@ private let impureWords = [
     @Test func pureTargetsUseNoEffects() {
         let files = Tree.swift.filter {
             $0.isPart(of: pureTargets)
-                || $0.path.contains(/(Mail\/(Letters|Languages)|Webhooks\/Rules)\//)
+                || $0.path.contains(/(Mail\/(Letters|Languages)|(Webhooks|Comparison)\/Rules)\//)
         }
         expectNone(files.flatMap { $0.findings(of: impureWords, "the core has no such thing") })
     }

@@ -63,7 +63,8 @@ enum OrderComparison {
     private static func run(_ arguments: ParsedArguments) throws -> Int32 {
         var (repair, summary) = try prepare(arguments)
         let comparison = try repair.run()
-        let (lines, codes) = (comparison.lines, repair.keeper?.codes ?? [:])
+        let lines = comparison.lines
+        let codes = repair.keeper?.codes ?? [:]
         let applies = arguments.has("--apply")
         if arguments.form == .json {
             let honoured = applies || arguments.has("--honour") ? comparison.honoured : []
@@ -88,14 +89,14 @@ enum OrderComparison {
             let unlocked = "Lost orders are sold again only after `holdfast event resume`.\n"
             let skip = arguments.has("--honour") ? ", except those that repeat your mistake" : ""
             say("Settle these lines\(skip), and run the command again.\n")
-            if comparison.input.lock.isHeld {
+            if comparison.books.lock.isHeld {
                 say(locked)
             } else if !comparison.bookings.isEmpty {
                 say(unlocked)
             }
             return unfinishedExitCode
         }
-        if comparison.input.lock.isHeld {
+        if comparison.books.lock.isHeld {
             say(
                 "Admissions since the backup are lost, so those tickets get in once more. Tell the "
                     + "door, also that orders that were sold again have new ticket codes.\n")
@@ -110,7 +111,7 @@ enum OrderComparison {
         let paths = arguments.values("--changes")
         let (applies, honours) = (arguments.has("--apply"), arguments.has("--honour"))
         let allotment =
-            arguments.value("--keep-for") ?? (applies ? SeatKeeper.defaultAllotment : nil)
+            arguments.value("--keep-for") ?? (applies ? OwnAllotment.usual : nil)
         let misuses = [
             (arguments.positionals.isEmpty && paths.isEmpty, "give CHARGES, --changes, or both"),
             (honours && allotment == nil, "--honour needs --keep-for"),
@@ -155,9 +156,8 @@ enum OrderComparison {
         let input = Comparison.Input(
             shop: ShopRecords(changes), charges: charges,
             unreadFiles: zip(paths, files).filter { $0.1.isUnread }.map { $0.0 },
-            allotment: allotment,
-            lock: try RepairLock(client))
-        let scopeWithoutHonour: Repair.Scope = applies ? .everything : .none
+            allotment: allotment)
+        let scopeWithoutHonour: Comparison.Scope = applies ? .everything : .none
         let repair = try Repair(
             client, input, scope: honours ? .lostOrders : scopeWithoutHonour,
             events: arguments.values("--event") + arguments.values("--keep-paused"),

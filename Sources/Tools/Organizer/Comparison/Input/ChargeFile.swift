@@ -6,38 +6,6 @@ import SystemIO
 
 // Reads a payment provider's list of charges for `holdfast reconcile` and `holdfast order compare`.
 
-/// Money that a payment provider has taken, as its dashboard exports it.
-struct Charge {
-    /// The provider's id.
-    var id: String
-    /// Every id that the cluster may know the payment by: Holdfast's own, and the provider's.
-    var names: [String]
-    var amount: Int64
-    var refunded: Int64
-    var currency: Currency
-    /// Whether a Holdfast cluster certainly created the charge.
-    var isOurs = true
-    /// Whether the charge was made by a provider that the shop calls itself, without Holdfast. The
-    /// cluster then has `id` as the payment's reference.
-    var isOwn = false
-    /// Only the export of the shop's own provider lists the refunds one by one.
-    var refunds: [(reference: String, amount: Int64)] = []
-    /// The time and the payer's email address, if the export has them. They are only printed.
-    var paidAt, payer: String?
-    /// What lost disputes have taken. The shop's own list has them among the refunds instead.
-    var chargedBack: Int64 = 0
-
-    var net: Int64 { amount &- refunded &- chargedBack }
-
-    /// Whether the reference names another charge of this provider, as `pi_1` does for `pi_2`. A
-    /// second charge has the first one's payment id as its metadata, so that id proves nothing.
-    func isOtherCharge(than reference: String?) -> Bool {
-        guard let reference, !names.contains(reference), let end = reference.firstIndex(of: "_")
-        else { return false }
-        return names.contains { $0.hasPrefix(reference[...end]) }
-    }
-}
-
 extension Charge {
     /// Decodes an element of `GET /charges`. Nil if it lacks an amount or an id.
     fileprivate init?(_ charge: JSONValue) {
@@ -150,7 +118,8 @@ struct ChargeFile {
         let amount: Int64
 
         init(_ row: ChargeTable.Row) throws(CommandError) {
-            (reference, refundOf) = (row["reference"] ?? "", row["refund_of"])
+            reference = row["reference"] ?? ""
+            refundOf = row["refund_of"]
             currency = row.currency
             amount = try row.amount()
             guard !reference.isEmpty, currency.code.count == 3, !row.isTooLong else {

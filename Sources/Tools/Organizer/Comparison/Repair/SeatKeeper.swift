@@ -4,46 +4,6 @@ import HTTPProtocol
 import Primitives
 import SystemIO
 
-/// A lost order that is to be sold again, with everything that the new hold and commit need.
-struct Booking {
-    let order: OrderState
-    /// If the lost order was an exchange, the cluster's order whose seats it replaces.
-    let former: OrderState?
-    /// The payment's reference.
-    let reference: String
-    let seller: Seller?
-
-    /// The seats to set aside. A seat that is in both orders of an exchange is left out, because it
-    /// stays with the old order until the exchange is made.
-    var seatsToKeep: [String] {
-        guard former?.event == order.event, let old = order.exchange?.seats else {
-            return order.listedSeats
-        }
-        return order.listedSeats.filter { !old.contains($0) }
-    }
-
-    func text(isKept: Bool) -> String {
-        let start = isKept ? "honour: the seats are kept" : "honour"
-        if order.isPayLater { return "\(start), as a reservation" }
-        let terms = order.exchange.map {
-            ", in exchange for \($0.seats.joined(separator: " ")) of \(former?.id ?? $0.order)"
-        }
-        return start + (isKept ? "" : " or refund") + (terms ?? "")
-    }
-
-    /// The `tickets` and `amounts` that give seats their types and prices.
-    static func fields(of fares: [OrderState.Fare]) -> [JSONValue.Member] {
-        let types = fares.compactMap { fare in
-            fare.ticketType.map { JSONValue.Member(fare.seat, .string($0)) }
-        }
-        let amounts = fares.compactMap { fare in
-            fare.amount.map { JSONValue.Member(fare.seat, .integer($0)) }
-        }
-        return [("tickets", types), ("amounts", amounts)].filter { !$1.isEmpty }
-            .map { JSONValue.Member($0, .object($1)) }
-    }
-}
-
 /// After a restore, keeps the seats of lost orders from the public, and sells them to their buyers
 /// again. It keeps them in an allotment, which is a named set of seats that only a buyer with the
 /// allotment's code can hold.
@@ -61,18 +21,12 @@ struct SeatKeeper {
         let code: String?
     }
 
-    /// The allotment of `--apply`, which is closed when the repair ends.
-    static let defaultAllotment = "repair"
-    /// The allotment that is used if the repair can't sell from the organizer's own allotment. Its
-    /// seats never go on general sale.
-    private static let asideAllotment = "repair-aside"
-    static let contestedNote = "unclear: somebody is buying the seats. Compare again later"
     /// Marks the repair's holds, so that the next run can release those that a crash has left.
     private static let holdPrefix = "repair_"
 
     private let client: OrganizerClient
     private let allotment: String
-    private let input: Comparison.Input
+    private let lock: RepairLock
     private let asideCode = SeatKeeper.randomCode()
     /// The organizer's allotment that each seat belongs to, by event and seat.
     private var homes: [String: [String: Allotment]] = [:]
@@ -81,20 +35,18 @@ struct SeatKeeper {
     /// The seats that were set aside, each as `[event, seat]`.
     private var keptSeats: Set<[String]> = []
 
-    init(_ client: OrganizerClient, allotment: String, _ input: Comparison.Input) {
-        (self.client, self.allotment, self.input) = (client, allotment, input)
-    }
-
-    /// The allotments that this repair or an earlier one has made.
-    static func ownAllotments(with named: String?) -> [String] {
-        [named, defaultAllotment, asideAllotment].compactMap(\.self)
+    init(_ client: OrganizerClient, allotment: String, lock: RepairLock) {
+        self.client = client
+        self.allotment = allotment
+        self.lock = lock
     }
 
     /// Puts the booking's free seats into the allotment, where they return to after a cancellation.
-    mutating func keep(_ booking: Booking, _ books: ClusterBooks) throws {
+    mutating func keep(_ booking: Booking, _ comparison: Comparison) throws {
         let event = booking.order.event
+        let books = comparison.books
         try open(event)
-        if homes[event] == nil { homes[event] = try findHomes(in: event, books) }
+        if homes[event] == nil { homes[event] = try findHomes(in: event, comparison) }
         let seats = booking.seatsToKeep.filter {
             books.owners[[event, $0]] == nil && !keptSeats.contains([event, $0])
         }
@@ -102,7 +54,7 @@ struct SeatKeeper {
         let name = try home(of: booking.order).name
         let block = Step.block(event, seats, .allotted(name))
         do {
-            try block.take(with: client, secretFile: nil)
+            try block.take(with: client)
         } catch let failure as CommandError where failure.problem == .seatsUnavailable {
             // The seats may be held for a wish (a buyer on the waiting list), because a restore
             // keeps such offers. If a lost order has the seats, the offer was paid for or had
@@ -112,28 +64,19 @@ struct SeatKeeper {
             try releaseHolds(of: event) { hold in
                 isPaused && hold.isOffer && hold.seats.contains(where: seats.contains)
             }
-            try block.take(with: client, secretFile: nil)
+            try block.take(with: client)
         }
         keptSeats.formUnion(seats.map { [event, $0] })
     }
 
-    /// Finds the organizer's allotment of each seat, from the event's log and its lost changes.
-    /// Leaves out allotments whose seats have gone on general sale.
-    private func findHomes(in event: String, _ books: ClusterBooks) throws -> [String: Allotment] {
-        guard allotment == Self.defaultAllotment else { return [:] }
-        let ids = [event] + books.replacements.filter { $0.value == event }.map(\.key)
-        var blocks = ids.flatMap { input.shop.blocks[$0] ?? [] }
-        for entry in try books.log(of: event) {
-            if let edit = entry.edit { blocks.append((edit, entry.at)) }
-        }
-        let own = Self.ownAllotments(with: nil).map(SeatUse.allotted)
-        var edits = EventEdits()
-        for (edit, at) in blocks.sorted(by: { $0.at < $1.at }) {
-            if case .seats(_, let use) = edit, !own.contains(use) { edits.record(edit, at: at) }
-        }
-        let (known, now) = (try allotments(of: event), SystemClock.wallNow())
-        return edits.seats.compactMapValues { last -> Allotment? in
-            guard case .allotted(let name) = last.use else { return nil }
+    /// Finds the organizer's allotment of each seat. Leaves out allotments whose seats have gone on
+    /// general sale.
+    private func findHomes(in event: String, _ comparison: Comparison) throws -> [String: Allotment]
+    {
+        guard allotment == OwnAllotment.usual else { return [:] }
+        let known = try allotments(of: event)
+        let now = SystemClock.wallNow()
+        return comparison.allotmentsOfSeats(in: event).compactMapValues { name -> Allotment? in
             let terms = known.first { $0.name == name }
             if terms?.goesPublic == true, let end = terms?.closesAt, end < now { return nil }
             return Allotment(name: name, code: terms?.code)
@@ -147,14 +90,14 @@ struct SeatKeeper {
         }
         // Unless `RepairLock` keeps shops out, others could buy the seats from the organizer's
         // allotment.
-        return try input.lock.covers(order.event) ? home : openAside(in: order.event)
+        return try lock.covers(order.event) ? home : openAside(in: order.event)
     }
 
     private func openAside(in event: String) throws -> Allotment {
         let start = JSONValue.string(WallTime(0).text)
         let terms: JSONValue = .fields(["code": .string(asideCode), "opens_at": start])
-        try put(terms, in: event, name: Self.asideAllotment)
-        return Allotment(name: Self.asideAllotment, code: asideCode)
+        try put(terms, in: event, name: OwnAllotment.aside)
+        return Allotment(name: OwnAllotment.aside, code: asideCode)
     }
 
     /// Creates the repair's allotment, and releases holds that an earlier run has left. The
@@ -163,7 +106,7 @@ struct SeatKeeper {
         guard codes[event] == nil else { return }
         let existingCode = try existingAllotment(in: event)?.code
         let code = existingCode ?? Self.randomCode()
-        if allotment == Self.defaultAllotment {
+        if allotment == OwnAllotment.usual {
             // It opens before the sale, because the lost order may have been from a presale.
             let start = JSONValue.string(WallTime(0).text)
             let terms: JSONValue = .fields([
@@ -181,7 +124,7 @@ struct SeatKeeper {
 
     /// Puts the free seats of the repair's own allotment on sale, and those that come back later.
     func close(in event: String) throws {
-        guard allotment == Self.defaultAllotment, let terms = try existingAllotment(in: event),
+        guard allotment == OwnAllotment.usual, let terms = try existingAllotment(in: event),
             !terms.goesPublic
         else { return }
         // Any time in the past closes the allotment at once.
@@ -219,8 +162,7 @@ struct SeatKeeper {
             where home.name != allotment
             && [.notOnSale, .admissionRequired].contains(failure.problem)
         {
-            // The organizer's allotment doesn't admit this hold, so sell from
-            // `asideAllotment`.
+            // The organizer's allotment doesn't admit this hold, so sell from another.
             return try hold(booking, from: try openAside(in: booking.order.event), seconds: seconds)
         }
     }
@@ -231,22 +173,15 @@ struct SeatKeeper {
             // Move the seats into this order's allotment. An earlier order with some of the same
             // seats may have been sold from another allotment, and returned them there.
             let block = Step.block(order.event, booking.seatsToKeep, .allotted(home.name))
-            try block.take(with: client, secretFile: nil)
-        }
-        let exchange = booking.former.map {
-            JSONValue.fields([
-                "order_id": .string($0.id), "seat_ids": .texts(order.exchange?.seats ?? []),
-            ])
+            try block.take(with: client)
         }
         let members = JSONValue.members([
             // The key of a hold that has ended can't be used again.
             "client_reservation_id": .string(Self.holdPrefix + Self.randomCode()),
-            "user_id": .string(order.user), "seat_ids": .texts(order.listedSeats),
             "allotment": .string(home.name), "code": home.code.map(JSONValue.string),
-            "ttl_seconds": seconds.map(JSONValue.integer), "reference": order.reference,
-            "metadata": order.metadata, "holder": order.holder.details?.json, "exchange": exchange,
+            "ttl_seconds": seconds.map(JSONValue.integer),
         ])
-        let body = JSONValue.object(members + Booking.fields(of: order.fares))
+        let body = JSONValue.object(members + booking.holdFields)
         let target = path("/events", order.event, "/reservations")
         return NewHold(try client.sendWrite(.post, target, body.bytes).document)
     }

@@ -5,7 +5,7 @@ import HTTPProtocol
 /// events: settings, blocked seats, allotments, the venue and the end of the sale. Each finding
 /// becomes a line of the report (see `Comparison`).
 extension Comparison {
-    mutating func compareEvents() throws {
+    mutating func compareEvents() {
         for id in input.shop.eventIDs.sorted()
         where books.events[id] == nil && books.replacements[id] == nil {
             reportLostEvent(id, input.shop.events[id]?.state)
@@ -13,7 +13,8 @@ extension Comparison {
         adviseRefundsForClosedSales()
         let events = books.events.values.sorted { $0.id < $1.id }
         for event in events where event.status != .cancelled {
-            let (record, log) = (shopsRecord(of: event.id), books.logs[event.id] ?? [])
+            let record = shopsRecord(of: event.id)
+            let log = books.log(of: event.id)
             compareSettings(of: event, log)
             if let record { compare(record.edits, with: log, ofEvent: event.id) }
             compareEnd(of: event, record?.state.status)
@@ -23,7 +24,8 @@ extension Comparison {
 
     /// Whether somebody has created the event since the restore.
     private func isNew(_ id: String) -> Bool {
-        books.logs[id]?.first.map { $0.isCreation && $0.at > feed.restoredAt } ?? false
+        guard let first = books.log(of: id).first else { return false }
+        return first.isCreation && first.at > feed.restoredAt
     }
 
     /// The shop's record of an event. For an event that was created in place of a lost one, this is
@@ -57,7 +59,7 @@ extension Comparison {
         note += organization.map { ". It belongs to \($0)" } ?? ". If an organization had it"
         note += organization == nil ? ", " : ", so "
         note +=
-            input.lock.isHeld
+            books.lock.isHeld
             ? "send the headers \"Holdfast-Seller: \(RepairLock.keyName)\" and "
                 + "\"Holdfast-Organization: \(organization ?? "NAME")\""
             : "use a key of that organization"
@@ -137,7 +139,8 @@ extension Comparison {
             guard let last = records.max(by: { $0.stamp < $1.stamp }) else { continue }
             let fields = last.state.venueFields.differing(from: events[0].venueFields)
             let isChanged = records.contains { record in
-                record.venueChange.map { feed.hasLost($0, of: record.state.id) } ?? false
+                guard let change = record.venueChange else { return false }
+                return feed.hasLost(change, of: record.state.id)
             }
             if !fields.isEmpty {
                 var doubt = doubt(about: venue, editedAt: feed.venueEdits[venue])
@@ -158,7 +161,7 @@ extension Comparison {
         _ edits: EventEdits, with log: [ClusterBooks.LogEntry], ofEvent id: String
     ) {
         // What this repair or an earlier one has done with its own allotment doesn't count.
-        let own = SeatKeeper.ownAllotments(with: input.allotment)
+        let own = OwnAllotment.all(with: input.allotment)
         let ownUses = own.map(SeatUse.allotted)
         var known = EventEdits()
         for entry in log {
@@ -173,22 +176,43 @@ extension Comparison {
                 seats[use, default: []].append(seat)
             }
         }
-        let steps = seats.flatMap { use, seats in
+        for (use, seats) in seats.sorted(by: { $0.key < $1.key }) {
             let seats = seats.sorted()
-            return stride(from: 0, to: seats.count, by: Step.blockedSeatsMax).map {
-                Step.block(id, Array(seats[$0...].prefix(Step.blockedSeatsMax)), use)
+            for start in stride(from: 0, to: seats.count, by: Step.blockedSeatsMax) {
+                let part = Array(seats[start...].prefix(Step.blockedSeatsMax))
+                lines.append(Line(id: id, step: .block(id, part, use)))
             }
         }
-        lines += steps.sorted { $0.text < $1.text }.map { Line(id: id, step: $0) }
-        let ignored = (own + [ImportFence.pauseRecord]).map(EventEdits.setting)
-        let ofImport = ImportFence.Allotment.allCases.map(\.rawValue).map(EventEdits.setting)
         for (setting, at) in edits.settings.sorted(by: { $0.key < $1.key })
-        where known.settings[setting, default: .unknown] < at && !ignored.contains(setting) {
-            let advice =
-                ofImport.contains(setting)
-                ? "run `holdfast order import \(id) FILE` again, which sets \(setting)"
-                : "set \(setting) again"
+        where known.settings[setting, default: .unknown] < at {
+            let advice: String
+            switch setting {
+            case .waitingRoom: advice = "set the waiting room again"
+            case .allotment(let name) where own.contains(name) || name == ImportFence.pauseRecord:
+                continue
+            case .allotment(let name) where ImportFence.Allotment(rawValue: name) != nil:
+                advice =
+                    "run `holdfast order import \(id) FILE` again, which sets the allotment \(name)"
+            case .allotment(let name): advice = "set the allotment \(name) again"
+            }
             lines.append(Line(id: id, note: "\(advice). It was changed at \(at)"))
+        }
+    }
+
+    /// The organizer's allotment of each seat, from the event's log and its lost changes.
+    func allotmentsOfSeats(in event: String) -> [String: String] {
+        let ids = [event] + books.replacements.filter { $0.value == event }.keys.sorted()
+        var blocks = ids.flatMap { input.shop.blocks[$0] ?? [] }
+        for entry in books.log(of: event) {
+            if let edit = entry.edit { blocks.append((edit, entry.at)) }
+        }
+        let own = OwnAllotment.all(with: nil).map(SeatUse.allotted)
+        var edits = EventEdits()
+        for (edit, at) in blocks.sorted(by: { $0.at < $1.at }) {
+            if case .seats(_, let use) = edit, !own.contains(use) { edits.record(edit, at: at) }
+        }
+        return edits.seats.compactMapValues { last in
+            if case .allotted(let name) = last.use { name } else { nil }
         }
     }
 
@@ -202,9 +226,7 @@ extension Comparison {
     /// `RepairLock.opener`, which opens a sale only for a moment, to hold seats.
     private func intendedSale(of event: EventState, _ withLostChanges: Bool = true) -> IntendedSale
     {
-        let log = (books.logs[event.id] ?? []).filter {
-            $0.status != nil || $0.cancellation != nil
-        }
+        let log = books.log(of: event.id).filter { $0.status != nil || $0.cancellation != nil }
         // A feed that has no restored change doesn't tell when the restore was, or what it paused.
         let knowsRestoreTime = feed.restoredAt != .unknown
         // The first entry since the restore. If its time is unknown, use the repair's first entry.
@@ -219,7 +241,8 @@ extension Comparison {
         // restore.
         if knowsRestoreTime, !feed.changedByRestore.contains(event.id) {
             // The first change since the restore shows what the status was before it.
-            let wasOpen = recent.first.map { $0.status != .onSale } ?? (event.status == .onSale)
+            var wasOpen = event.status == .onSale
+            if let first = recent.first { wasOpen = first.status != .onSale }
             sale.isOpen = sale.isOpen && wasOpen
         }
         if withLostChanges, let state = lostRecord(of: event.id)?.state {
@@ -242,13 +265,18 @@ private struct IntendedSale {
         switch entry.cancellation {
         case .scheduled(let time):
             // Scheduling a cancellation pauses the sale.
-            (isOpen, cancelAt, resumes) = (false, time, isOpen || resumes)
+            resumes = isOpen || resumes
+            isOpen = false
+            cancelAt = time
         case .takenBack:
             // The sale reopens if it was open before, unless this entry sets another status.
-            (isOpen, cancelAt, resumes) = (isOpen || resumes && entry.status == nil, nil, false)
+            if resumes, entry.status == nil { isOpen = true }
+            cancelAt = nil
+            resumes = false
         case nil:
             // Only the status has changed. Opening the sale removes a scheduled cancellation.
-            (cancelAt, resumes) = (isOpen ? nil : cancelAt, false)
+            if isOpen { cancelAt = nil }
+            resumes = false
         }
     }
 }

@@ -15,7 +15,8 @@ extension Comparison {
             var line = Line(id: charge?.id ?? history.id, charge: charge)
             // The order was already sold again under a new id, so its buyer needs the new tickets.
             if let new = history.current, new.id != history.id, !new.seats.isEmpty {
-                (line.order, line.newOrder) = (history.last.order, new.id)
+                line.order = history.last.order
+                line.newOrder = new.id
                 line.note = "tell the buyer: only /#order/\(new.id) and its ticket codes work"
                 if isRepairsOrder(new) { honoured.append(line) }
             }
@@ -23,6 +24,7 @@ extension Comparison {
             let booking = booking(of: history)
             line = Line(id: line.id, charge: charge, order: booking.order)
             let seatKeys = booking.order.listedSeats.map { [booking.order.event, $0] }
+            releaseFailedPayments(before: booking, of: history)
             if let conflict = conflict(with: booking, of: history) {
                 // If the order has no seats left, nobody is missing any. `comparePayouts` finds the
                 // money that is still due.
@@ -73,8 +75,8 @@ extension Comparison {
         }
         // If the provider has refunded everything, the order was cancelled after the shop's records
         // end.
-        let isRefunded = charge(of: order).map { $0.refunded >= $0.amount } ?? false
-        return !isRefunded || !history.record.refunds.isEmpty || !successors.isEmpty
+        guard let charge = charge(of: order), charge.refunded >= charge.amount else { return true }
+        return !history.record.refunds.isEmpty || !successors.isEmpty
     }
 
     private func booking(of history: OrderHistory) -> Booking {
@@ -90,27 +92,34 @@ extension Comparison {
             seller: history.record.seller)
     }
 
+    /// Releases the older orders that still wait for a seller's payment, and have the booking's
+    /// seats. No change reports that such a payment has failed. But it must have failed, because
+    /// its seats were sold again.
+    private mutating func releaseFailedPayments(before booking: Booking, of history: OrderHistory) {
+        for seat in booking.seatsToKeep {
+            guard let owner = books.owner(of: seat, in: booking.order.event), owner.awaitsSeller,
+                owner.createdAt < history.booking.stamp.at,
+                !unsettled.contains(origin(of: owner.id))
+            else { continue }
+            release(owner)
+        }
+    }
+
     /// Says why the order can't have its seats. Nil if they are free, or if other lines free them.
     ///
     /// Eve's lost order has A-1. If Bob has bought that seat by card since the restore, Eve gets
     /// her money back. If a till has sold it, a person must check whether that was for Eve.
-    private mutating func conflict(with booking: Booking, of history: OrderHistory) -> String? {
+    private func conflict(with booking: Booking, of history: OrderHistory) -> String? {
         let order = booking.order
         for seat in booking.seatsToKeep {
             // Skip a free seat, and a seat whose order has earlier lines that may free it.
-            guard let owner = books.owners[[order.event, seat]].flatMap({ books.orders[$0] }),
+            guard let owner = books.owner(of: seat, in: order.event),
                 !unsettled.contains(origin(of: owner.id))
             else { continue }
             let isOlder = owner.createdAt < history.booking.stamp.at
-            // No change reports that a seller's payment has failed. But this older payment must
-            // have failed, because its seats were sold again.
-            if owner.awaitsSeller, isOlder {
-                release(owner)
-                continue
-            }
             let seats = owner.seats.filter(order.listedSeats.contains).joined(separator: " ")
             let fact = "unclear: \(owner.user) has \(seats) from \(owner.id)"
-            if !owner.isBooked, !owner.isPayLater { return SeatKeeper.contestedNote }
+            if !owner.isBooked, !owner.isPayLater { return Booking.contestedNote }
             if isOlder || origin(of: owner.id) != owner.id {
                 return "\(fact), and the change that has freed them is missing"
             }

@@ -105,7 +105,7 @@ extension Comparison {
                 let same = owed.first { $0.id == payout.id } ?? (isClear ? reduced : nil)
                 guard let same else { return false }
                 open.removeAll { $0.id == same.id }
-                confirm(payout, of: history, as: [same])
+                confirmPayout(payout, of: history, as: [same])
                 return true
             }
             for (payout, history) in lost {
@@ -122,8 +122,8 @@ extension Comparison {
                     : ofPayment.first { $0.amount == payout.amount }.map { [$0] }
                 open.removeAll { refund in parts?.contains { $0.id == refund.id } == true }
                 if parts != nil || !isSettled {
-                    confirm(payout, of: history, as: parts ?? [])
-                } else if history.current.map({ !isPartial($0, of: history) }) == true {
+                    confirmPayout(payout, of: history, as: parts ?? [])
+                } else if let order = history.current, !isPartial(order, of: history) {
                     reportSurplus(payout, of: history, known)
                 }
             }
@@ -216,9 +216,11 @@ extension Comparison {
                 $0.refund.id == later.id && $0.refund.reference == later.reference
             }
             subtract(later.amount) { payout in
-                payout.reference == later.reference
+                if let recorded, recorded.refund.stamp.history == payout.stamp.history {
+                    return false
+                }
+                return payout.reference == later.reference
                     && (feed.recent.contains(later.id) || settledAt >= payout.stamp.at)
-                    && recorded.map { $0.refund.stamp.history != payout.stamp.history } ?? true
             }
         }
         return surplus >= lost.sum(\.refund.amount) ? [] : lost.filter { $0.refund.amount > 0 }
@@ -242,7 +244,7 @@ extension Comparison {
 
     /// Adds the lines that mark a lost payout as paid.
     /// - Parameter parts: the cluster's open refunds that stand for it. Empty if none is due yet.
-    private mutating func confirm(
+    private mutating func confirmPayout(
         _ payout: Refund, of history: OrderHistory, as parts: [OrderState.OpenRefund]
     ) {
         let order = history.current ?? history.last.order

@@ -35,8 +35,8 @@ extension Comparison {
     private mutating func compareCourse(of history: OrderHistory, with order: OrderState) {
         var replay = Replay(order: order)
         let exchanges = history.successors.compactMap { histories[$0] }
-        // An earlier version of this command sold only what was left of a lost order, at the price
-        // that remained. Repeating the goodwill would then deduct it twice.
+        // If only what was left of a lost order has been sold again, at the price that remained,
+        // repeating the goodwill would deduct it twice.
         let repeatsGoodwill = history.record.hasGoodwill && !isPartial(order, of: history)
         var previous: OrderState?
         var stopsAtEventCancellation = false
@@ -44,7 +44,7 @@ extension Comparison {
             let state = snapshot.order
             // Work out how much this change has refunded. If the previous change is missing,
             // compare with the cluster's order instead.
-            let followsPrevious = previous.map { Set($0.seats) == Set(replay.seats) } ?? false
+            let followsPrevious = previous?.seats.sorted() == replay.seats.sorted()
             let refundedBefore =
                 followsPrevious ? max(previous?.refunded ?? 0, replay.refunded) : replay.refunded
             let refund = state.refunded.map { max(0, $0 - refundedBefore) }
@@ -126,7 +126,7 @@ extension Comparison {
         let order = replay.order
         // The lines after a handover depend on it, because they make refunds due to the holder.
         var doubt = replay.overwrites ? doubt(about: order) : nil
-        if doubt == nil, replay.namesUnnamedOrder, !input.lock.covers(order.id) {
+        if doubt == nil, replay.namesUnnamedOrder, !books.lock.covers(order.id) {
             doubt = "unclear: was the name on \(order.id) erased since the restore? If not, "
         }
         for (index, step) in replay.steps.enumerated() {
@@ -199,7 +199,8 @@ extension Comparison {
         let change = order.isPayLater ? Self.change(from: order, to: agreed) : []
         var line = Line(id: order.id, order: order)
         if !change.isEmpty {
-            (line.step, line.doubt) = (.changeReservation(order, change), doubt(about: order))
+            line.step = .changeReservation(order, change)
+            line.doubt = doubt(about: order)
             add(blocking: line)
         }
         guard agreed.isBooked else { return }
@@ -254,8 +255,11 @@ private struct Replay {
     private(set) var namesUnnamedOrder = false
 
     init(order: OrderState) {
-        (self.order, seats, holder) = (order, order.seats, order.holder)
-        (amount, refunded) = (order.amount, order.refunded ?? 0)
+        self.order = order
+        seats = order.seats
+        holder = order.holder
+        amount = order.amount
+        refunded = order.refunded ?? 0
     }
 
     mutating func give(to new: Holder?) {
@@ -264,7 +268,8 @@ private struct Replay {
             return
         }
         if new.user == order.user, order.holder.details == nil { namesUnnamedOrder = true }
-        (holder, overwrites) = (new, true)
+        holder = new
+        overwrites = true
         steps.append(.give(order, to: new))
     }
 
@@ -275,11 +280,13 @@ private struct Replay {
         let reducedRefund = refund.flatMap { $0 < price ? $0 : nil }
         steps.append(.cancel(order, seats: lost, refund: reducedRefund))
         seats.removeAll(where: lost.contains)
-        (amount, refunded) = (rest, refunded + (reducedRefund ?? price))
+        amount = rest
+        refunded += reducedRefund ?? price
     }
 
     mutating func giveBack(_ sum: Int64) {
-        steps.append(.refund(order, sum, key: "repair-\(order.id)-\(refunded)-\(seats.count)"))
+        let stage = OrderStage(order: order.id, refunded: refunded, seatCount: seats.count)
+        steps.append(.refund(order, sum, at: stage))
         refunded += sum
     }
 

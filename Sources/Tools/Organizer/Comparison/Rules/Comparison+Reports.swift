@@ -20,7 +20,7 @@ extension Comparison {
         guard let payment, payment.isExternal, payment.method != .cash, let name = payment.seller,
             let event = books.orders[payment.order]?.event
         else { return nil }
-        return Seller(name: name, organization: books.logs[event]?.first?.organization)
+        return Seller(name: name, organization: books.log(of: event).first?.organization)
     }
 
     /// Reports late money and second charges again, but only if they can't book seats now. These
@@ -28,7 +28,7 @@ extension Comparison {
     mutating func compareUnusedMoney(of history: OrderHistory) {
         guard let order = history.current ?? history.failed else { return }
         let hasLostSeats = order.listedSeats.contains { seat in
-            books.owners[[order.event, seat]].flatMap { books.orders[$0] }?.isBooked == true
+            books.owner(of: seat, in: order.event)?.isBooked == true
         }
         guard order.isBooked || order.status == .failed && hasLostSeats else { return }
         let own = (books.paymentsByOrder[order.id] ?? []).filter(\.isExternal)
@@ -59,7 +59,7 @@ extension Comparison {
             // A change that was read late shows a later payout. But a refund has one payout at a
             // time, so the first lost failure is that of the restored payout.
             let isRestored =
-                input.lock.covers(order.id) && feed.hasLost(failure.stamp, of: refund.id)
+                books.lock.covers(order.id) && feed.hasLost(failure.stamp, of: refund.id)
                 && !feed.recent.contains(refund.id) && failure.reference != reference
                 && !history.record.settledRefunds.contains { $0.reference == reference }
             guard isNamed || isRestored else { continue }
@@ -130,18 +130,6 @@ extension Comparison {
             }
             return charge
         }
-    }
-}
-
-extension Charge {
-    /// Removes a refund's row, and returns its amount or 0. The row may have the provider's id for
-    /// what the ledger knows by the shop's own key, so the amount identifies it too.
-    @discardableResult
-    mutating func removeRefund(_ reference: String, orOf amount: Int64) -> Int64 {
-        let index =
-            refunds.firstIndex { $0.reference == reference }
-            ?? refunds.firstIndex { $0.amount == amount }
-        return index.map { refunds.remove(at: $0).amount } ?? 0
     }
 }
 

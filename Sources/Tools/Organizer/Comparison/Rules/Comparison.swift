@@ -11,6 +11,8 @@ import CommandSupport
 /// has bought A-1 online since the restore, her line says to refund her.
 ///
 /// "The lock" is `RepairLock`, which keeps shops and tills out of the cluster during a repair.
+///
+/// The rules in this folder get everything as values, and use no network, file or clock.
 struct Comparison {
     /// What stays the same from one comparison to the next.
     struct Input {
@@ -20,7 +22,6 @@ struct Comparison {
         let unreadFiles: [String]
         /// The allotment that keeps the seats of lost orders. Nil if the command only reads.
         let allotment: String?
-        var lock: RepairLock
         /// The users that this command has erased.
         var erasedUsers: Set<String> = []
     }
@@ -48,7 +49,7 @@ struct Comparison {
 
     let input: Input
     let books: ClusterBooks
-    let feed: ClusterFeed
+    var feed: ClusterFeed { books.feed }
     /// What is known about each order in the shop's records, by the order's first id.
     let histories: [String: OrderHistory]
     /// For each order's id, the first id of its history.
@@ -82,14 +83,16 @@ struct Comparison {
     /// The cluster's unpaid orders that must be released, and then sold again.
     var ordersToResell: Set<String> = []
 
-    init(_ input: Input, _ books: ClusterBooks, _ feed: ClusterFeed) throws {
+    init(_ input: Input, _ books: ClusterBooks) {
         var input = input
         input.charges = Self.chargesWithoutChargebacks(input, books)
-        (self.input, self.books, self.feed) = (input, books, feed)
+        self.input = input
+        self.books = books
         let names = input.charges.flatMap { charge in charge.names.map { ($0, charge) } }
         charges = Dictionary(names) { first, _ in first }
-        let matcher = OrderMatcher(input.shop, books, feed, chargeIDs: charges.mapValues(\.id))
-        (histories, origins) = (matcher.histories, matcher.origins)
+        let matcher = OrderMatcher(input.shop, books, chargeIDs: charges.mapValues(\.id))
+        histories = matcher.histories
+        origins = matcher.origins
         let families = Dictionary(grouping: books.ordersByAge) { family(of: $0.id) }
         self.families = families
         let ordered = histories.values.sorted {
@@ -107,8 +110,8 @@ struct Comparison {
         for history in ordered { compareOpenPayouts(of: history) }
         compareCharges(with: ordered)
         reportOpenPayments()
-        try compareWishes()
-        try compareEvents()
+        compareWishes()
+        compareEvents()
         let note =
             "unclear: no change in this file has a known type. Are they as Holdfast sent them?"
         lines += input.unreadFiles.map { Line(id: $0, note: note) }
@@ -125,7 +128,8 @@ struct Comparison {
     /// The id of the first order in this order's family. Orders that exchanges link are a family,
     /// because they share their payments.
     func family(of id: String) -> String {
-        var (first, seen) = (origin(of: id), Set<String>())
+        var first = origin(of: id)
+        var seen: Set<String> = []
         while seen.insert(first).inserted,
             let former = (histories[first]?.booking.order ?? books.orders[first])?.exchange?.order
         {
@@ -155,7 +159,7 @@ struct Comparison {
     /// restore. Nil if nobody has done anything, which the repair's lock guarantees.
     /// - Parameter editedAt: nil if the order or event hasn't changed since the restore.
     func doubt(about id: String, editedAt: RecordedTime?) -> String? {
-        guard let editedAt, !input.lock.covers(id) else { return nil }
+        guard let editedAt, !books.lock.covers(id) else { return nil }
         return "unclear: has somebody else changed \(id) since the restore? Its last change was at "
             + "\(editedAt). If not, "
     }
@@ -169,7 +173,7 @@ struct Comparison {
     /// because the seller may be taking the money right now.
     private mutating func reportOpenPayments() {
         for order in books.ordersByAge
-        where order.awaitsSeller && !order.isPayLater && input.lock.covers(order.id)
+        where order.awaitsSeller && !order.isPayLater && books.lock.covers(order.id)
             && !unsettled.contains(origin(of: order.id))
         {
             let note =
@@ -182,11 +186,10 @@ struct Comparison {
 
     /// Ends the wishes (places on the waiting list) whose lost offer was taken or ran out.
     /// Otherwise they would get the next free seats ahead of the others.
-    private mutating func compareWishes() throws {
+    private mutating func compareWishes() {
         let taken = Set(histories.values.map(\.booking.order.hold))
-        for (event, offers) in input.shop.offers.sorted(by: { $0.key < $1.key })
-        where books.events[event]?.status.isOnSaleOrPaused == true {
-            var waiting = try books.waitingWishes(of: event)
+        for (event, offers) in input.shop.offers.sorted(by: { $0.key < $1.key }) {
+            var waiting = books.sales[event]?.waitingWishes ?? []
             for offer in offers
             where taken.contains(offer.hold) || offer.expiresAt < input.shop.endsAt {
                 guard waiting.remove(offer.wish) != nil else { continue }
@@ -212,7 +215,7 @@ struct Comparison {
             }
             // No order shows a former holder's name, although the cluster keeps it. So under the
             // lock, each user is erased once even if no name is visible.
-            let isDueUnderLock = input.lock.isHeld && !input.erasedUsers.contains(user)
+            let isDueUnderLock = books.lock.isHeld && !input.erasedUsers.contains(user)
             guard isNameVisible || isDueUnderLock else { continue }
             var line = Line(id: user, step: .eraseUser(user))
             if let organization {
@@ -223,8 +226,7 @@ struct Comparison {
             }
             lines.append(line)
         }
-        for key in input.shop.revokedKeys.sorted() where input.lock.validKeys?.contains(key) ?? true
-        {
+        for key in input.shop.revokedKeys.sorted() where books.lock.mayBeValid(key: key) {
             lines.append(Line(id: key, step: .revokeKey(key)))
         }
     }

@@ -24,7 +24,8 @@ struct OrderHistory {
     var last: Snapshot { course.last ?? record.snapshots[record.snapshots.count - 1] }
 
     init(_ id: String, _ record: ShopRecords.Order) {
-        (self.id, self.record) = (id, record)
+        self.id = id
+        self.record = record
         extendCourse(by: record.snapshots)
     }
 
@@ -102,9 +103,7 @@ struct OrderMatcher {
 
     /// - Parameter chargeIDs: the provider's charge id for each payment. An order that staff have
     ///   sold again by hand has that id as its reference.
-    init(
-        _ shop: ShopRecords, _ books: ClusterBooks, _ feed: ClusterFeed, chargeIDs: [String: String]
-    ) {
+    init(_ shop: ShopRecords, _ books: ClusterBooks, chargeIDs: [String: String]) {
         self.books = books
         let all = books.ordersByAge
         let recorded = shop.orders.map(OrderHistory.init).sorted {
@@ -129,7 +128,7 @@ struct OrderMatcher {
                 if let history = byID[id] {
                     add(history, chargeIDs)
                 } else if let order = books.orders[id] {
-                    attachIfRepetition(order, feed)
+                    attachIfRepetition(order)
                 }
             }
         }
@@ -164,12 +163,12 @@ struct OrderMatcher {
 
     /// Attaches the order to the history of the lost order that it repeats, if there is one.
     /// - Parameter order: an order that the cluster has, and the shop's records don't.
-    private mutating func attachIfRepetition(_ order: OrderState, _ feed: ClusterFeed) {
+    private mutating func attachIfRepetition(_ order: OrderState) {
         guard order.status != .failed || order.payment?.isPayLater == true else { return }
         let buyer = books.paymentsByOrder[order.id]?.first?.buyer
+        let isRecent = books.feed.recent.contains(order.id)
         let origin = match(order, users: [order.user, buyer ?? order.user]) { lost in
-            lost.current == nil
-                && (feed.recent.contains(order.id) || order.createdAt >= lost.booking.stamp.at)
+            lost.current == nil && (isRecent || order.createdAt >= lost.booking.stamp.at)
         }
         if let origin { attach(order.id, to: origin) }
     }
@@ -183,8 +182,8 @@ struct OrderMatcher {
         let origin = match(order, users: users) { [eras, books] earlier in
             // An order can't repeat another order of the same era, because no restore lies between
             // them.
-            era.map { eras[earlier.id]?.contains($0) != true } ?? true
-                && (earlier.current == nil || books.orders[new.id] == nil)
+            if let era, eras[earlier.id]?.contains(era) == true { return false }
+            return earlier.current == nil || books.orders[new.id] == nil
         }
         if let origin { histories[origin]?.append(new.record) } else { histories[new.id] = new }
         let id = origin ?? new.id

@@ -53,7 +53,7 @@ struct ShopRecords {
     private(set) var takers: [[String]: String] = [:]
     /// Every change that has blocked, unblocked or allotted seats, by event. Unlike `Event.edits`,
     /// this list keeps a change even if the seat is sold later.
-    private(set) var blocks: [String: [(edit: Change.EventEdit, at: RecordedTime)]] = [:]
+    private(set) var blocks: [String: [(edit: Change.Edit, at: RecordedTime)]] = [:]
     /// The seats that were offered to buyers on the waiting list, by event.
     private(set) var offers: [String: [Change.Offer]] = [:]
     /// The time of the last change.
@@ -73,6 +73,15 @@ struct ShopRecords {
     /// Every event that a change names.
     var eventIDs: Set<String> {
         Set(events.keys).union(orders.values.map { $0.snapshots[0].order.event })
+    }
+
+    func orders(of event: String) -> [Order] {
+        orders.values.filter { $0.snapshots[0].order.event == event }
+    }
+
+    /// An event doesn't show its organization, but an organization's keys sell only its events.
+    func organization(of event: String) -> String? {
+        orders(of: event).compactMap { $0.seller?.organization }.min()
     }
 
     private mutating func record(_ change: Change) {
@@ -102,7 +111,8 @@ struct ShopRecords {
             record(refund, of: order.id)
         case .event(let state, let edit):
             var event = events[state.id] ?? Event(state: state, stamp: change.stamp)
-            (event.state, event.stamp) = (state, change.stamp)
+            event.state = state
+            event.stamp = change.stamp
             if change.changesVenue { event.venueChange = change.stamp }
             // A cancelled event can't change, so its last change is the cancellation.
             if change.type == .eventChanged {
@@ -155,8 +165,9 @@ extension ShopRecords.Order {
     /// Removes the names that were erased later, so that the repair doesn't bring them back.
     /// - Parameter erasedAt: the time of each user's last erasure.
     fileprivate func erasing(_ erasedAt: [String: RecordedTime]) -> Self {
-        func isErased(_ user: String?, _ at: RecordedTime) -> Bool {
-            user.flatMap { erasedAt[$0] }.map { at <= $0 } ?? false
+        func isErased(_ user: String, _ at: RecordedTime) -> Bool {
+            guard let lastErasure = erasedAt[user] else { return false }
+            return at <= lastErasure
         }
         var order = self
         for (index, old) in snapshots.enumerated() where isErased(old.order.user, old.stamp.at) {
@@ -172,18 +183,19 @@ extension ShopRecords.Order {
 
 /// When each seat, each allotment and the waiting room of an event were last changed.
 struct EventEdits {
-    var seats: [String: (use: SeatUse, at: RecordedTime)] = [:]
-    /// The time of each setting's last change, by the name that the output uses for the setting,
-    /// such as `the allotment fans`.
-    private(set) var settings: [String: RecordedTime] = [:]
-
-    mutating func record(_ edit: Change.EventEdit, at: RecordedTime) {
-        switch edit {
-        case .seats(let ids, let use): for seat in ids { seats[seat] = (use, at) }
-        case .allotment(let name): settings[Self.setting(ofAllotment: name)] = at
-        case .waitingRoom: settings["the waiting room"] = at
-        }
+    enum Setting: Hashable, Comparable {
+        case allotment(String)
+        case waitingRoom
     }
 
-    static func setting(ofAllotment name: String) -> String { "the allotment \(name)" }
+    var seats: [String: (use: SeatUse, at: RecordedTime)] = [:]
+    private(set) var settings: [Setting: RecordedTime] = [:]
+
+    mutating func record(_ edit: Change.Edit, at: RecordedTime) {
+        switch edit {
+        case .seats(let ids, let use): for seat in ids { seats[seat] = (use, at) }
+        case .allotment(let name): settings[.allotment(name)] = at
+        case .waitingRoom: settings[.waitingRoom] = at
+        }
+    }
 }

@@ -2,7 +2,6 @@ import CommandSupport
 import HTTPProtocol
 import Inventory
 import Primitives
-import SystemIO
 
 // Decodes the changes that `holdfast order compare` reads. A change is one item of `GET /changes`
 // (the feed), such as "this order was confirmed". Changes come from the restored cluster's feed,
@@ -46,7 +45,8 @@ struct Stamp: Comparable {
             let index = try? reader.u64(), let shard = try? reader.u8(),
             let step = try? reader.u32()
         else { return }
-        (self.history, position) = (history, .known(logIndex: index, shard: shard, step: step))
+        self.history = history
+        position = .known(logIndex: index, shard: shard, step: step)
     }
 
     static func == (a: Stamp, b: Stamp) -> Bool { a.at == b.at && a.position == b.position }
@@ -59,13 +59,13 @@ struct Change {
     enum Subject {
         case order(OrderState)
         case refund(Refund, of: OrderState)
-        case event(EventState, EventEdit?)
+        case event(EventState, Edit?)
         case erasure(user: String, organization: String?)
         case revocation(key: String)
     }
 
     /// A change to an event that the event's document doesn't show.
-    enum EventEdit {
+    enum Edit {
         case seats([String], SeatUse)
         case allotment(String)
         case waitingRoom
@@ -158,7 +158,7 @@ struct Change {
         case .eventCreated, .eventChanged, .seatsBlocked, .allotmentChanged, .queueChanged,
             .wishOffered:
             _ = try needed(event?["event_id"]?.text, "event")
-            subject = .event(EventState(event ?? .null), EventEdit(type, change))
+            subject = .event(EventState(event ?? .null), Edit(type, change))
         case .userErased:
             let user = try needed(change["user_id"]?.text, "user_id")
             subject = .erasure(user: user, organization: change["organization"]?.text)
@@ -169,13 +169,13 @@ struct Change {
 }
 
 /// The API key that has sold an order. No other seller may cancel it, or pay its refunds out.
-struct Seller {
+struct Seller: Hashable {
     let name: String
     let organization: String?
 }
 
 /// A free seat is on sale to everybody, to nobody, or to the buyers of the named allotment.
-enum SeatUse: Hashable {
+enum SeatUse: Hashable, Comparable {
     case onSale
     case blocked
     case allotted(String)
@@ -217,10 +217,14 @@ struct Refund {
             let status = refund.decode("status", as: Status.self),
             let amount = refund.money("amount")
         else { throw CommandError("a refund lacks its id, status or amount") }
-        (self.id, self.status, self.amount, self.stamp) = (id, status, amount, stamp)
+        self.id = id
+        self.status = status
+        self.amount = amount
+        self.stamp = stamp
         payment = refund["payment_id"]?.text ?? ""
         beneficiary = change["refunded_order_id"]?.text ?? order
-        (reference, method) = (refund["reference"]?.text ?? "", refund["method"]?.text)
+        reference = refund["reference"]?.text ?? ""
+        method = refund["method"]?.text
         let reason = refund.decode("reason", as: RefundReason.self)
         isGoodwill = reason == .goodwill
         isForSeats = isGoodwill || reason == .orderCancelled
@@ -228,80 +232,5 @@ struct Refund {
         isByHand = isExternal || status == .failed || change.changeType == .refundFailed
         creditor = change["creditor"].map(Holder.init)
         dueAt = refund["created_at"]?.text.map(RecordedTime.init) ?? stamp.at
-    }
-}
-
-/// A file with changes, webhooks' bodies or pages of the feed, one after another or in arrays.
-struct ChangeFile {
-    /// The types of the webhooks that aren't changes, and are skipped.
-    private enum Notice: String {
-        case webhooksChecked = "webhooks.checked"
-        case clusterRestored = "cluster.restored"
-    }
-
-    private(set) var changes: [Change] = []
-    /// How many changes have a type that this version doesn't know.
-    private(set) var unknownCount = 0
-    /// Whether the file has nothing at all, as after a download that has failed.
-    private(set) var isBlank = true
-    /// Whether the file has changes, but none of a known type.
-    var isUnread: Bool { changes.isEmpty && unknownCount > 0 }
-
-    init(_ path: String) throws {
-        let bytes = try readFile(path)
-        for (line, text) in Self.documents(in: bytes.decodedText ?? bytes) {
-            isBlank = false
-            do {
-                guard let document = try? JSONValue(parsing: Array(text)) else {
-                    throw CommandError("this is not JSON")
-                }
-                try read(document)
-            } catch {
-                throw CommandError("\(path), line \(line): \(error)")
-            }
-        }
-    }
-
-    private mutating func read(_ document: JSONValue) throws(CommandError) {
-        // A page has its changes in `data`, and a webhook's body has a single change there.
-        if case .array(let elements) = document["data"] ?? document {
-            for element in elements { try read(element) }
-        } else if let body = document.text.flatMap({ try? JSONValue(parsing: Array($0.utf8)) }) {
-            // A database exports each stored body as a JSON string, so parse what the string
-            // contains.
-            try read(body)
-        } else if document.decode("type", as: Notice.self) == nil {
-            let change = try Change(document["data"] ?? document)
-            if let change { changes.append(change) } else { unknownCount += 1 }
-        }
-    }
-
-    /// Splits the text into JSON documents. A document ends where a line, an object or an array
-    /// ends outside of any brackets. So `{"a":1}{"b":2}` is two documents, and an object that is
-    /// spread over ten lines is one.
-    private static func documents(in bytes: [UInt8]) -> [(line: Int, text: ArraySlice<UInt8>)] {
-        var documents: [(line: Int, text: ArraySlice<UInt8>)] = []
-        var first: (offset: Int, line: Int)?
-        var (line, depth, isInText, isEscaped) = (1, 0, false, false)
-        for (offset, byte) in bytes.enumerated() {
-            if first == nil, byte > 0x20 { first = (offset, line) }
-            var ends = byte == UInt8(ascii: "\n")
-            if ends { line += 1 }
-            switch Unicode.Scalar(byte) {
-            case _ where isEscaped: isEscaped = false
-            case "\\": isEscaped = true
-            case "\"": isInText.toggle()
-            case _ where isInText: break
-            case "{", "[": depth += 1
-            case "}", "]": (depth, ends) = (depth - 1, true)
-            default: break
-            }
-            guard let start = first, ends && depth <= 0 || offset == bytes.count - 1 else {
-                continue
-            }
-            documents.append((start.line, bytes[start.offset...offset]))
-            first = nil
-        }
-        return documents
     }
 }

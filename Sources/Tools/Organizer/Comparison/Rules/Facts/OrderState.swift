@@ -90,7 +90,9 @@ struct OrderState {
             let amount = order.money("amount"), order["user_id"]?.text != nil,
             case .array? = order["seat_ids"]
         else { throw CommandError("an order lacks its ids, status, seats or amount") }
-        (self.id, self.event, self.amount) = (id, event, amount)
+        self.id = id
+        self.event = event
+        self.amount = amount
         // Staff can cancel an order whose payment has failed. Late money for it has booked nothing.
         let isUnsold = order["confirmed_at"] == .null && order["payment"]?.isExternal == true
         self.status = status == .cancelled && isUnsold ? .failed : status
@@ -102,8 +104,11 @@ struct OrderState {
                 ticketType: $0["ticket_type"]?.text)
         }
         hasRebate = order.list("seats").contains { $0["refunded"] != nil }
-        (refunded, currency, holder) = (order.money("refunded"), order.currency, Holder(order))
-        (reference, metadata) = (order.value("reference"), order.value("metadata"))
+        refunded = order.money("refunded")
+        currency = order.currency
+        holder = Holder(order)
+        reference = order.value("reference")
+        metadata = order.value("metadata")
         let exchange = order["exchange"].flatMap { old in
             old["order_id"]?.text.map {
                 Exchange(order: $0, seats: old.seatIDs, isReissue: old["reissued"] != nil)
@@ -114,7 +119,8 @@ struct OrderState {
         // Prefer the same payment's entry in `payments`, which may have more fields.
         let detailed = payments.first { $0.id == mainPayment?.id }
         payment = exchange?.isReissue == true ? nil : detailed ?? mainPayment
-        (self.exchange, self.payments) = (exchange, payments)
+        self.exchange = exchange
+        self.payments = payments
         openRefunds = order.list("open_refunds").map {
             let wait = $0.decode("waits_for", as: RefundWait.self)
             return OpenRefund(
@@ -171,7 +177,9 @@ struct Holder {
         let json: JSONValue
 
         init(_ json: JSONValue) {
-            (name, email, self.json) = (json["name"]?.text, json["email"]?.text, json)
+            name = json["name"]?.text
+            email = json["email"]?.text
+            self.json = json
         }
     }
 
@@ -211,7 +219,10 @@ struct Dispute {
 
         /// Whether a dispute with this status has gone further than `known`.
         /// - Parameter known: nil for a dispute that isn't known at all.
-        func isLater(than known: Status?) -> Bool { known.map { $0.stage < stage } ?? true }
+        func isLater(than known: Status?) -> Bool {
+            guard let known else { return true }
+            return known.stage < stage
+        }
     }
 
     /// The provider's id.
@@ -248,9 +259,11 @@ struct EventState {
 
     init(_ event: JSONValue) {
         func text(_ key: String) -> String { event[key]?.text ?? "" }
-        (id, name) = (text("event_id"), text("name"))
+        id = text("event_id")
+        name = text("name")
         startsAt = RecordedTime(event["starts_at"]?.text)
-        (venue, currency) = (text("venue_id"), text("currency"))
+        venue = text("venue_id")
+        currency = text("currency")
         status = APIEventStatus(text("status"))
         cancelAt = event["cancel_at"]?.text.map(RecordedTime.init)
         venueFields = JSONValue.members([
@@ -274,7 +287,8 @@ struct AllotmentState {
 
     init?(_ allotment: JSONValue) {
         guard let name = allotment["allotment"]?.text else { return nil }
-        (self.name, code) = (name, allotment["code"]?.text)
+        self.name = name
+        code = allotment["code"]?.text
         (opensAt, closesAt) = (allotment.time("opens_at"), allotment.time("closes_at"))
         hasFreeSeats = allotment["available"]?.integer ?? 0 > 0
         goesPublic = allotment.value("then") != nil
@@ -302,8 +316,10 @@ struct OpenHold {
     /// Nil if the hold is booked or has ended.
     init?(_ hold: JSONValue) {
         guard hold.holdStatus == .held else { return nil }
-        (id, key) = (hold["hold_id"]?.text ?? "", hold["client_reservation_id"]?.text)
-        (allotment, seats) = (hold["allotment"]?.text, hold.seatIDs)
+        id = hold["hold_id"]?.text ?? ""
+        key = hold["client_reservation_id"]?.text
+        allotment = hold["allotment"]?.text
+        seats = hold.seatIDs
     }
 }
 
@@ -313,7 +329,8 @@ struct NewHold {
     let amount: Int64
 
     init(_ hold: JSONValue?) {
-        (id, amount) = (hold?["hold_id"]?.text ?? "", hold?["amount"]?.integer ?? 0)
+        id = hold?["hold_id"]?.text ?? ""
+        amount = hold?["amount"]?.integer ?? 0
     }
 }
 

@@ -1,0 +1,105 @@
+import API
+import CommandSupport
+import HTTPProtocol
+
+/// Reads a restored cluster through its API, and fills in the `ClusterBooks` that the rules get.
+/// After the first reading, it reads only the events that it is asked for, and the new changes.
+struct BookReader {
+    /// How far the feed of one group (cluster) was read.
+    private struct Cursor {
+        let path: String
+        /// The position that the group was restored to. Nil if it was never restored.
+        let restored: Stamp.Position?
+        /// Empty at the start of the feed.
+        var next = ""
+    }
+
+    private let client: OrganizerClient
+    private let shop: ShopRecords
+    private var cursors: [Cursor] = []
+    private(set) var books = ClusterBooks()
+
+    /// Reads all events that the cluster lists, and those that the shop's records name.
+    /// - Parameter named: further events that the user has named. A missing one is an error.
+    init(_ client: OrganizerClient, named: [String], _ shop: ShopRecords) throws {
+        self.client = client
+        self.shop = shop
+        try readLock()
+        for event in named { _ = try client.read(path("/events", event)) }
+        let listed = try client.listInAllGroups("/events", [("limit", "200"), ("listed", "any")])
+        try readSales(of: shop.eventIDs.union(named).union(listed.map { EventState($0).id }))
+        for (id, lost) in shop.events where books.events[id] == nil {
+            let hasVenue = try client.readIfKnown(path("/venues", lost.state.venue)) != nil
+            books.findReplacement(of: lost.state, in: shop.organization(of: id), hasVenue: hasVenue)
+        }
+        let groups = client.groupsThatKnowKey
+        for group in groups.numbers {
+            let feed = "/changes?limit=1000" + (groups.count > 1 ? "&group=\(group)" : "")
+            let rewound = try client.readIfKnown("\(feed)&rewind=restore")?["next"]?.text
+            let restored = rewound.map { Stamp(at: .unknown, cursor: $0).position }
+            cursors.append(Cursor(path: feed, restored: restored))
+        }
+        try followFeed(precedesRepair: true)
+    }
+
+    /// Reads the events of the shop's records again, and these.
+    mutating func reload(adding events: [String]) throws {
+        try readSales(of: shop.eventIDs.union(events).union(books.replacements.values))
+        try followFeed(precedesRepair: false)
+    }
+
+    mutating func readLock() throws {
+        let groups = client.groupsThatKnowKey
+        var keys: [JSONValue] = []
+        do throws(CommandError) {
+            for group in groups.numbers {
+                keys += try client.list("/keys", groups.count > 1 ? [("group", "\(group)")] : [])
+            }
+            books.lock = RepairLock(keys)
+        } catch {
+            // This key may not list keys, so the cluster counts as unlocked.
+            guard error.problem == .forbidden else { throw error }
+        }
+    }
+
+    private mutating func readSales(of events: Set<String>) throws {
+        books.update(try events.sorted().compactMap(readSale))
+    }
+
+    /// Nil if the cluster doesn't have the event.
+    private func readSale(of id: String) throws -> ClusterBooks.Sale? {
+        guard let rows = try client.listIfKnown(path("/events", id, "/payments")) else {
+            return nil
+        }
+        let orders = try client.list(path("/events", id, "/orders")).map(OrderState.init)
+        var sale = ClusterBooks.Sale(
+            event: EventState(try client.read(path("/events", id)).document ?? .null),
+            log: try client.list(path("/events", id, "/log")).map(ClusterBooks.LogEntry.init),
+            orders: orders, ledger: rows.map(ClusterBooks.LedgerRow.init))
+        if shop.offers[id] != nil, sale.event.status.isOnSaleOrPaused {
+            let open = try client.listIfKnown(path("/events", id, "/wishes/open")) ?? []
+            let waiting = open.map(WishOverview.init).filter { $0.state == .waiting }
+            sale.waitingWishes = Set(waiting.compactMap(\.id))
+        }
+        return sale
+    }
+
+    /// Reads the changes that are new since the last call.
+    private mutating func followFeed(precedesRepair: Bool) throws {
+        for (index, cursor) in cursors.enumerated() {
+            while true {
+                let after = cursors[index].next
+                let page = try client.read("\(cursor.path)&after=\(percentEncoded(after))").document
+                let documents = page?.list("data") ?? []
+                for change in try documents.compactMap(Change.init) {
+                    books.feed.record(
+                        change, restored: cursor.restored, precedesRepair: precedesRepair)
+                }
+                guard let next = page?["next"]?.text, next != after, !documents.isEmpty else {
+                    break
+                }
+                cursors[index].next = next
+            }
+        }
+    }
+}
