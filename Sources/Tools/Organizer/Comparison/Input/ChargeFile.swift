@@ -9,8 +9,8 @@ import SystemIO
 extension Charge {
     /// Decodes an element of `GET /charges`. Nil if it lacks an amount or an id.
     fileprivate init?(_ charge: JSONValue) {
-        let holdfastID = charge["attempt_id"]?.text
-        let names = [holdfastID, charge["payment_id"]?.text].compactMap(\.self)
+        let holdfastID = charge.id("attempt_id")
+        let names = [holdfastID, charge.id("payment_id")].compactMap(\.self)
         let refunded = charge["amount_refunded"] == nil ? 0 : charge.money("amount_refunded")
         guard let amount = charge.money("amount"), let refunded, let id = names.last else {
             return nil

@@ -161,7 +161,7 @@ extension Comparison {
         let isOrWillBeBooked = history.current != nil || unsettled.contains(history.id)
         return history.record.settledRefunds.filter { refund in
             // A lost dispute settles a refund, with its own id as the reference.
-            let dispute = disputes.first { $0.id == refund.reference }
+            let dispute = disputes.first { $0.id == refund.reference.nonEmpty }
             let clusterHasPayment = payment(refund.payment, of: history) != nil
             return clusterHasPayment
                 ? refund.isByHand && dispute == nil

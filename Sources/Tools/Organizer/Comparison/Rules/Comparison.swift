@@ -187,7 +187,7 @@ struct Comparison {
     /// Ends the wishes (places on the waiting list) whose lost offer was taken or ran out.
     /// Otherwise they would get the next free seats ahead of the others.
     private mutating func compareWishes() {
-        let taken = Set(histories.values.map(\.booking.order.hold))
+        let taken = Set<String?>(histories.values.map(\.booking.order.hold))
         for (event, offers) in input.shop.offers.sorted(by: { $0.key < $1.key }) {
             var waiting = books.sales[event]?.waitingWishes ?? []
             for offer in offers

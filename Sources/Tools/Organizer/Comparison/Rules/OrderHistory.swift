@@ -230,7 +230,7 @@ struct OrderMatcher {
         let isShared =
             order.payment?.method == .cash
             || sharedReferences.contains([order.event, reference ?? ""])
-        for fact in facts(of: order) + [.named(reference ?? "")] {
+        for fact in facts(of: order) + [reference.map(Fact.named)].compactMap(\.self) {
             // A seat or a shared reference identifies an order only together with its user.
             let isWeak = fact.isUnpaid || fact.isPaid && isShared
             for id in index[fact] ?? [] {

@@ -89,7 +89,8 @@ struct Change {
 
     /// Seats that were offered to a wish, which is a buyer's standing request for seats.
     struct Offer {
-        let wish, hold: String
+        let wish: String
+        let hold: String?
         let expiresAt: RecordedTime
     }
 
@@ -132,16 +133,16 @@ struct Change {
         }
         self.type = type
         stamp = Stamp(at: RecordedTime(change["at"]?.text), cursor: change["cursor"]?.text)
-        movedTo = change["moved_to"]?.text
+        movedTo = change.id("moved_to")
         changesVenue = change["venue_changed"] == .boolean(true)
-        seller = change["seller"]?.text.map {
-            Seller(name: $0, organization: change["seller_organization"]?.text)
+        seller = change.id("seller").map {
+            Seller(name: $0, organization: change.id("seller_organization"))
         }
         let isWon = change.decode("outcome", as: Dispute.Status.self) == .won
-        wonPayment = isWon ? change["payment_id"]?.text : nil
+        wonPayment = isWon ? change.id("payment_id") : nil
         offer = change.value("wish").map {
             Offer(
-                wish: $0["wish_id"]?.text ?? "", hold: $0["hold_id"]?.text ?? "",
+                wish: $0["wish_id"]?.text ?? "", hold: $0.id("hold_id"),
                 expiresAt: RecordedTime($0["expires_at"]?.text))
         }
         func needed(_ text: String?, _ name: String) throws(CommandError) -> String {
@@ -157,13 +158,13 @@ struct Change {
             subject = .refund(try Refund(in: change, of: paid.id, stamp), of: paid)
         case .eventCreated, .eventChanged, .seatsBlocked, .allotmentChanged, .queueChanged,
             .wishOffered:
-            _ = try needed(event?["event_id"]?.text, "event")
+            _ = try needed(event?.id("event_id"), "event")
             subject = .event(EventState(event ?? .null), Edit(type, change))
         case .userErased:
-            let user = try needed(change["user_id"]?.text, "user_id")
-            subject = .erasure(user: user, organization: change["organization"]?.text)
+            let user = try needed(change.id("user_id"), "user_id")
+            subject = .erasure(user: user, organization: change.id("organization"))
         case .keyRevoked:
-            subject = .revocation(key: try needed(change["key_id"]?.text, "key_id"))
+            subject = .revocation(key: try needed(change.id("key_id"), "key_id"))
         }
     }
 }
@@ -213,7 +214,7 @@ struct Refund {
     var toWhom: String { creditor.map { " to \($0.text)" } ?? "" }
 
     fileprivate init(in change: JSONValue, of order: String, _ stamp: Stamp) throws(CommandError) {
-        guard let refund = change["refund"], let id = refund["refund_id"]?.text,
+        guard let refund = change["refund"], let id = refund.id("refund_id"),
             let status = refund.decode("status", as: Status.self),
             let amount = refund.money("amount")
         else { throw CommandError("a refund lacks its id, status or amount") }
@@ -222,9 +223,9 @@ struct Refund {
         self.amount = amount
         self.stamp = stamp
         payment = refund["payment_id"]?.text ?? ""
-        beneficiary = change["refunded_order_id"]?.text ?? order
+        beneficiary = change.id("refunded_order_id") ?? order
         reference = refund["reference"]?.text ?? ""
-        method = refund["method"]?.text
+        method = refund.id("method")
         let reason = refund.decode("reason", as: RefundReason.self)
         isGoodwill = reason == .goodwill
         isForSeats = isGoodwill || reason == .orderCancelled

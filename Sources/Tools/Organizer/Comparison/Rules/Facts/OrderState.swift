@@ -85,7 +85,7 @@ struct OrderState {
     func money(_ amount: Int64) -> String { "\(currency.text(amount)) \(currency.code)" }
 
     init(_ order: JSONValue) throws(CommandError) {
-        guard let id = order["order_id"]?.text, let event = order["event_id"]?.text,
+        guard let id = order.id("order_id"), let event = order.id("event_id"),
             let status = order.orderStatus,
             let amount = order.money("amount"), order["user_id"]?.text != nil,
             case .array? = order["seat_ids"]
@@ -110,14 +110,14 @@ struct OrderState {
         reference = order.value("reference")
         metadata = order.value("metadata")
         let exchange = order["exchange"].flatMap { old in
-            old["order_id"]?.text.map {
+            old.id("order_id").map {
                 Exchange(order: $0, seats: old.seatIDs, isReissue: old["reissued"] != nil)
             }
         }
         let payments = order.list("payments").map(Payment.init)
         let mainPayment = order.value("payment").map(Payment.init)
         // Prefer the same payment's entry in `payments`, which may have more fields.
-        let detailed = payments.first { $0.id == mainPayment?.id }
+        let detailed = payments.first { $0.id == mainPayment?.id.nonEmpty }
         payment = exchange?.isReissue == true ? nil : detailed ?? mainPayment
         self.exchange = exchange
         self.payments = payments
@@ -127,7 +127,7 @@ struct OrderState {
                 id: $0["refund_id"]?.text ?? "", amount: $0.money("amount") ?? 0,
                 creditor: Holder($0),
                 isPayout: wait == .payout || wait == .review || wait == .dispute && $0.isExternal,
-                needsReview: wait == .review, pendingAs: $0["payout_reference"]?.text)
+                needsReview: wait == .review, pendingAs: $0.id("payout_reference"))
         }
         let confirmedAt = order["confirmed_at"]?.text.map(RecordedTime.init)
         createdAt = confirmedAt ?? payments.first?.createdAt ?? .unknown
@@ -138,8 +138,8 @@ extension OrderState.Payment {
     fileprivate init(_ payment: JSONValue) {
         self.init(
             id: payment["payment_id"]?.text ?? "", provider: payment["provider"]?.text ?? "",
-            isExternal: payment.isExternal, method: payment["method"]?.text.map(PaymentMethod.init),
-            reference: payment["reference"]?.text,
+            isExternal: payment.isExternal, method: payment.id("method").map(PaymentMethod.init),
+            reference: payment.id("reference"),
             amount: payment.money("amount"), isPayLater: payment["reservation"] != nil,
             createdAt: RecordedTime(payment["created_at"]?.text),
             disputes: payment.list("disputes").compactMap(Dispute.init))
@@ -339,6 +339,10 @@ extension JSONValue {
     func money(_ key: String) -> Int64? {
         self[key]?.integer.flatMap { 0...100_000_000_000_000 ~= $0 ? $0 : nil }
     }
+
+    /// A member that identifies something. A shop's database may store an empty text for a missing
+    /// id, and two empty ids must not match.
+    func id(_ key: String) -> String? { self[key]?.text?.nonEmpty }
 
     /// A member, unless it is null.
     func value(_ key: String) -> JSONValue? { self[key].flatMap { $0 == .null ? nil : $0 } }
