@@ -19,6 +19,8 @@ struct Repair {
     /// How long to wait before refused steps are tried again. An exchange between two events, and
     /// its refund, take the cluster a few more log entries.
     private static let settlingTime = Milliseconds.seconds(1)
+    /// How often the command waits for refunds that are on their way to another event.
+    private static let waitsMax = 10
 
     private let client: OrganizerClient
     private let scope: Comparison.Scope
@@ -55,6 +57,7 @@ struct Repair {
     mutating func run() throws -> Comparison {
         // Whether a step has succeeded since the refused steps were last given another try.
         var hasProgressed = false
+        var waitsLeft = Self.waitsMax
         while true {
             var comparison = compare(input, books)
             try keepSeats(&comparison)
@@ -71,6 +74,9 @@ struct Repair {
                 // A step that was refused may succeed now that others were taken.
                 hasProgressed = false
                 refusals = [:]
+                client.wait(Self.settlingTime)
+            } else if waitsLeft > 0, books.orders.values.contains(where: \.hasRefundInTransit) {
+                waitsLeft -= 1
                 client.wait(Self.settlingTime)
             } else {
                 // Nothing more can be done. Add the cluster's reason to each refused line.

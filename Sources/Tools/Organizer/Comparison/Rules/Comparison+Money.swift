@@ -85,7 +85,8 @@ extension Comparison {
             let orders = families[family] ?? []
             let known = orders.flatMap { books.paymentsByOrder[$0.id] ?? [] }.flatMap(\.refunds)
             var open = orders.flatMap(\.openRefunds).filter { $0.isPayout || $0.pendingAs != nil }
-            let isSettled = !unsettledFamilies.contains(family)
+            let isSettled =
+                !unsettledFamilies.contains(family) && !orders.contains(where: \.hasRefundInTransit)
             let payouts = members.flatMap { history in
                 self.payouts(of: history).map { ($0, history) }
             }

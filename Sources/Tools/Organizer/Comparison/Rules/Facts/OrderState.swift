@@ -47,6 +47,9 @@ struct OrderState {
         let needsReview: Bool
         /// The reference of its pending payout.
         let pendingAs: String?
+        /// Whether another event has the money, and the cluster has yet to make the refund due
+        /// there. That takes a few log entries.
+        let isInTransit: Bool
     }
 
     let id: String
@@ -81,6 +84,7 @@ struct OrderState {
     var isPayLater: Bool { status == .pending && payment?.isPayLater == true }
     /// Whether a seller has yet to report its payment.
     var awaitsSeller: Bool { status == .pending && payment?.isExternal == true }
+    var hasRefundInTransit: Bool { openRefunds.contains(where: \.isInTransit) }
 
     func money(_ amount: Int64) -> String { "\(currency.text(amount)) \(currency.code)" }
 
@@ -127,7 +131,8 @@ struct OrderState {
                 id: $0["refund_id"]?.text ?? "", amount: $0.money("amount") ?? 0,
                 creditor: Holder($0),
                 isPayout: wait == .payout || wait == .review || wait == .dispute && $0.isExternal,
-                needsReview: wait == .review, pendingAs: $0.id("payout_reference"))
+                needsReview: wait == .review, pendingAs: $0.id("payout_reference"),
+                isInTransit: $0["provider"]?.text == PaymentRow.moved && wait == .provider)
         }
         let confirmedAt = order["confirmed_at"]?.text.map(RecordedTime.init)
         createdAt = confirmedAt ?? payments.first?.createdAt ?? .unknown
