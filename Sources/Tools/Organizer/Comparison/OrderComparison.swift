@@ -178,7 +178,8 @@ enum OrderComparison {
                 """
                 To honour the orders, resume their events and add --honour. To do it yourself, hold
                 the seats with the allotment and its code, and commit with `paid` and the first
-                column as its `reference`. Then send each buyer the new order's link. The codes:
+                column as its `reference`. Use the key of the order's seller, or else the headers in
+                its line. Then send each buyer the new order's link. The codes:
 
                 """ + codeLines.joined())
         }

@@ -25,16 +25,6 @@ extension Step {
     }
 }
 
-extension Seller {
-    /// The headers that make a call with the repair's API key count as this seller's. Other API
-    /// keys can't use them.
-    var headers: [(name: StaticString, value: String)] {
-        var headers: [(name: StaticString, value: String)] = [("Holdfast-Seller", name)]
-        if let organization { headers.append(("Holdfast-Organization", organization)) }
-        return headers.allSatisfy { HTTPHeaderValue($0.value) != nil } ? headers : []
-    }
-}
-
 extension CommandError {
     /// A step that can't be taken now, although the cluster answers.
     static func refused(_ reason: String) -> CommandError {

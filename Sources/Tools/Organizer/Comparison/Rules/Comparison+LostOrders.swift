@@ -19,6 +19,7 @@ extension Comparison {
                 line.newOrder = new.id
                 line.note = "tell the buyer: only /#order/\(new.id) and its ticket codes work"
                 if isRepairsOrder(new) { honoured.append(line) }
+                compareSeller(of: new, with: history)
             }
             guard isLost(history) else { continue }
             let booking = booking(of: history)
@@ -43,6 +44,19 @@ extension Comparison {
         }
     }
 
+    /// Reports an order that a person has sold again with the repair's key, without naming its
+    /// seller. An order's seller can't be changed.
+    private mutating func compareSeller(of order: OrderState, with history: OrderHistory) {
+        guard let seller = history.record.seller?.name, seller != RepairLock.keyName,
+            books.lock.covers(order.id), feed.recent.contains(order.id),
+            currentPayments(of: history).contains(where: { $0.seller == RepairLock.keyName })
+        else { return }
+        let note =
+            "note that \(order.id) was booked without the header Holdfast-Seller. The key "
+            + "\(seller) won't see its refunds, so an organizer must pay them out"
+        lines.append(Line(id: order.id, order: order, note: note))
+    }
+
     /// Whether the current repair has made this order, so that its buyer must be told. The buyer
     /// has already heard of an order that an earlier repair has made.
     private func isRepairsOrder(_ order: OrderState) -> Bool {
@@ -50,7 +64,7 @@ extension Comparison {
     }
 
     /// Whether the order must be sold again.
-    private func isLost(_ history: OrderHistory) -> Bool {
+    func isLost(_ history: OrderHistory) -> Bool {
         let (order, last) = (history.booking.order, history.last.order)
         guard history.current == nil || ordersToResell.contains(history.id),
             !order.listedSeats.isEmpty

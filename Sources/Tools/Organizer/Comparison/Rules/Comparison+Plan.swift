@@ -69,6 +69,16 @@ extension Comparison {
             id, [.init("max_seats_per_user", .null), .init("ticket_types", .array(types))])
     }
 
+    /// The key that a lost order or report belongs to. If a person repeats it in the name of the
+    /// repair's key, that key can't change it later, and never sees its refunds.
+    func seller(toName line: Line) -> Seller? {
+        switch line.step {
+        case .reissue, .recordPayment: nil
+        case let step?: step.request.seller
+        case nil: line.order.flatMap { histories[$0.id] }.flatMap { isLost($0) ? $0.record.seller : nil }
+        }
+    }
+
     /// Whether the event goes on sale when the repair ends. `--honour` doesn't repeat that a sale
     /// was opened, which may have been the mistake.
     func resumes(_ event: EventState, in scope: Scope) -> Bool {

@@ -42,8 +42,10 @@ struct Comparison {
         var waits = false
         /// The order that honours a lost one.
         var newOrder: String?
+        /// The API key that a person must name, to act by hand with the repair's key.
+        var seller: Seller?
 
-        var advice: String { [doubt, step?.text, note].compactMap(\.self).joined() }
+        var advice: String { [doubt, step?.text, note, seller?.hint].compactMap(\.self).joined() }
         var isReady: Bool { step != nil && doubt == nil && !waits }
     }
 
@@ -115,6 +117,9 @@ struct Comparison {
         let note =
             "unclear: no change in this file has a known type. Are they as Holdfast sent them?"
         lines += input.unreadFiles.map { Line(id: $0, note: note) }
+        for index in lines.indices where books.lock.isHeld {
+            lines[index].seller = seller(toName: lines[index])
+        }
     }
 
     /// The first id that this order had. The repair sells a lost order again under a new id.

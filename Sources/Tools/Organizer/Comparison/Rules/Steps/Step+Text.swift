@@ -98,6 +98,21 @@ extension Payout {
     }
 }
 
+extension Seller {
+    /// The headers that make a call with the repair's API key count as this seller's. Other API
+    /// keys can't use them.
+    var headers: [(name: StaticString, value: String)] {
+        var headers: [(name: StaticString, value: String)] = [("Holdfast-Seller", name)]
+        if let organization { headers.append(("Holdfast-Organization", organization)) }
+        return headers.allSatisfy { HTTPHeaderValue($0.value) != nil } ? headers : []
+    }
+
+    /// The end of a line that a person may carry out with the repair's key.
+    var hint: String {
+        ". By hand, add " + headers.map { "\"\($0.name): \($0.value)\"" }.joined(separator: " and ")
+    }
+}
+
 /// The words, quoted for pasting into a shell.
 func shellLine(_ arguments: [String]) -> String {
     arguments.map { argument in
