@@ -129,16 +129,13 @@ struct OrderComparisonTests {
         }
     }
 
-    /// A partial refund may have been for any seat, or for none.
-    @Test func orderIsCancelledOnlyIfItWasFullyRefunded() throws {
+    /// A refund may have been for any seat, or for none.
+    @Test func refundThatOnlyTheExportShowsCancelsNothing() throws {
         let shell = try shell()
         #expect(try advice([Self.charge(1), Self.charge(2)], in: shell) == [])
         #expect(
             try advice([Self.charge(1, refunded: 900), Self.charge(2, refunded: 300)], in: shell)
-                == [
-                    "cancel ord_1 again; its money was refunded",
-                    Self.unclear("3.00", of: 2),
-                ])
+                == [Self.unclear("9.00", of: 1), Self.unclear("3.00", of: 2)])
     }
 
     /// The cancellations are repeated in the same steps, so the provider recognises its refunds.
@@ -296,7 +293,7 @@ struct OrderComparisonTests {
             try advice(
                 [Self.charge(3), Self.charge(1, refunded: 900)],
                 changes: [Self.order(3, "eve", ["A-1"])], in: shell()) == [
-                    "cancel ord_1 again; its money was refunded",
+                    Self.unclear("9.00", of: 1),
                     "honour: the seats are kept, after the lines of ord_1",
                 ])
     }

@@ -59,10 +59,13 @@ struct SeatKeeper {
             // The seats may be held for a wish (a buyer on the waiting list), because a restore
             // keeps such offers. If a lost order has the seats, the offer was paid for or had
             // ended, so it is released. That is only done in a paused sale, because in an open sale
-            // the seats would go to the next wish.
+            // the seats would go to the next wish. The hold of a failed order is released too,
+            // because an earlier run may have been killed halfway through `Step.release`.
             let isPaused = books.events[event]?.status == .paused
             try releaseHolds(of: event) { hold in
-                isPaused && hold.isOffer && hold.seats.contains(where: seats.contains)
+                guard isPaused, hold.seats.contains(where: seats.contains) else { return false }
+                let hasOrder = books.orders.values.contains { $0.hold == hold.id }
+                return hold.isOffer || hasOrder && lock.covers(event)
             }
             try block.take(with: client)
         }

@@ -21,8 +21,8 @@ extension Comparison {
     /// Says what to do about `excess`, which is money that the provider has refunded and the
     /// cluster's ledger doesn't show as refunded.
     ///
-    /// If the whole charge was refunded, the step cancels its order. A partial refund may have been
-    /// for any of the seats, so a person has to decide.
+    /// A person has to decide, because the refund may have been for any of the seats. Even a full
+    /// refund may have been goodwill, which leaves the buyer their seats.
     private mutating func explain(
         _ excess: Int64, of charge: Charge, _ payments: [ClusterBooks.Payment]
     ) {
@@ -31,25 +31,16 @@ extension Comparison {
         let ordersWithSeats = ids.flatMap { families[$0] ?? [] }.filter {
             $0.isBooked && !$0.seats.isEmpty
         }
-        let sum = "\(charge.currency.text(excess)) \(charge.currency.code)"
+        let sum = charge.money(excess)
         guard let order = ordersWithSeats.first else {
             guard payments[0].isExternal else { return }
             let note = "paid twice: the provider has refunded \(sum) more than was due"
             return lines.append(Line(id: charge.id, charge: charge, note: note))
         }
-        var line = Line(id: charge.id, charge: charge, order: order)
-        if excess == charge.amount, ordersWithSeats.count == 1, order.id == payments[0].order,
-            order.payment?.id == payments[0].id, order.exchange == nil,
-            histories[origin(of: order.id)] == nil
-        {
-            line.step = .cancel(order, seats: order.seats, refund: nil)
-            line.note = "; its money was refunded"
-        } else {
-            line.note =
-                "unclear: \(sum) of \(order.id) was refunded. For which seats, if any? If Holdfast "
-                + "refunded them, cancel them with --refund \(charge.currency.text(excess))"
-        }
-        add(blocking: line)
+        let note =
+            "unclear: \(sum) of \(order.id) was refunded. For which seats, if any? If Holdfast "
+            + "refunded them, cancel them with --refund \(charge.currency.text(excess))"
+        add(blocking: Line(id: charge.id, charge: charge, order: order, note: note))
     }
 
     /// Handles the charges that the cluster has as a seller's money, or not at all.
@@ -103,7 +94,7 @@ extension Comparison {
         let unbooked = max(0, charge.amount - payments.sum(\.amount))
         var excess = charge.refunded - settled.sum(\.paid) - unbooked
         var open = payments.flatMap { families[family(of: $0.order)] ?? [] }.flatMap(\.openRefunds)
-            .filter { refund in refunds.contains { $0.id == refund.id && !$0.hasFailed } }
+            .filter { refund in refunds.contains { $0.id == refund.id } }
         // Leave out the rows that the ledger has, or they would close other refunds of that amount.
         var rest = charge
         let named = Set(charge.refunds.map(\.reference))
@@ -120,7 +111,7 @@ extension Comparison {
         // An export that doesn't list single refunds has only their total, which counts as one row.
         let rows = charge.refunds.isEmpty ? [(reference: charge.id, amount: excess)] : rest.refunds
         for row in rows where row.amount > 0 && row.amount <= excess {
-            guard let parts = Self.parts(of: row.amount, in: open),
+            guard let parts = Self.certainParts(of: row.amount, in: open, excess, refunds),
                 let order = books.orders[payments[0].order]
             else { continue }
             let paid = Payout(
@@ -133,11 +124,37 @@ extension Comparison {
             }
             excess -= row.amount
         }
+        if open.contains(where: { $0.amount <= excess }) {
+            let note =
+                "unclear: the provider has refunded \(charge.money(excess)) more than the ledger "
+                + "shows. Confirm the open refund that it was for, so that nobody pays it again"
+            let order = books.orders[payments[0].order]
+            add(blocking: Line(id: charge.id, charge: charge, order: order, note: note))
+        }
         explain(excess, of: charge, payments)
         guard charge.isOwn, unbooked > charge.refunded else { return }
-        let sum = "\(charge.currency.text(unbooked - charge.refunded)) \(charge.currency.code)"
+        let sum = charge.money(unbooked - charge.refunded)
         let note = "unclear: no order is known for \(sum) of this. Ask the buyer for the seats"
         lines.append(Line(id: charge.id, charge: charge, note: note))
+    }
+
+    /// The open refunds that a row of the export stands for. Nil if it may as well be another
+    /// person's refund, or one whose payout has failed.
+    /// - Parameter excess: the sum of the rows that the ledger lacks, including this one.
+    private static func certainParts(
+        of amount: Int64, in open: [OrderState.OpenRefund], _ excess: Int64,
+        _ known: [ClusterBooks.PaymentRefund]
+    ) -> [OrderState.OpenRefund]? {
+        let failed = Set(known.filter(\.hasFailed).map(\.id))
+        let found = parts(of: amount, in: open.filter { !failed.contains($0.id) })
+        guard open.sum(\.amount) > excess else { return found }
+        for part in found ?? [] {
+            let others = open.filter {
+                failed.contains($0.id) || !$0.creditor.isSamePerson(as: part.creditor)
+            }
+            if parts(of: amount, in: others) != nil { return nil }
+        }
+        return found
     }
 
     /// Handles money whose order isn't sold again.

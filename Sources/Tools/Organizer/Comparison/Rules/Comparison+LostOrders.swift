@@ -25,6 +25,17 @@ extension Comparison {
             let booking = booking(of: history)
             line = Line(id: line.id, charge: charge, order: booking.order)
             let seatKeys = booking.order.listedSeats.map { [booking.order.event, $0] }
+            // The order was probably cancelled after the shop's records end, but goodwill looks the
+            // same in an export.
+            if let charge, charge.refunded >= charge.amount, booking.order.exchange == nil,
+                history.record.refunds.isEmpty, history.successors.isEmpty
+            {
+                line.note =
+                    "unclear: the provider has refunded this order. If it wasn't cancelled, give "
+                    + "the buyer the seats"
+                lines.append(line)
+                continue
+            }
             releaseFailedPayments(before: booking, of: history)
             if let conflict = conflict(with: booking, of: history) {
                 // If the order has no seats left, nobody is missing any. `comparePayouts` finds the
@@ -87,10 +98,7 @@ extension Comparison {
             // provider's payment as a seller's.
             return successors.isEmpty && order.payment?.isExternal == true
         }
-        // If the provider has refunded everything, the order was cancelled after the shop's records
-        // end.
-        guard let charge = charge(of: order), charge.refunded >= charge.amount else { return true }
-        return !history.record.refunds.isEmpty || !successors.isEmpty
+        return true
     }
 
     private func booking(of history: OrderHistory) -> Booking {

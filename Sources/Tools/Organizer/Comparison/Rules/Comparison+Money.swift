@@ -112,7 +112,9 @@ extension Comparison {
             for (payout, history) in lost {
                 // Find open refunds that add up to the payout, preferably of the order's own
                 // payments. While the family is unsettled, more refunds may become due, so only a
-                // single refund of the same amount counts.
+                // single refund of the same amount counts. If the cluster has the payout's own
+                // refund, another step may reopen it, so no other refund counts yet.
+                let hasOwn = known.contains { $0.id == payout.id }
                 let own = currentPayments(of: history).flatMap(\.refunds)
                 let owed = refunds(among: open, for: payout, of: history)
                 let ofPayment = owed.filter { refund in own.contains { $0.id == refund.id } }
@@ -120,7 +122,7 @@ extension Comparison {
                     isSettled
                     ? Self.parts(of: payout.amount, in: ofPayment)
                         ?? Self.parts(of: payout.amount, in: owed)
-                    : ofPayment.first { $0.amount == payout.amount }.map { [$0] }
+                    : ofPayment.first { $0.amount == payout.amount && !hasOwn }.map { [$0] }
                 open.removeAll { refund in parts?.contains { $0.id == refund.id } == true }
                 if parts != nil || !isSettled {
                     confirmPayout(payout, of: history, as: parts ?? [])
@@ -300,7 +302,11 @@ extension Comparison {
             let (sum, payment) = (order.money(refund.amount), payment(refund.payment, of: history))
             let isRepeated = history.current != nil && refund.isForSeats
             var note: String?
-            if let known = payment?.refunds.first(where: { $0.id == refund.id }) {
+            if let creditor = refund.creditor, let open = openRefund(refund.id, of: history),
+                open.creditor.user != creditor.user
+            {
+                note = "unclear: is \(sum) owed to \(creditor.text), or to \(open.creditor.text)?"
+            } else if let known = payment?.refunds.first(where: { $0.id == refund.id }) {
                 // Report a refund that the cluster has as paid, if the restore has lost its
                 // failure.
                 guard refund.status == .failed, known.settledAt != nil,

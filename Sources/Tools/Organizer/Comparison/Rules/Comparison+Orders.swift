@@ -172,6 +172,12 @@ extension Comparison {
             note =
                 "unclear: \(order.money(total - (order.refunded ?? 0))) more of \(order.id) was "
                 + "refunded, but the change that says what for is missing"
+        } else if history.last.order.seats.isEmpty, history.last.isFinal, books.lock.isHeld,
+            let total = history.last.order.refunded, let now = order.refunded, total < now,
+            feed.hasLost(history.last.stamp, of: order.id)
+        {
+            // A cancelled event refunds its orders in full, even if a lost change has kept a fee.
+            note = "unclear: \(order.id) refunds \(order.money(now)), not \(order.money(total))"
         }
         if let note { lines.append(Line(id: order.id, order: order, note: note)) }
     }

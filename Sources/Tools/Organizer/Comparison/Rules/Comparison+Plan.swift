@@ -51,7 +51,7 @@ extension Comparison {
         }
     }
 
-    /// The step that removes an event's seat limit, and adds the ticket types of its refused orders.
+    /// The step that removes an event's seat limit, and adds its refused orders' ticket types.
     /// A lost order may need a ticket type or a higher limit that its event had only for a while.
     /// The event then differs from the shop's last record, so a later step sets it back.
     func relaxation(ofEvent id: String, for refused: [OrderState]) -> Step? {
@@ -69,13 +69,18 @@ extension Comparison {
             id, [.init("max_seats_per_user", .null), .init("ticket_types", .array(types))])
     }
 
-    /// The key that a lost order or report belongs to. If a person repeats it in the name of the
-    /// repair's key, that key can't change it later, and never sees its refunds.
+    /// The key that a lost order or report belongs to. If a person repeats it without naming that
+    /// key, the key can't change it later, and never sees its refunds.
     func seller(toName line: Line) -> Seller? {
         switch line.step {
-        case .reissue, .recordPayment: nil
-        case let step?: step.request.seller
-        case nil: line.order.flatMap { histories[$0.id] }.flatMap { isLost($0) ? $0.record.seller : nil }
+        // These orders keep their seller, whoever makes the request.
+        case .reissue, .recordPayment: return nil
+        case let step?: return step.request.seller
+        case nil:
+            guard let order = line.order, let history = histories[order.id], isLost(history) else {
+                return nil
+            }
+            return history.record.seller
         }
     }
 

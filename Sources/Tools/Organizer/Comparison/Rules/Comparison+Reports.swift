@@ -111,7 +111,7 @@ extension Comparison {
         add(blocking: line)
     }
 
-    private func openRefund(_ id: String, of history: OrderHistory) -> OrderState.OpenRefund? {
+    func openRefund(_ id: String, of history: OrderHistory) -> OrderState.OpenRefund? {
         families[family(of: history.id)]?.flatMap(\.openRefunds).first { $0.id == id }
     }
 

@@ -23,6 +23,8 @@ struct Charge {
 
     var net: Int64 { amount &- refunded &- chargedBack }
 
+    func money(_ amount: Int64) -> String { "\(currency.text(amount)) \(currency.code)" }
+
     /// Whether the reference names another charge of this provider, as `pi_1` does for `pi_2`. A
     /// second charge has the first one's payment id as its metadata, so that id proves nothing.
     func isOtherCharge(than reference: String?) -> Bool {
