@@ -213,6 +213,9 @@ let package = Package(
             name: "InspectionTests", dependencies: ["Inspection", "RandomSales"],
             path: "Tests/Tools/InspectionTests"),
         .testTarget(
+            name: "RepairTests", dependencies: ["Organizer", "NodeDirectory", "Simulation"],
+            path: "Tests/Tools/RepairTests"),
+        .testTarget(
             name: "PaymentProvidersTests", dependencies: ["StripeDescription"],
             path: "Tests/Payments/PaymentProvidersTests"),
         .testTarget(

@@ -354,14 +354,8 @@ class Sale:
         print(done.stdout)
         if line := re.search(r"run: holdfast (event cancel \w+)", done.stdout):
             run(HOLDFAST, *line[1].split(), "--yes", "--url", self.node, "--key-file", key_file)
-
-            def compare_again():
-                again = attempt(*command)
-                print(again.stdout)
-                return "owes no such refund" not in again.stdout and again
-
-            # The refunds of a cancelled show become due in the background.
-            done = wait_until(compare_again, "the show's refunds")
+            done = attempt(*command)
+            print(done.stdout)
         if done.returncode == 3:
             # The export may have charges whose purchases only the shop can finish.
             lines = json.loads(done.stdout[done.stdout.index('{"data"'):].splitlines()[0])["data"]

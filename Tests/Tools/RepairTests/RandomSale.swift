@@ -1,0 +1,206 @@
+import CommandSupport
+import HTTPProtocol
+import Primitives
+
+/// What buyers, sellers, staff and banks do at a theatre, by chance. Many calls are refused.
+///
+/// Each user belongs to a *customer*, such as `ann-7` to `ann`, and orders change hands only within
+/// a customer. So a line of the repair about one customer doesn't excuse another's loss.
+struct RandomSale {
+    private static let customers = ["ann", "bob", "cy", "dee"]
+
+    var theatre: Theatre
+    var random: PRNG
+
+    mutating func chance(_ percent: UInt64) -> Bool { random.next(below: 100) < percent }
+
+    mutating func pick<Element>(_ elements: [Element]) -> Element {
+        elements[random.next(in: 0...elements.count - 1)]
+    }
+
+    mutating func step() throws {
+        let show = pick([theatre.shows[0]] + theatre.shows)
+        let orders = try theatre.orders(of: show)
+        let live = orders.filter { $0.orderStatus == .confirmed || $0.orderStatus == .pending }
+        let roll = random.next(below: 100)
+        if roll < 25, try moveMoney(of: orders) { return }
+        if roll >= 95 { return try change(show) }
+        guard !live.isEmpty, roll < 80 else { return try sell(at: show, besides: live) }
+        let order = pick(live)
+        if order.orderStatus == .confirmed {
+            try correct(order)
+        } else if order.isPayLater {
+            try change(reservation: order)
+        } else {
+            try finishCheckout(of: order)
+        }
+    }
+
+    /// Moves money in a way that a provider's export shows, even if the shop never hears of it.
+    mutating func stepThatAnExportShows() throws {
+        let show = pick(theatre.shows)
+        let live = try theatre.orders(of: show).filter { $0.orderStatus != .failed }
+        let byCard = live.filter {
+            $0.orderStatus == .confirmed && $0["payment"]?["provider"]?.text == "simulated"
+                && $0["exchange"] == nil
+        }
+        let owed = try theatre.owed().filter { $0.isExternal && $0.string("method") == "card" }
+        if !owed.isEmpty, chance(70) {
+            let call = "POST /payments/\(pick(owed).string("refund_id"))/refunded"
+            try theatre.attempt(call, #""reference":"out_\#(theatre.next())""#, as: MemoryNode.shop)
+        } else if !byCard.isEmpty, chance(70) {
+            let order = pick(byCard)
+            let path = "POST /orders/\(order.string("order_id"))"
+            let goodwill = #""amount":\#(pick([500, order.number("amount")]))"#
+            let (verb, fields) = pick([("cancel", ""), ("refunds", goodwill)])
+            try theatre.attempt("\(path)/\(verb)", fields)
+        } else {
+            let seats = freeSeats(1, besides: live)
+            try theatre.sell(
+                seats, at: show, by: pick([.card, .shopsCard]), person(pick(Self.customers)))
+        }
+    }
+
+    /// Prefers the first seats, so that returned ones are sold again.
+    private mutating func freeSeats(_ count: Int, besides orders: [JSONValue]) -> [String] {
+        let taken = orders.flatMap { $0.orderStatus == .cancelled ? [] : $0.seatIDs }
+        let free = Theatre.seats.filter { !taken.contains($0) }
+        return Array(free.dropFirst(chance(30) ? 1 : 0).prefix(count))
+    }
+
+    private mutating func sell(at show: String, besides live: [JSONValue]) throws {
+        let seats = freeSeats(pick([1, 2, 2, 3]), besides: live)
+        var fields = person(pick(Self.customers))
+        if chance(6) {
+            fields += #","amounts":{\#(seats.map { "\"\($0)\":0" }.joined(separator: ","))}"#
+        }
+        try theatre.sell(seats, at: show, by: pick(Theatre.Way.allCases), fields)
+    }
+
+    private mutating func correct(_ order: JSONValue) throws {
+        let path = "/orders/\(order.string("order_id"))"
+        let seat = pick(order.seatIDs)
+        let friend = person("\(customer(of: order))-\(theatre.next())")
+        switch random.next(below: 13) {
+        case 0: try theatre.attempt("POST \(path)/cancel")
+        case 1, 2: try theatre.attempt("POST \(path)/cancel", #""seat_ids":["\#(seat)"]"#)
+        case 3:
+            let refund = pick([0, 500, 700])
+            try theatre.attempt(
+                "POST \(path)/cancel", #""seat_ids":["\#(seat)"],"refund":\#(refund)"#)
+        case 4, 5:
+            let amount = pick([500, 500, 700, order.number("amount")])
+            try theatre.attempt("POST \(path)/refunds", #""amount":\#(amount)"#)
+        case 6: try theatre.attempt("PATCH \(path)", friend)
+        case 7:
+            let number = theatre.next()
+            let changes = [#""holder":{"name":"N\#(number)"}"#, #""reference":"ref-\#(number)""#]
+            try theatre.attempt("PATCH \(path)", pick(changes))
+        case 8: try theatre.attempt("POST \(path)/reissue", pick(["", friend]))
+        default:
+            let show = pick(theatre.shows)
+            guard let new = freeSeats(1, besides: try theatre.orders(of: show)).first else {
+                return
+            }
+            let fields = [
+                #""user_id":"\#(order.string("user_id"))""#, exchange(seat, of: order),
+                #""tickets":{"\#(new)":"\#(pick(["adult", "child"]))"}"#,
+            ]
+            let way: Theatre.Way = pick([.card, .shopsCard, .cash])
+            try theatre.sell([new], at: show, by: way, fields.joined(separator: ","))
+        }
+    }
+
+    private mutating func change(reservation order: JSONValue) throws {
+        let hold = "/reservations/\(order.string("hold_id"))"
+        let payment = "POST /payments/\(order["payment"]?.string("payment_id") ?? "")"
+        let seat = pick(order.seatIDs)
+        switch random.next(below: 8) {
+        case 0:
+            try theatre.attempt(payment, #""status":"failed""#)
+            try theatre.attempt("DELETE \(hold)")
+        case 1: try theatre.attempt("PATCH \(hold)", #""release_seat_ids":["\#(seat)"]"#)
+        case 2: try theatre.attempt("PATCH \(hold)", #""add_seat_ids":["\#(pick(Theatre.seats))"]"#)
+        case 3: try theatre.attempt("PATCH \(hold)", #""tickets":{"\#(seat)":"child"}"#)
+        case 4: try theatre.attempt("PATCH \(hold)", #""holder":{"name":"N\#(theatre.next())"}"#)
+        default:
+            let paid = #""status":"succeeded","method":"cash","reference":"R\#(theatre.next())""#
+            try theatre.attempt(payment, paid, as: MemoryNode.desk)
+        }
+    }
+
+    private mutating func finishCheckout(of order: JSONValue) throws {
+        guard chance(30) else { return try reportCharge(for: order) }
+        let payment = order["payment"]?.string("payment_id") ?? ""
+        try theatre.attempt("POST /payments/\(payment)", #""status":"failed""#, as: MemoryNode.shop)
+        try theatre.attempt("DELETE /reservations/\(order.string("hold_id"))")
+    }
+
+    /// The money may come in time, too late, or for the second time.
+    private func reportCharge(for order: JSONValue) throws {
+        let report = #"""
+            "status":"succeeded","method":"card","reference":"ch_\#(theatre.next())",
+            "refund_if_unused":true
+            """#
+        let payment = order["payment"]?.string("payment_id") ?? ""
+        try theatre.attempt("POST /payments/\(payment)", report, as: MemoryNode.shop)
+    }
+
+    /// Pays a refund out, or passes on news from the shop's provider.
+    /// - Returns: false if there is nothing to do.
+    private mutating func moveMoney(of orders: [JSONValue]) throws -> Bool {
+        let charged = orders.filter {
+            $0["payment"]?.isExternal == true && $0["payment"]?["method"]?.text != "cash"
+                && $0["payment"]?["reservation"] == nil
+        }
+        if !charged.isEmpty, chance(30) {
+            let order = pick(charged)
+            let payment = order["payment"] ?? .null
+            guard payment.paymentStatus == .succeeded, chance(70) else {
+                try reportCharge(for: order)
+                return true
+            }
+            let dispute = #"""
+                "reference":"dp_\#(payment.string("reference"))","amount":1500,
+                "status":"\#(pick(["open", "lost", "lost", "won"]))"
+                """#
+            let call = "POST /payments/\(payment.string("payment_id"))/disputes"
+            try theatre.attempt(call, dispute, as: MemoryNode.shop)
+            return true
+        }
+        let owed = try theatre.owed().filter(\.isExternal)
+        guard !owed.isEmpty else { return false }
+        try payOut(pick(owed))
+        return true
+    }
+
+    private mutating func payOut(_ refund: JSONValue) throws {
+        let path = "POST /payments/\(refund.string("refund_id"))"
+        let seller = refund["seller"]?.text ?? MemoryNode.organizer
+        let reference = #""reference":"out_\#(theatre.next())""#
+        if refund.string("method") == "cash" {
+            let fields = chance(70) ? reference : pick(["", #""reference":"box office: cash""#])
+            try theatre.attempt("\(path)/refunded", fields, as: seller)
+            return
+        }
+        for status in pick([["succeeded"], ["pending", "succeeded"], ["succeeded", "failed"]]) {
+            try theatre.attempt(
+                "\(path)/payout", #""status":"\#(status)",\#(reference)"#, as: seller)
+        }
+    }
+
+    private mutating func change(_ show: String) throws {
+        let event = "/events/\(show)"
+        switch random.next(below: 5) {
+        case 0: try theatre.attempt("PATCH \(event)", #""prices":{"S":\#(pick([2_500, 5_000]))}"#)
+        case 1, 2:
+            let block = #""seat_ids":["\#(pick(Theatre.seats))"],"blocked":\#(chance(70))"#
+            try theatre.attempt("POST \(event)/blocks", block)
+        default: try theatre.attempt("PATCH \(event)", #""status":"cancelled""#)
+        }
+    }
+}
+
+func customer(of document: JSONValue) -> String { customer(of: document.string("user_id")) }
+
+func customer(of user: String) -> String { String(user.prefix { $0 != "-" }) }

@@ -1,0 +1,146 @@
+import CommandSupport
+import HTTPProtocol
+import Inventory
+import Primitives
+
+@testable import Organizer
+
+/// A theatre that has sold loses its last entries, and is repaired. It must then be as it was
+/// before the loss, except where a line tells a person about the difference.
+struct Round {
+    typealias Bug = @Sendable (inout Comparison) -> Void
+
+    static let countPerSeed = 4
+
+    let theatre: Theatre
+    private let before: Standing
+    /// Empty if the operator has no export.
+    private let charges: [Charge]
+    /// The lines that were left for a person.
+    private(set) var lines: [Comparison.Line] = []
+    private(set) var isAsBefore = false
+    /// Empty if the round has passed.
+    private(set) var faults: [String] = []
+
+    /// Plays a sale, and restores it to several of its entries. Now and then, the last round is a
+    /// second restore, after an earlier round's theatre has gone on selling.
+    static func play(seed: UInt64, bug: Bug? = nil) throws -> [Round] {
+        var sale = RandomSale(theatre: try Theatre(seed: seed), random: PRNG(seed: ~seed))
+        var first = sale.theatre.node.lastIndex
+        let isRecorded = sale.chance(80)
+        var before = try sale.play(steps: 7...14, isRecorded: isRecorded)
+        var rounds: [Round] = []
+        for number in 1...countPerSeed {
+            if number == countPerSeed, isRecorded, sale.chance(50),
+                let repaired = rounds.last(where: { $0.isAsBefore && $0.lines.isEmpty })
+            {
+                sale.theatre = repaired.theatre
+                first = repaired.theatre.node.firstIndex
+                before = try sale.play(steps: 2...5, isRecorded: true)
+            }
+            let last = sale.theatre.node.lastIndex
+            // Short losses are more likely, as in real life.
+            let lostMax = min(last.distance(from: first), sale.pick([4, 8, 16, .max]))
+            let kept = LogIndex(last.rawValue - UInt64(sale.random.next(in: 1...max(1, lostMax))))
+            var round = Round(
+                theatre: Theatre(copying: sale.theatre), before: before,
+                charges: !isRecorded || sale.chance(30) ? before.charges : [])
+            try round.theatre.restore(through: kept)
+            let link = RepairLink(round.theatre)
+            if sale.chance(15) { link.latency = Milliseconds(30) }
+            if sale.chance(20) { link.writesLeft = sale.random.next(in: 1...10) }
+            try round.repair(over: link, bug)
+            try round.judge()
+            rounds.append(round)
+        }
+        return rounds
+    }
+
+    /// Does what the runbook says. The first run may be killed.
+    private mutating func repair(over link: RepairLink, _ bug: Bug?) throws {
+        var cancelled: Set<String> = []
+        while true {
+            do {
+                var repair = try theatre.beginRepair(charges: charges, over: link)
+                if let bug {
+                    repair.compare = {
+                        var comparison = Comparison($0, $1)
+                        bug(&comparison)
+                        return comparison
+                    }
+                }
+                let comparison = try repair.run()
+                lines = comparison.lines
+                if let show = lines.first(where: { $0.note.hasSuffix("event cancel \($0.id)") }),
+                    cancelled.insert(show.id).inserted
+                {
+                    try theatre.ask(
+                        "PATCH /events/\(show.id)", #""status":"cancelled""#, as: theatre.repairKey)
+                    continue
+                }
+                link.writesLeft = .max
+                _ = try repair.finish(comparison, keepsPaused: [])
+                return
+            } catch {
+                guard link.writesLeft <= 0 else { throw error }
+                link.writesLeft = .max
+            }
+        }
+    }
+
+    private mutating func judge() throws {
+        var told = lines.map { line in
+            line.order.map { customer(of: $0.user) } ?? line.charge.flatMap(before.payer) ?? line.id
+        }
+        // The seats of an order that is left for a person stay set aside.
+        for line in lines {
+            guard case .honour(let booking, _) = line.step else { continue }
+            told.append("the seats of \(booking.order.event)")
+        }
+        let differences = before.differences(from: try Standing(theatre))
+        isAsBefore = differences.isEmpty
+        var untold = differences.filter { !told.contains($0.fact.subject) }
+        if !untold.isEmpty {
+            let unknown = try chargesThatReconcileFinds()
+            untold.removeAll { unknown.contains($0.fact.charge ?? "") }
+        }
+        faults = untold.map { "no line says: \($0.text)" }
+        for line in lines {
+            if line.isReady, !line.note.contains("can't be done now") {
+                faults.append("a step has had no effect: \(line.advice)")
+            } else if line.advice.contains("paid twice") {
+                faults.append("nobody has paid twice: \(line.advice)")
+            }
+        }
+    }
+
+    /// The charges of the cluster's provider that `holdfast reconcile` lists as unknown. The repair
+    /// doesn't book such a charge again if its order has no seats left.
+    private func chargesThatReconcileFinds() throws -> Set<String> {
+        var totals = LedgerTotals()
+        for row in try theatre.read("/ledger").list("data") { try totals.add(entry: row) }
+        let differences = Reconciliation.differences(
+            between: before.charges.filter { !$0.isOwn }, and: totals.payments,
+            expecting: Reconciliation.Expectation())
+        return Set(differences.filter { $0.kind == .unknown }.map(\.reference))
+    }
+}
+
+extension RandomSale {
+    /// - Parameter isRecorded: if false, the shop never hears of the last step.
+    fileprivate mutating func play(steps: ClosedRange<Int>, isRecorded: Bool) throws -> Standing {
+        // A change shows some fields as they are when the shop reads it.
+        let readingChance: UInt64 = pick([100, 100, 40, 0])
+        for _ in 0..<random.next(in: steps) {
+            try step()
+            if chance(60) { theatre.node.settle() }
+            if chance(readingChance) { try theatre.readChanges() }
+        }
+        let standing = try Standing(theatre)
+        try theatre.readChanges()
+        try theatre.decodeRecords()
+        if isRecorded { return standing }
+        try stepThatAnExportShows()
+        return try Standing(theatre)
+    }
+}

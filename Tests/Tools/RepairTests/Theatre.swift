@@ -1,0 +1,201 @@
+import API
+import Primitives
+import Testing
+
+@testable import CommandSupport
+@testable import HTTPProtocol
+@testable import Organizer
+
+/// Two small shows on a node in memory, a shop that keeps the changes, and an operator who restores
+/// and repairs.
+final class Theatre {
+    static let seats = (1...6).map { "S-A-\($0)" }
+
+    private(set) var node: MemoryNode
+    private(set) var shows: [String] = []
+    /// The shop's copy of `GET /changes`.
+    var records: [JSONValue] = [] { didSet { decoded = nil } }
+    private var decoded: ShopRecords?
+    private var cursor = ""
+    private var counter = 0
+    private(set) var repairKey = ""
+    /// Every write and its status, to explain a failure.
+    var diary: [String] = []
+
+    init(seed: UInt64 = 1) throws {
+        node = try MemoryNode(seed: seed)
+        let rows = #"[{"id":"A","seats":{"from":1,"to":\#(Self.seats.count)}}]"#
+        let hall = #""name":"Hall","sections":[{"id":"S","name":"Stalls","rows":\#(rows)}]"#
+        let venue = try ask("POST /venues", hall).string("venue_id")
+        for (name, price) in [("Hamlet", 4_000), ("Tosca", 3_000)] {
+            let show = #"""
+                "name":"\#(name)","venue_id":"\#(venue)","starts_at":"2030-01-16T19:30:00Z",
+                "currency":"EUR","prices":{"S":\#(price)},"ticket_types":[
+                {"id":"adult","name":"Adult"},{"id":"child","name":"Child","prices":{"S":1500}}]
+                """#
+            shows.append(try ask("POST /events", show).string("event_id"))
+        }
+    }
+
+    /// A copy to restore. The original's node stays as it is.
+    init(copying other: Theatre) {
+        node = other.node
+        shows = other.shows
+        records = other.records
+        decoded = other.decoded
+        counter = other.counter
+        diary = other.diary
+    }
+
+    func next() -> Int {
+        counter += 1
+        return counter
+    }
+
+    // MARK: calls
+
+    /// Nil if the node refuses the write.
+    /// - Parameter fields: the body, without its braces.
+    @discardableResult
+    func attempt(
+        _ call: String, _ fields: String = "", as key: String = MemoryNode.organizer,
+        headers: String = ""
+    ) throws -> JSONValue? {
+        node.blink()
+        let body = call.hasPrefix("DELETE") ? [] : Array("{\(fields)}".utf8)
+        let unique = headers.hasPrefix("Idempotency-Key") ? "" : "Idempotency-Key: k\(next())\r\n"
+        let response = try node.send(call, body, key: key, headers: headers + unique)
+        let status = response.status.rawValue
+        let answer = response.body.isEmpty ? .null : try JSONValue(parsing: response.body)
+        let outcome = answer["code"] ?? answer["order_id"] ?? answer["hold_id"]
+        let result = "\(status) \(outcome?.text ?? "")"
+        diary.append("\(node.lastIndex.rawValue) \(key): \(call) \(fields) -> \(result)")
+        guard status < 500, status != 400 else { throw Failure("\(call) \(fields): \(answer)") }
+        return status < 300 ? answer : nil
+    }
+
+    /// A write that must succeed.
+    @discardableResult
+    func ask(
+        _ call: String, _ fields: String = "", as key: String = MemoryNode.organizer,
+        headers: String = ""
+    ) throws -> JSONValue {
+        guard let answer = try attempt(call, fields, as: key, headers: headers) else {
+            throw Failure("refused: \(diary.last ?? "")")
+        }
+        return answer
+    }
+
+    func read(_ path: String, as key: String = MemoryNode.organizer) throws -> JSONValue {
+        let response = try node.send("GET \(path)", [], key: key)
+        let answer = try JSONValue(parsing: response.body)
+        guard response.status == .ok else { throw Failure("\(path): \(answer)") }
+        return answer
+    }
+
+    /// Lets the shop store the changes that it doesn't have yet.
+    func readChanges() throws {
+        let page = try read("/changes?limit=1000&after=\(cursor)")
+        records += page.list("data")
+        cursor = page.string("next")
+    }
+
+    @discardableResult
+    func decodeRecords() throws -> ShopRecords {
+        let shop = try decoded ?? ShopRecords(records.compactMap(Change.init))
+        decoded = shop
+        return shop
+    }
+
+    // MARK: disaster
+
+    /// - Parameter index: the last entry that the restore keeps.
+    func restore(through index: LogIndex) throws {
+        let number = UInt128(next())
+        repairKey = KnownKeys.newKey { number }
+        diary.append("restored through \(index.rawValue)")
+        node = try node.restored(through: index, repairKey: repairKey)
+        cursor = try read("/changes?rewind=restore", as: repairKey).string("next")
+    }
+
+    /// Sets up `holdfast order compare --apply` with the shop's records.
+    func beginRepair(
+        charges: [Charge] = [], scope: Comparison.Scope = .everything, over link: RepairLink? = nil
+    ) throws -> Repair {
+        let input = Comparison.Input(
+            shop: try decodeRecords(), charges: charges, unreadFiles: [],
+            allotment: OwnAllotment.usual)
+        var repair = try Repair(
+            OrganizerClient(link ?? RepairLink(self)), input, scope: scope, events: [],
+            secretFile: nil)
+        repair.report = { _ in }
+        return repair
+    }
+}
+
+/// Carries the repair's calls to the node in memory.
+final class RepairLink: ClusterConnection {
+    private let theatre: Theatre
+    /// How long each call takes. Meanwhile, the node does its background work.
+    var latency: Milliseconds?
+    /// After this many further writes, the command is killed before it gets the answer.
+    var writesLeft = Int.max
+    private(set) var readCount = 0
+
+    init(_ theatre: Theatre) { self.theatre = theatre }
+
+    func answerOfAnyNode(to call: ClusterClient.Call) throws(CommandError) -> ClusterClient.Answer {
+        let line = "\(call.method.name) \(call.url)"
+        var headers = ""
+        for (name, value) in call.headers { headers += "\(name): \(value)\r\n" }
+        if let latency { theatre.node.pass(latency) } else { theatre.node.blink() }
+        let response: HTTPResponse
+        do {
+            response = try theatre.node.send(
+                line, call.body, key: theatre.repairKey, headers: headers)
+        } catch {
+            throw CommandError("\(error)")
+        }
+        let answer = ClusterClient.Answer(
+            status: Int(response.status.rawValue), bytes: response.body,
+            fields: Self.noFields)
+        if call.method == .get {
+            readCount += 1
+        } else {
+            let body = String(decoding: call.body, as: UTF8.self)
+            theatre.diary.append(
+                "\(theatre.node.lastIndex.rawValue) repair: \(line) \(body) -> \(answer.status)")
+            writesLeft -= 1
+            if writesLeft == 0 { throw .nodeUnavailable("killed") }
+        }
+        if answer.status < 300 || call.handledStatuses.contains(answer.status) { return answer }
+        var failure = CommandError(answer.explanation(of: call))
+        failure.problemCode = answer.problem?.code
+        failure.isNodeUnavailable = answer.status >= 500
+        throw failure
+    }
+
+    func wait(_ span: Milliseconds) { theatre.node.pass(span) }
+
+    let nodes = ["memory"]
+    func groups(at url: String) -> ReachedGroups { ReachedGroups() }
+    func groupsThatKnowKey(at url: String) -> ReachedGroups { ReachedGroups() }
+
+    var makeCopy: @Sendable () throws -> ClusterClient {
+        { throw Failure("a repair uses one thread") }
+    }
+
+    func stream(
+        _ url: String, silence: Milliseconds, accept: String?,
+        _ take: @escaping (ResponseHead, [UInt8]) -> ClusterClient.Demand
+    ) throws(CommandError) {
+        throw CommandError("a repair reads no table")
+    }
+
+    private static let noFields = HTTPFields(bytes: [], lines: [])
+}
+
+extension JSONValue {
+    func string(_ key: String) -> String { self[key]?.text ?? "" }
+    func number(_ key: String) -> Int64 { self[key]?.integer ?? 0 }
+}
