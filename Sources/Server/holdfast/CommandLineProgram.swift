@@ -86,6 +86,8 @@ enum CommandLineProgram {
             writeToStandardError("holdfast: \(problem)\n")
             return ExitCode.failure
         }
+        // Only the script `holdfast-install` calls this, so the help doesn't list it.
+        if arguments.first == "install-site" { return InstallCommand.run(arguments.dropFirst()) }
         return tree.run(arguments)
     }
 }

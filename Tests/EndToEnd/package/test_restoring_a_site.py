@@ -1,6 +1,6 @@
 """Types the three restores of Restore.md on a site of GoLive.md, one after the other.
 
-edge/test_restore_plan.py has the parts that need no machines."""
+`RestorePlanTests` and `SimulatedInstallationTests` have the parts that need no machines."""
 
 import contextlib
 import json
@@ -31,10 +31,18 @@ MAIL = """printf '#!/bin/sh\\ncat >>/var/lib/holdfast-mail/sent\\n' >/usr/local/
 class Shop:
     def __init__(self, process, folder):
         self.process, self.folder = process, folder
+        # The rows of its payment provider's export.
+        self.charges = []
 
     def ask(self, line=""):
         print(line, file=self.process.stdin, flush=True)
-        return json.loads(self.process.stdout.readline())["answer"]
+        answer = json.loads(self.process.stdout.readline())["answer"]
+        if line and answer.startswith("ord_"):
+            self.charges.append(f"ch_{line},45.00,EUR,")
+        return answer
+
+    def restores(self):
+        return {one["data"]["cursor"] for one in self.ask() if one["type"] == "cluster.restored"}
 
     def announced(self):
         """The seat of each order that a webhook has confirmed."""
@@ -68,7 +76,12 @@ def repair(machine, shop, output):
     assert "not_ready" in shop.ask(99)
     lines = [json.dumps(message) for message in shop.ask()]
     (machine.root / "root/CHANGES").write_text("\n".join(lines))
-    machine.run(re.search(r"holdfast order compare --apply .*", output)[0])
+    export = ["reference,amount,currency,refund_of", *shop.charges]
+    (machine.root / "root/PAYMENTS").write_text("\n".join(export))
+    count = len(shop.restores())
+    machine.run(re.search(r"holdfast order compare --apply .*PAYMENTS.*", output)[0])
+    wait_until(lambda: len(shop.restores()) > count, "the webhook cluster.restored")
+    machine.run(re.search(r"holdfast reconcile .*", output)[0])
 
 
 def undo_a_mistake(first, shop):
@@ -89,7 +102,6 @@ def undo_a_mistake(first, shop):
     assert call(first, 2, f"/orders/{kept}")["status"] == "confirmed"
     assert call(first, 2, "/keys")["data"] == []
     shop.sell(2)
-    assert "cluster.restored" in [message["type"] for message in shop.ask()]
 
 
 def restore_from_survivor(network, shop):
@@ -110,9 +122,9 @@ def restore_from_survivor(network, shop):
         assert "was cut short" in third.attempt(other).stdout
     fifth.run("rm /var/lib/holdfast")
     # This time the source has already moved when the command fails.
-    fifth.run("mv /usr/bin/rclone .")
+    fifth.run("systemctl mask holdfast-offsite")
     assert "The restore is unfinished" in third.attempt(FROM_SURVIVOR).stdout
-    fifth.run("mv rclone /usr/bin/")
+    fifth.run("systemctl unmask holdfast-offsite")
     output = third.run(FROM_SURVIVOR)
     print(output)
     assert identity in third.run("cat /var/lib/holdfast.before-*/holdfast/identity")
@@ -180,10 +192,14 @@ def restore_from_off_site(network, shop, bucket):
     output = sixth.run(lines + re.search(r"( --cluster \w+) +# \S+/node-1-\d", refusal)[1])
     print(output)
     shop.take_keys(sixth)
+    delivered = len(shop.ask())
     repair(sixth, shop, output)
     for order in shop.announced():
         assert call(sixth, 7, f"/orders/{order}")["status"] == "confirmed"
-    shop.sell(30)
+    order = shop.sell(30)
+    # The new machines had no cursor, and still don't send the history again.
+    since = [one["data"].get("order", {}).get("order_id") for one in shop.ask()[delivered:]]
+    assert set(since) == {None, order}
     for machine in network.machines.values():
         machine.run("systemctl is-active holdfast-backup; systemctl is-active holdfast-offsite")
 

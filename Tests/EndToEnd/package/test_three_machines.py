@@ -56,14 +56,14 @@ class Network(contextlib.ExitStack):
         self.roots = {number: folder / f"machine-{number}" for number in range(1, count + 1)}
         self.hosts, self.machines, self.power = folder / "hosts", {}, {}
 
-    def install(self):
+    def install(self, package=None, others=""):
         """Types the page's commands for apt. Only the first machine has the certificate."""
-        first, *others = self.roots.values()
+        first, *copies = self.roots.values()
         first.mkdir()
         make_debian(first)
-        shutil.copy(find_package(), first / "root")
-        install_packages(first, f"{APT}mkdir -p -m 700 .ssh\n{PREPARE}")
-        for root in others:
+        shutil.copy(package or find_package(), first / "root")
+        install_packages(first, f"{APT}mkdir -p -m 700 .ssh\n{PREPARE}\n{others}")
+        for root in copies:
             run("cp", "-a", first, root)
             run("rm", root / "root/certificate.pem", root / "root/key.pem")
         self.set_domain(1, 2, 3)

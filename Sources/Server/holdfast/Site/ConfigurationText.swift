@@ -10,11 +10,28 @@ struct ConfigurationText {
     private(set) var bytes: [UInt8]
 
     init(path: String) throws(CommandError) {
-        let bytes = (try? readFile(path)).map { normalizedJSON($0) ?? $0 } ?? []
+        try self.init((try? readFile(path)) ?? [], at: path)
+    }
+
+    init(_ original: [UInt8], at path: String) throws(CommandError) {
+        let bytes = normalizedJSON(original) ?? original
         guard let settings = try? JSONValue(parsing: bytes, dialect: .configuration) else {
             throw CommandError("\(path) can't be read as a node's configuration")
         }
         (self.path, self.settings, self.bytes) = (path, settings, bytes)
+    }
+
+    /// Adds a key to `api_keys`, with the role of its holder's last key.
+    mutating func addKey(
+        _ key: String, of holder: String, removingOthers: Bool = false
+    ) throws(CommandError) {
+        let last = settings.list("api_keys").last { $0["name"]?.text == holder }
+        guard let role = last?["role"]?.text else {
+            throw CommandError("\(path) has no key with the name \(holder)")
+        }
+        edit(
+            "api_keys", removing: { removingOthers && $0["name"]?.text == holder },
+            adding: ["\n" + NewCluster.keyEntry(name: holder, key: key, role: role)])
     }
 
     /// Removes and adds elements of a top-level list. Does nothing if the file has no such list.

@@ -18,7 +18,7 @@ enum NewKeyCommand {
             "new-key", "replace a key in a cluster's folder", description: description,
             parameters: [
                 .positional("NAME", "the key's holder")
-                    .choices(["admin", "shop", "seller", "backup", "webhooks", "mail"]),
+                    .choices(SiteKey.installedNames + ["mail"]),
                 .option("--dir DIR", "the folder that `holdfast new-cluster` wrote").required,
                 .option(
                     "--revoke-old",
@@ -40,7 +40,12 @@ enum NewKeyCommand {
 }
 
 /// A key in a site's folder. Its methods return the paths of the files that the machines need.
-private struct SiteKey {
+struct SiteKey {
+    /// The keys of a site that `holdfast-install` sets up. Mail isn't part of its folder.
+    static let installedNames = ["admin", "shop", "seller", "backup", "webhooks"]
+
+    static func holder(of name: String) -> String { name == "admin" ? "operations" : name }
+
     /// The `name` in `api_keys`.
     private let holder: String
     /// Each group has a copy of its programs' keys. Never empty.
@@ -61,7 +66,7 @@ private struct SiteKey {
             throw CommandError.misused(
                 "NAME must be admin, shop, seller, backup, webhooks or mail, not \(name)")
         }
-        holder = name == "admin" ? "operations" : name
+        holder = Self.holder(of: name)
         oldFile = "\(folder.path)/\(name)-key.old"
         revokedFile = "\(folder.path)/\(name)-key.revoked"
         let paths = parts.flatMap { $0.nodeIDs.map($0.configuration) }
@@ -76,13 +81,7 @@ private struct SiteKey {
     func renew() throws -> [String] {
         let key = NewCluster.random(24)
         var edited = configurations
-        for index in edited.indices {
-            guard let role = entries(in: edited[index]).last?["role"]?.text else {
-                throw CommandError("\(edited[index].path) has no key with the name \(holder)")
-            }
-            let entry = NewCluster.keyEntry(name: holder, key: key, role: role)
-            edited[index].edit("api_keys", removing: { _ in false }, adding: ["\n" + entry])
-        }
+        for index in edited.indices { try edited[index].addKey(key, of: holder) }
         // The digests come first, so that no file ever has a key that the nodes won't know.
         for configuration in edited {
             try SiteFolder.write(configuration.bytes, to: configuration.path)

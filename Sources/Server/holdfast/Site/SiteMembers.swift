@@ -17,12 +17,10 @@ struct SiteMembers {
         let host: String
 
         init?(_ entry: JSONValue) {
-            guard
-                let id = entry["node_id"].flatMap({ $0.integer ?? $0.text.flatMap { Int64($0) } }),
-                let raftAddress = entry["raft_address"]?.text, let url = entry["http_url"]?.text,
-                let host = HTTPURL(url)?.host
+            guard let id = entry.nodeID, let raftAddress = entry["raft_address"]?.text,
+                let url = entry["http_url"]?.text, let host = HTTPURL(url)?.host
             else { return nil }
-            (self.id, self.raftAddress, self.url, self.host) = (Int(id), raftAddress, url, host)
+            (self.id, self.raftAddress, self.url, self.host) = (id, raftAddress, url, host)
         }
     }
 
