@@ -47,8 +47,8 @@ package enum ReconcileCommand {
         }
         if let first = file.chargesWithOnlyRefunds.first {
             warn(
-                "\(path) has refunds of charges that it lacks, \(file.chargesWithOnlyRefunds.count) "
-                    + "in all, such as \(first). To compare those, export further back")
+                "\(path) has refunds of charges that it lacks, such as \(first). To compare "
+                    + "those, export further back")
         }
         let found = Reconciliation.differences(
             between: file.charges, and: payments, expecting: expected)
