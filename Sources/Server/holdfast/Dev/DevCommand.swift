@@ -89,7 +89,7 @@ struct DevOptions {
         }
         payments = kind
         webhookReceiver = arguments.value("--webhooks")
-        guard webhookReceiver.map({ HTTPURL($0) != nil }) ?? true else {
+        if let webhookReceiver, HTTPURL(webhookReceiver) == nil {
             throw UsageError("--webhooks: must be an http or https URL without a user name")
         }
         directory = arguments.value("--dir")

@@ -99,7 +99,8 @@ final class DevProcess: DevHost {
             }
             """
         // None of these files is read from the disk.
-        let (file, tokenSecret) = ("\(folder.path)/dev.json", Array(folder.tokenSecret.utf8))
+        let file = "\(folder.path)/dev.json"
+        let tokenSecret = Array(folder.tokenSecret.utf8)
         var configuration = try NodeConfiguration(file: file) { [secret] path in
             if path == file { return Array(text.utf8) }
             return path.hasSuffix("/shop-key") ? tokenSecret : secret

@@ -27,7 +27,9 @@ struct CatchUp {
                 let refused = value("peer_connections_refused_total"),
                 let receivedBytes = value("peer_received_bytes_total")
             else { return nil }
-            (self.connected, self.refused, self.receivedBytes) = (connected, refused, receivedBytes)
+            self.connected = connected
+            self.refused = refused
+            self.receivedBytes = receivedBytes
         }
     }
 
@@ -53,7 +55,8 @@ struct CatchUp {
 
     /// Call this before you add the node.
     init(of node: Newcomer, _ startupRetry: StartupRetry) {
-        (self.node, self.retry) = (node, startupRetry)
+        self.node = node
+        self.retry = startupRetry
         initial = Traffic(of: node.url, startupRetry.client)
         latest = initial
     }

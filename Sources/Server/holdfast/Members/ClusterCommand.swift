@@ -83,7 +83,8 @@ enum ClusterCommand {
 
     private static func status(_ arguments: ParsedArguments) throws -> Int32 {
         let retry = try StartupRetry(arguments, seconds: 10)
-        let (client, status) = (retry.client, try retry.clusterStatus(at: arguments.url))
+        let client = retry.client
+        let status = try retry.clusterStatus(at: arguments.url)
         switch arguments.form {
         case .json: writeToStandardOutput(json: status.bytes)
         case .text:

@@ -37,7 +37,8 @@ struct NewWebhooks {
 
     /// The files for `/etc` on each machine that may send the webhooks.
     func files(for cluster: NewCluster) -> [File] {
-        let (written, suffix) = ("webhooks/holdfast-webhooks", cluster.serviceSuffix)
+        let written = "webhooks/holdfast-webhooks"
+        let suffix = cluster.serviceSuffix
         let folder = cluster.isLocal ? written : "/etc/holdfast-webhooks"
         let state = cluster.isLocal ? written : "/var/lib/holdfast-webhooks\(suffix)"
         let options =

@@ -27,7 +27,8 @@ extension ShopCheck {
             }
             return value
         }
-        let (receiver, cursorFile) = (try value(of: "--to"), try value(of: "--cursor-file"))
+        let receiver = try value(of: "--to")
+        let cursorFile = try value(of: "--cursor-file")
         try callReceiver(receiver, secretFile: try value(of: "--secret-file"))
         // Check that the program's own URLs and key work. Its cursor can't show that, because in a
         // quiet cluster a program that reaches no node also has the latest cursor.
@@ -108,8 +109,10 @@ extension ShopCheck {
 
     /// - Returns: the answer's status.
     private func post(to receiver: String, signedWith secrets: [[UInt8]]) throws -> Int {
-        let (id, now) = ("check_" + NewCluster.random(16), SystemClock.wallNow())
-        let (type, seconds) = ("webhooks.checked", now.rawValue / 1_000)
+        let id = "check_" + NewCluster.random(16)
+        let now = SystemClock.wallNow()
+        let type = "webhooks.checked"
+        let seconds = now.rawValue / 1_000
         let body = """
             {"type":"\(type)","timestamp":"\(now.text)",\
             "data":{"cursor":"","at":"\(now.text)","type":"\(type)"}}

@@ -18,7 +18,9 @@ struct ConfigurationText {
         guard let settings = try? JSONValue(parsing: bytes, dialect: .configuration) else {
             throw CommandError("\(path) can't be read as a node's configuration")
         }
-        (self.path, self.settings, self.bytes) = (path, settings, bytes)
+        self.path = path
+        self.settings = settings
+        self.bytes = bytes
     }
 
     /// Adds a key to `api_keys`, with the role of its holder's last key.
@@ -56,7 +58,9 @@ struct ConfigurationText {
 
     /// The offsets of the list's brackets, and of the commas between its elements.
     private func separators(of list: String) -> [Int] {
-        var (offsets, depth, offset) = ([Int](), 0, 0)
+        var offsets = [Int]()
+        var depth = 0
+        var offset = 0
         var lastString: ArraySlice<UInt8> = []
         while offset < bytes.count {
             switch Unicode.Scalar(bytes[offset]) {
@@ -71,7 +75,8 @@ struct ConfigurationText {
                 }
                 lastString = bytes[start..<offset]
             case "[" where depth == 1 && lastString.elementsEqual(list.utf8):
-                (offsets, depth) = ([offset], 2)
+                offsets = [offset]
+                depth = 2
             case "[", "{": depth += 1
             case "," where depth == 2 && !offsets.isEmpty: offsets.append(offset)
             case "]" where depth == 2 && !offsets.isEmpty: return offsets + [offset]

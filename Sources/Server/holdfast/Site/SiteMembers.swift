@@ -20,7 +20,10 @@ struct SiteMembers {
             guard let id = entry.nodeID, let raftAddress = entry["raft_address"]?.text,
                 let url = entry["http_url"]?.text, let host = HTTPURL(url)?.host
             else { return nil }
-            (self.id, self.raftAddress, self.url, self.host) = (id, raftAddress, url, host)
+            self.id = id
+            self.raftAddress = raftAddress
+            self.url = url
+            self.host = host
         }
     }
 

@@ -134,7 +134,8 @@ enum OrderComparison {
             let group = Int(id.flatMap { GroupID(ofID: $0.utf8) }?.rawValue ?? .max)
             return group >= groups.count || groups.numbers.contains(group)
         }
-        let (allCharges, allChanges) = (export?.charges ?? [], files.flatMap(\.changes))
+        let allCharges = export?.charges ?? []
+        let allChanges = files.flatMap(\.changes)
         let charges = allCharges.filter { $0.names.allSatisfy(isCompared) }
         let changes = allChanges.filter { isCompared($0.ownerID) }
         let skipped = [
@@ -146,7 +147,8 @@ enum OrderComparison {
                 "\(count) of the \(kind) are NOT compared, because this address or key doesn't "
                     + "reach their groups. Compare them there.\n")
         }
-        let (foreign, unknown) = (export?.foreignCount ?? 0, files.map(\.unknownCount).reduce(0, +))
+        let foreign = export?.foreignCount ?? 0
+        let unknown = files.map(\.unknownCount).reduce(0, +)
         let summary = [
             export == nil ? nil : "\(allCharges.count) charges",
             foreign > 0 ? "\(foreign) of other shops ignored" : nil,

@@ -60,7 +60,7 @@ extension Impairment {
         case .clockDiffers: "Check the machine's clock, and correct it if it is wrong."
         case .logClockAhead: "Follow \"The log's clock is ahead\" in the runbook."
         case .stateDisputed: "Delete nothing, and follow \"Divergence\" in the runbook."
-        case .filesDamaged: "Its section is \"Damaged files\"."
+        case .filesDamaged: "Follow \"Damaged files\" in the runbook."
         }
     }
 }

@@ -21,7 +21,8 @@ extension InstallPlan {
     /// An edge that has no certificate, or a former one, gets the newest of another machine. A
     /// certificate that isn't listed stays, because somebody has installed it on that machine.
     private func certificate(insteadOf own: Certificate?) -> Certificate? {
-        let (listed, all) = (listedDigests, view.included.compactMap(\.machine.certificate))
+        let listed = listedDigests
+        let all = view.included.compactMap(\.machine.certificate)
         let newest = listed.reversed().lazy.compactMap { digest in all.first { $0.digest == digest }
         }
         guard let own else { return newest.first ?? all.first }

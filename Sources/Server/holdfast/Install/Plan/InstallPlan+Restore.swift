@@ -132,7 +132,8 @@ extension InstallPlan {
     private mutating func renewKey(_ name: String) throws(CommandError) {
         let files = ["\(name)-key", "\(name)/holdfast-\(name)/key"]
         guard let file = files.first(where: { folder[$0] != nil }) else { return }
-        let (holder, key) = (SiteKey.holder(of: name), Hex.encode(request.random(24)))
+        let holder = SiteKey.holder(of: name)
+        let key = Hex.encode(request.random(24))
         for id in folder.nodeIDs {
             var text = try folder.text(of: id)
             try text.addKey(key, of: holder, removingOthers: true)

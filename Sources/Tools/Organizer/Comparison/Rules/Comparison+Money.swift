@@ -299,7 +299,8 @@ extension Comparison {
         guard !unsettled.contains(history.id) else { return }
         for refund in history.record.refunds where refund.status != .succeeded {
             if history.pendingPayouts.contains(where: { $0.id == refund.id }) { continue }
-            let (sum, payment) = (order.money(refund.amount), payment(refund.payment, of: history))
+            let sum = order.money(refund.amount)
+            let payment = payment(refund.payment, of: history)
             let isRepeated = history.current != nil && refund.isForSeats
             var note: String?
             if let creditor = refund.creditor, let open = openRefund(refund.id, of: history),

@@ -90,7 +90,8 @@ extension Comparison {
     }
 
     private mutating func compare(pending: OrderState.OpenRefund, of history: OrderHistory) {
-        let (order, orders) = (history.last.order, families[family(of: history.id)] ?? [])
+        let order = history.last.order
+        let orders = families[family(of: history.id)] ?? []
         let payments = orders.flatMap { books.paymentsByOrder[$0.id] ?? [] }
         let open = orders.flatMap(\.openRefunds)
         guard let reference = pending.pendingAs,

@@ -155,7 +155,8 @@ struct OrderMatcher {
         var firstSeats: [[String]: Set<String>] = [:]
         for order in bookings.map(\.order) {
             guard let reference = order.payment?.reference else { continue }
-            let (key, seats) = ([order.event, reference], Set(order.listedSeats))
+            let key = [order.event, reference]
+            let seats = Set(order.listedSeats)
             if firstSeats[key, default: seats] != seats { sharedReferences.insert(key) }
             firstSeats[key] = firstSeats[key] ?? seats
         }
@@ -175,7 +176,8 @@ struct OrderMatcher {
 
     /// Adds a recorded order, either to the history that it repeats or as a new history.
     private mutating func add(_ new: OrderHistory, _ chargeIDs: [String: String]) {
-        let (order, era) = (new.booking.order, new.booking.stamp.history)
+        let order = new.booking.order
+        let era = new.booking.stamp.history
         // The records may begin after a handover, but the cluster knows who has paid.
         let buyers = (books.paymentsByOrder[new.id] ?? []).map(\.buyer)
         let users = new.record.snapshots.map(\.order.user) + buyers
