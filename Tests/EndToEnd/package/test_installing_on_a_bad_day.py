@@ -38,6 +38,10 @@ ADD_USER = """apt install sudo
     cp -r .ssh /home/ada/ && chown -R ada: /home/ada"""
 RENEW = """openssl req -x509 -key key.pem -subj /CN=renewed -out certificate.pem \
     -addext subjectAltName=DNS:tickets.example.org"""
+ADD_PAYMENTS = """holdfast new-cluster --dir cards --payments stripe --publishable-key pk_test_1 \
+        --node 10.0.0.1 --node 10.0.0.2 --node 10.0.0.3
+    cp -r cards/node-2/holdfast-payments tickets-2/node-2/ && rm -r cards
+    cd tickets-2/node-2/holdfast-payments && echo sk_test_1 >key && echo whsec_1 >provider-secret"""
 STATE = """find /etc/holdfast* /etc/nginx /var/lib/holdfast-site* -type f -exec sha256sum {} +
     systemctl show -P InvocationID holdfast holdfast-backup holdfast-webhooks"""
 # After this time without a word from the installer, a machine drops its lock.
@@ -121,6 +125,62 @@ def test_a_slip_in_the_folder_reaches_no_machine(
     first.run("holdfast-install tickets")
     assert after == before
     assert reason in output
+
+
+@pytest.mark.parametrize(
+    ("slip", "reason"), [("s/--node /--nod /", "mean --node"), ("s/_test_/_live_/", "same mode")]
+)
+def test_a_slip_in_the_payment_programs_settings_is_found_beforehand(
+    network: Network, first: Machine, slip: str, reason: str
+) -> None:
+    dry_run = "holdfast-install tickets-2 --dry-run"
+    first.run(f"rm -rf tickets-2; cp -a tickets tickets-2; {ADD_PAYMENTS}")
+    before = state(network)
+    assert "10.0.0.2: start holdfast-payments" in first.run(dry_run)
+    assert state(network) == before
+    first.run(f"sed -i '{slip}' tickets-2/node-2/holdfast-payments/settings")
+    assert reason in refused(first, dry_run)
+
+
+def test_a_node_that_cannot_read_its_own_file_is_not_restarted(
+    network: Network, first: Machine
+) -> None:
+    secret = "/etc/holdfast/cluster-secret"
+    first.run(f"touch {secret}; chmod 600 {secret}")
+    before = state(network)
+    output = refused(first, "holdfast-install tickets")
+    after = state(network)
+    first.run(f"chmod 640 {secret}; holdfast-install tickets")
+    assert after == before
+    assert "would not start" in output and secret in output
+
+
+def test_a_secret_may_be_in_a_subfolder_that_only_its_machine_has(first: Machine) -> None:
+    first.run("""rm -rf tickets-2; cp -a tickets tickets-2
+        install -D -m 640 -g holdfast /etc/holdfast/cluster-secret /etc/holdfast/vault/secret
+        sed -i 's|"cluster-secret"|"/etc/holdfast/vault/secret"|' tickets-2/node-1/*/node.json""")
+    done = first.attempt("holdfast-install tickets-2 --dry-run")
+    first.run("rm -r /etc/holdfast/vault")
+    assert done.returncode == 0 and "10.0.0.1: restart holdfast\n" in done.stdout, done.stdout
+
+
+def test_a_long_name_is_accepted_by_an_nginx_that_has_its_default_limits(
+    network: Network, first: Machine
+) -> None:
+    name, second = f"{'long' * 15}.example.org", network.machines[2]
+    second.run(r"sed -i '/^\sserver_names_hash_bucket_size/d' /etc/nginx/nginx.conf")
+    first.run(f"""rm -rf tickets-2; cp -a tickets tickets-2
+        sed -i 's/server_name /&{name} /' tickets-2/edge{SITE}-redirect""")
+    before = state(network)
+    first.run("holdfast-install tickets-2 --dry-run")
+    assert state(network) == before
+
+
+def test_a_restore_needs_room_on_the_volume_of_the_data(network: Network, first: Machine) -> None:
+    network.machines[3].run("mount -t tmpfs -o size=64k full /var/lib/holdfast")
+    done = first.attempt("holdfast-install tickets --restore /var/lib/holdfast-backup --dry-run")
+    network.machines[3].run("umount /var/lib/holdfast")
+    assert done.returncode == 1 and "/var/lib/holdfast is full" in done.stdout, done.stdout
 
 
 def test_an_edit_of_an_nginx_site_reaches_the_folder_and_all_edges(

@@ -89,12 +89,17 @@ final class SSHSite: SiteAccess {
         switch check {
         case .machine(let member, let needsRclone):
             try offeringToLeaveOut(member) {
-                try session(member).call(["check_space", "\(Self.freeBytesMin)"])
+                try session(member).call([
+                    "check_space", "\(Self.freeBytesMin)", "/etc", "/var/lib",
+                ])
             }
             if needsRclone { try session(member).call(["check_rclone"]) }
         case .node(let member, let files):
-            try session(member).put(files, in: "\(Self.trialFolder)/node")
+            try session(member).put(files, in: "\(Self.trialFolder)/\(Service.node.rawValue)")
             try session(member).call(["check_node"])
+        case .payments(let member, let files):
+            try session(member).put(files, in: "\(Self.trialFolder)/\(Service.payments.rawValue)")
+            try session(member).call(["check_payments"])
         case .edge(let member, let sites, let certificate, let domain):
             try session(member).put(sites, in: "\(Self.trialFolder)/sites")
             try session(member).put(
@@ -107,7 +112,8 @@ final class SSHSite: SiteAccess {
         let shows = request.isDryRun || isStandardInputTerminal
         let bytes = try restoreFolder.tryOut(restore, on: members, showsResult: shows)
         for member in members {
-            try session(member).call(["check_space", "\(bytes + Self.freeBytesMin)"])
+            let needed = bytes + Self.freeBytesMin
+            try session(member).call(["check_space", "\(needed)", Machine.dataFolder])
         }
     }
 

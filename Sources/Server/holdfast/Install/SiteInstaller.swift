@@ -147,7 +147,8 @@ struct SiteInstaller {
             access.say("warning: \(warning)")
         }
         guard !request.isDryRun else { return tellOldPrograms(of: plan) }
-        guard !plan.pausesSales || access.hasConsent else {
+        // Only `--without` may be refused, because released command lines must go on.
+        guard !plan.pausesSales || request.leftOut.isEmpty || access.hasConsent else {
             throw CommandError("\(pause) To accept that, add --yes")
         }
         try access.confirm(despite: doubts)

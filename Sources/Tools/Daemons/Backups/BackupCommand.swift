@@ -5,7 +5,7 @@ import HTTPProtocol
 import NodeDirectory
 import Primitives
 import Synchronization
-import SystemIO
+package import SystemIO
 
 /// `holdfast backup URL --follow DIR` and `holdfast backup URL --to FILE`.
 ///
@@ -68,7 +68,7 @@ package enum BackupCommand {
                     + "admin-key",
             ]
         ) { arguments in
-            let rate = try arguments.integer("--rate", in: bytesPerSecondMin...(.max))
+            let rate = try rate(in: arguments)
             if let folder = arguments.value("--follow") {
                 try follow(into: folder.withoutTrailingSlashes, arguments, rate)
             } else {
@@ -76,6 +76,17 @@ package enum BackupCommand {
             }
             return ExitCode.success
         }
+    }
+
+    /// Throws if the command would refuse one of these values for a backup folder.
+    package static func check(_ arguments: ParsedArguments) throws {
+        _ = try nodes(in: arguments)
+        _ = try keepDays(in: arguments)
+        _ = try rate(in: arguments)
+    }
+
+    private static func rate(in arguments: ParsedArguments) throws -> Int? {
+        try arguments.integer("--rate", in: bytesPerSecondMin...(.max))
     }
 
     private static func url(_ text: String) throws(CommandError) -> String {

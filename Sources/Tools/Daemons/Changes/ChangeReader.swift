@@ -24,14 +24,19 @@ final class ChangeReader {
 
     init(_ arguments: ParsedArguments) throws {
         keyFile = try arguments.required("--key-file")
+        let nodes = try Self.nodes(in: arguments)
+        client = try ClusterClient(keyFile: keyFile, of: "a seller")
+        client.nodes = nodes
+        group = try arguments.integer("--group")
+    }
+
+    static func nodes(in arguments: ParsedArguments) throws -> [String] {
         var nodes = arguments.values("--url").map(\.withoutTrailingSlashes)
         if nodes.isEmpty { nodes = [arguments.url] }
         if let node = nodes.first(where: { HTTPURL($0) == nil }) {
             throw UsageError("--url: \(node) is not a node's URL such as http://host:port")
         }
-        client = try ClusterClient(keyFile: keyFile, of: "a seller")
-        client.nodes = nodes
-        group = try arguments.integer("--group")
+        return nodes
     }
 
     /// Logs a reminder if there are other groups. Each group needs a daemon of its own, and nothing

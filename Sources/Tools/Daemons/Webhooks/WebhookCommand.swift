@@ -1,7 +1,7 @@
 package import CommandSupport
 import HTTPProtocol
 import Primitives
-import SystemIO
+package import SystemIO
 
 /// `holdfast webhooks --to URL --secret-file FILE --key-file FILE`.
 ///
@@ -57,6 +57,14 @@ package enum WebhookCommand {
                 "holdfast webhooks --to https://shop.example.org/hook --secret-file "
                     + "hook-secret --key-file seller-key"
             ], action: run)
+    }
+
+    /// Throws if the command would refuse one of these values, or the secret.
+    /// - Parameter read: returns a file's contents, or nil if they aren't known.
+    package static func check(_ arguments: ParsedArguments, read: (String) -> [UInt8]?) throws {
+        _ = try ChangeReader.nodes(in: arguments)
+        let path = try WebhookOptions(arguments).secretFile
+        if let secret = read(path) { _ = try WebhookSigner(secret, path: path) }
     }
 
     private static func run(_ arguments: ParsedArguments) throws -> Int32 {

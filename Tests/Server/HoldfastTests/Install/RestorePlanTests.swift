@@ -1,4 +1,3 @@
-import CommandSupport
 import SystemIO
 import Testing
 
@@ -13,29 +12,13 @@ struct RestorePlanTests {
 
     /// A site that runs, and that has a secret for buyers' tokens.
     init() throws {
-        let line = """
-            --payments own --node 10.0.0.1 --node 10.0.0.2 --node 10.0.0.11 \
-            --domain tickets.example.org --webhooks https://shop.example.org/hooks
-            """
-        let cluster = try NewCluster(
-            ParsedArguments(
-                line.split(separator: " ").map(String.init), NewClusterCommand.command.syntax))
-        var folder = SiteFiles(name: "tickets", files: [:])
+        var folder = try SiteFiles(payments: "own")
         let tokens = #""buyer_tokens": [{"kid": "1", "secret_file": "token-secret"}], "open_sales""#
-        for file in cluster.keyFiles + cluster.files + cluster.daemonFiles {
-            folder[file.path] = Array(file.text.replacing(#""open_sales""#, with: tokens).utf8)
-        }
-        for file in cluster.site?.files(for: cluster) ?? [] {
-            folder["edge/\(file.path)"] = Array(file.text.utf8)
-        }
         for id in 1...3 {
+            folder.edit(SiteFiles.configuration(of: id), #""open_sales""#, tokens)
             folder["node-\(id)/holdfast/token-secret"] = Array("the old token secret\n".utf8)
         }
-        view = SiteView(folder: folder.files, members: try folder.members(adding: nil))
-        for id in 1...3 {
-            view.machines[id] = Machine(
-                files: folder.machineFiles(of: id), copy: folder.files, running: [.node: .init()])
-        }
+        view = try SiteView(running: folder)
     }
 
     private func draft() throws -> [String: String] {

@@ -117,7 +117,7 @@ final class SimulatedRun: SiteAccess {
             if files["node.json"]?.asText.has(SimulatedMachines.refusedSetting) == true {
                 throw CommandError("the node would not start")
             }
-        case .edge: break
+        case .payments, .edge: break
         }
     }
 

@@ -37,6 +37,9 @@ struct InstallPlan {
             throw CommandError(([error.reason] + edits).joined(separator: ". "))
         }
         if let restore = request.restore { try planStop(for: restore) }
+        for (member, machine) in view.included where machine.version != request.version {
+            warnings.append("\(member.host) has another version of the package than this machine")
+        }
         noteCertificate()
         let changes = prepareUpdates()
         saveFolder()
@@ -216,10 +219,20 @@ struct InstallPlan {
                     steps.append(.restart(change.member, service))
                 } else if change.machine.running[service] == nil, decideStart(of: service, change) {
                     starts.append(.start(change.member, service))
+                } else {
+                    continue
                 }
+                if service == .payments { planPaymentCheck(after: change) }
             }
         }
         steps += starts
+    }
+
+    /// The simulated provider can't be tried, because it locks its book.
+    private mutating func planPaymentCheck(after change: Change) {
+        let arguments = ServiceSettings(change.files[Service.payments.settings] ?? []).arguments
+        guard let provider = arguments.first, provider != "simulated" else { return }
+        checks.append(.payments(change.member, change.files.below(Service.payments.folder)))
     }
 
     private mutating func decideStart(of service: Service, _ change: Change) -> Bool {

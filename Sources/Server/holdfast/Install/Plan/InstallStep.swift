@@ -6,6 +6,8 @@ enum InstallCheck {
     case machine(SiteMember, needsRclone: Bool)
     /// Whether the machine's own `holdfast check` accepts these files of its node.
     case node(SiteMember, Files)
+    /// Whether its payment program starts with these files.
+    case payments(SiteMember, Files)
     /// Whether nginx accepts these sites, and the certificate if it is new.
     case edge(SiteMember, sites: Files, Certificate?, domain: String)
 }

@@ -1,16 +1,24 @@
 /// A service's file `settings`, in which systemd finds the line `ARGUMENTS="…"`.
 struct ServiceSettings {
     private static let prefix = "ARGUMENTS="
-    private let bytes: [UInt8]
+    private let text: String
 
-    init(_ bytes: [UInt8]) { self.bytes = bytes }
+    init(_ bytes: [UInt8]) { text = bytes.asText.replacing("\r\n", with: "\n") }
 
-    /// The words that the program gets. Quotes may join them, and a backslash continues the line.
+    /// The words that the program gets. The value goes on to its closing quote, and a backslash
+    /// continues a line. Inner quotes join words.
     var arguments: [String] {
-        let lines = bytes.asText.replacing("\\\n", with: "").split(whereSeparator: \.isNewline)
-        let line = lines.last { $0.hasPrefix(Self.prefix) } ?? ""
-        return line.dropFirst(Self.prefix.count).matches(of: /'([^']*)'|[^\s"']+/)
-            .map { String($0.1 ?? $0.0) }
+        let joined = "\n" + text.replacing("\\\n", with: "").replacing("\\\"", with: "'")
+        let rest =
+            joined.split(separator: "\n" + Self.prefix, omittingEmptySubsequences: false)
+            .dropFirst().last ?? ""
+        let quote = Self.openingQuote(of: rest)
+        let value = rest.dropFirst(quote.count).prefix { $0 != quote.first ?? "\n" }
+        return value.matches(of: /'([^']*)'|[^\s"']+/).map { String($0.1 ?? $0.0) }
+    }
+
+    private static func openingQuote(of value: Substring) -> String {
+        ["\"", "'"].first(where: value.hasPrefix) ?? ""
     }
 
     func adding(_ words: String, before option: Substring) -> [UInt8] {
@@ -28,12 +36,12 @@ struct ServiceSettings {
     }
 
     private func editing(_ edit: (inout [Substring]) -> Void) -> [UInt8] {
-        let lines = bytes.asText.split(separator: "\n", omittingEmptySubsequences: false)
+        let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
         let edited = lines.map { line in
             guard line.hasPrefix(Self.prefix) else { return String(line) }
             let value = line.dropFirst(Self.prefix.count)
-            let opening = value.hasPrefix("\"") ? "\"" : ""
-            let closing = value.hasSuffix("\"") ? opening : ""
+            let opening = Self.openingQuote(of: value)
+            let closing = value.hasSuffix(opening) ? opening : ""
             var words = value.dropFirst(opening.count).dropLast(closing.count)
                 .split(separator: " ", omittingEmptySubsequences: false)
             edit(&words)

@@ -152,18 +152,21 @@ struct SiteFiles {
             }
             firstKeys = keys
         }
-        let programs = [
-            (Self.backupSettings, BackupCommand.command),
-            (Self.webhookSettings, WebhookCommand.command),
-        ]
-        for (path, command) in programs {
-            guard let bytes = files[path] else { continue }
-            var defaults = ClusterDefaults { _ in nil }
-            do {
-                _ = try command.parse(ServiceSettings(bytes).arguments, &defaults)
-            } catch {
-                throw CommandError("\(name)/\(path): \(error)")
-            }
+        try check(Self.backupSettings, of: BackupCommand.command, with: BackupCommand.check)
+        try check(Self.webhookSettings, of: WebhookCommand.command) { arguments in
+            try WebhookCommand.check(arguments) { place(of: $0, on: 0).flatMap { files[$0] } }
+        }
+    }
+
+    private func check(
+        _ path: String, of command: Subcommand, with checkValues: (ParsedArguments) throws -> Void
+    ) throws(CommandError) {
+        guard let bytes = files[path] else { return }
+        var defaults = ClusterDefaults { _ in nil }
+        do {
+            try checkValues(command.parse(ServiceSettings(bytes).arguments, &defaults))
+        } catch {
+            throw CommandError("\(name)/\(path): \(error)")
         }
     }
 }
