@@ -82,4 +82,16 @@ struct RestorePlanTests {
             text.contains(
                 /Close .* Export .* --apply PAYMENTS .* recheck .* then open .* reconcile/))
     }
+
+    /// A sale whose webhook never came leaves a line, so the lock would keep its shop out.
+    @Test func thePrintedStepsLetTheShopInToRecheckASaleThatOnlyItKnows() {
+        let text = RestoreAdvice(request: request, view: view).repair(changes: []).joined()
+        #expect(text.contains(/--apply .* --unlock.* cluster.restored/))
+    }
+
+    /// The repair's export begins at the backup, so `reconcile` would miss every older charge.
+    @Test func thePrintedStepsSayHowToReconcileAnExportThatLacksOlderCharges() {
+        let text = RestoreAdvice(request: request, view: view).repair(changes: []).joined()
+        #expect(text.contains(/add --from: +holdfast reconcile/))
+    }
 }

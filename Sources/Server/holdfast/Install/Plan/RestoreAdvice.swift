@@ -81,8 +81,10 @@ struct RestoreAdvice {
             "    holdfast order compare --apply\(honours ? " --honour" : "") PAYMENTS --changes "
                 + "CHANGES\(options) \(access("repair-key"))",
         ] + (honours ? [honour] : []) + [
+            "   If your shop rechecks its own sales, skip the charges without a known order. They "
+                + "would keep it locked out, so end with --unlock.",
             "4. \(notice) Let it recheck its sales, and only then open the checkout and the tills.",
-            "5. Compare a new export with the ledger:",
+            "5. Compare a new export with the ledger. If it lacks older charges, add --from:",
             "    holdfast reconcile PAYMENTS \(access("admin-key"))",
         ]
     }
