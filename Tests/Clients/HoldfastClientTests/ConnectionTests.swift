@@ -1,7 +1,8 @@
 import Foundation
-import HoldfastClient
 import Synchronization
 import Testing
+
+@testable import HoldfastClient
 
 // The default transport against a node whose every byte comes from a script.
 
@@ -10,6 +11,7 @@ private final class ScriptedNode: Sendable {
     enum Step {
         case answer(String)
         case answerAndClose(String)
+        case staySilent
     }
 
     struct Request {
@@ -39,8 +41,10 @@ private final class ScriptedNode: Sendable {
         }
     }
 
+    var url: URL { listener.url }
+
     func client(key: String? = nil) -> HoldfastClient {
-        var client = HoldfastClient(node: listener.url, key: key, timeLimit: .seconds(600))
+        var client = HoldfastClient(node: url, key: key, timeLimit: .seconds(600))
         client.onRetry = { _ in }
         return client
     }
@@ -58,6 +62,7 @@ private final class ScriptedNode: Sendable {
             case .answerAndClose(let text):
                 send(socket, text, text.utf8.count, Int32(MSG_NOSIGNAL))
                 shutdown(socket, Int32(SHUT_RDWR))
+            case .staySilent: break
             }
         }
         close(socket)
@@ -85,8 +90,8 @@ private func response(_ status: Int, _ body: String, header: String = "Server: s
     "HTTP/1.1 \(status) S\r\n\(header)\r\nContent-Length: \(body.utf8.count)\r\n\r\n\(body)"
 }
 
-private func refusal(_ status: Int) -> String {
-    response(status, #"{"code": "any", "status": \#(status), "detail": ""}"#)
+private func refusal(_ status: Int, code: String = "any") -> String {
+    response(status, #"{"code": "\#(code)", "status": \#(status), "detail": ""}"#)
 }
 
 @Suite(.timeLimit(.minutes(3))) struct ConnectionTests {
@@ -110,6 +115,32 @@ private func refusal(_ status: Int) -> String {
             }
             try await group.waitForAll()
         }
+    }
+
+    @Test func attemptsBeyondTheLimitWaitByTheirDeadlinesAndBlockNoOtherNode() async throws {
+        let pool = try #require(ConnectionPool(connectionsMax: 1))
+        let (node, other) = (try ScriptedNode([.staySilent]), try ScriptedNode())
+        func begin(_ path: String, at node: ScriptedNode, seconds: Int) -> Task<Int, any Error> {
+            let url = node.url.appending(path: path)
+            let request = HoldfastRequest(url: url, timeout: .seconds(seconds))
+            return Task.immediate { try await pool.send(request).status }
+        }
+        let unanswered = begin("unanswered", at: node, seconds: 900)
+        while node.requests.isEmpty { try await Task.sleep(for: .milliseconds(1)) }
+        let call = begin("call", at: node, seconds: 900)
+        let probe = begin("probe", at: node, seconds: 300)
+        #expect(try await begin("other", at: other, seconds: 900).value == 200)
+        unanswered.cancel()
+        #expect(try await [call.value, probe.value] == [200, 200])
+        let paths = node.requests.map { $0.head.split(separator: " ")[1] }
+        #expect(paths == ["/unanswered", "/probe", "/call"])
+        #expect(node.requests.map(\.connection) == [0, 1, 1])
+    }
+
+    @Test func anAnswerWithoutALengthEndsWithItsConnection() async throws {
+        let answer = "HTTP/1.0 200 OK\r\nContent-Type: application/json\r\n\r\n{}"
+        let client = try ScriptedNode([.answerAndClose(answer)]).client()
+        #expect(try await client.call("GET", ["shop"]) == Data("{}".utf8))
     }
 
     @Test(arguments: [nil, Data("{}".utf8)])
@@ -153,10 +184,11 @@ private func refusal(_ status: Int) -> String {
     }
 
     @Test(arguments: [
-        (refusal(503), 0), (refusal(504), 1), (response(503, "<h1>"), 1),
+        (refusal(503, code: "overloaded"), 0), (refusal(503, code: "no_leader"), 1),
+        (refusal(504), 1), (response(503, "<h1>"), 1),
         (response(200, "", header: "Connection: close"), 1), (response(200, "") + "HTTP/1.1 4", 1),
     ])
-    func aConnectionIsKeptOnlyAfterAFinalAnswer(_ answer: String, next: Int) async throws {
+    func aConnectionIsKeptOnlyIfItAndItsMachineAreSound(_ answer: String, next: Int) async throws {
         let node = try ScriptedNode([.answer(answer)])
         for _ in 1...2 { try await node.client().release("hold_1") }
         #expect(node.requests[1].connection == next)
@@ -168,6 +200,7 @@ private func refusal(_ status: Int) -> String {
         "HTTP/1.1 200 OK\r\nContent-Length: 99999999999999999999\r\n\r\n",
         "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n",
         "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nffffffffffffffff\r\n",
+        "HTTP/1.0 200 OK\r\nContent-Type: application/json\r\n\r\n{",
         response(307, "", header: "Location: nowhere"),
         response(504, "", header: "Retry-After: \(Int.min)"),
     ])

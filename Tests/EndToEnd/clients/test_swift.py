@@ -4,7 +4,7 @@ import pytest
 from commands import attempt, run, trusting
 from swift_programs import build
 from two_groups import TOKEN_SECRET
-from wire import Server
+from wire import Server, answer
 
 pytestmark = pytest.mark.slow
 
@@ -36,6 +36,22 @@ def test_swift_talks_only_to_a_server_whose_certificate_it_trusts(
         assert attempt(*command).returncode and attempt(*trust, *other_name).returncode
         assert not requests
         assert run(*trust, *command).splitlines()[-1].startswith("ord_")
+
+
+def test_swift_sells_through_a_proxy_that_refuses_tunnels(swift_programs, site):
+    def forward(request, connection):
+        methods.add(request.method)
+        if request.method == "CONNECT":
+            connection.sendall(answer(403))
+        elif request.path.startswith(site.url):
+            path = request.path.removeprefix(site.url)
+            connection.sendall(site.forward(request._replace(path=path)))
+
+    methods = set()
+    with Server(forward) as proxy:
+        output = run("env", f"http_proxy={proxy.url}", "no_proxy=", "NO_PROXY=",
+                     swift_programs / "buyer", site.url, site.key, site.show(1), "S-A-1")
+    assert output.splitlines()[-1].startswith("ord_") and "POST" in methods
 
 
 def test_the_released_swift_client_sells_seats(release, site, tmp_path):

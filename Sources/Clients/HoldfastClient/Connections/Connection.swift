@@ -30,12 +30,10 @@ final class Connection: @unchecked Sendable {
     private var body = Data()
 
     /// Blocks until the connection is made.
-    init?(to origin: String, with curl: Libcurl) {
-        guard let (handle, socket) = curl.connect(to: origin) else { return nil }
+    init(to origin: String, with curl: Libcurl) throws {
+        (handle, socket) = try curl.connect(to: origin)
         self.origin = origin
         self.curl = curl
-        self.handle = handle
-        self.socket = socket
         // A child process would keep the connection open after its attempt was abandoned.
         _ = fcntl(socket, F_SETFD, FD_CLOEXEC)
     }
@@ -105,15 +103,17 @@ final class Connection: @unchecked Sendable {
     }
 
     private func finish(_ head: ResponseHead) -> Progress {
+        // Without a length, only the content shows whether the response was cut off.
+        if head.framing == .untilClose, head.fields.text("content-type")?.contains("json") == true,
+            (try? JSONSerialization.jsonObject(with: body)) == nil
+        {
+            return .broken
+        }
         let headers = head.fields.all.map {
             (String(decoding: $0.name, as: UTF8.self), String(decoding: $0.value, as: UTF8.self))
         }
         let response = HoldfastResponse(status: Int(head.statusCode), headers: headers, body: body)
-        // After a 504, the attempt may still take effect until its connection is closed.
-        let isFinal =
-            response.status < 500 || response.status == 503 && !WebAnswer(response).mayHideAnEffect
-        let isReusable =
-            isFinal && head.persistence == .keepAlive && parser.isIdle && unsent.isEmpty
+        let isReusable = head.persistence == .keepAlive && parser.isIdle && unsent.isEmpty
         method = nil
         body = Data()
         return .answered(response, isReusable: isReusable)

@@ -20,8 +20,7 @@ final class ConnectionPool: HoldfastTransport {
     enum Message {
         case begin(Attempt)
         case abandon(id: Int)
-        /// The connection is nil if it couldn't be made.
-        case connected(origin: String, Connection?)
+        case connected(origin: String, Result<Connection, any Error>)
     }
 
     static let shared: any HoldfastTransport = ConnectionPool() ?? FoundationTransport()
@@ -32,14 +31,16 @@ final class ConnectionPool: HoldfastTransport {
     private let messages = Mutex([Message]())
     private let lastID = Atomic(0)
 
-    private init?() {
+    /// - Parameter connectionsMax: libcurl takes three file descriptors for a connection, so the
+    ///   default leaves half of them to the program. Dispatch crashes if it can't get one.
+    init?(connectionsMax: Int = sysconf(Int32(_SC_OPEN_MAX)) / 6) {
         var ends: [Int32] = [0, 0]
         guard let curl = Libcurl(), pipe(&ends) == 0 else { return nil }
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
         self.curl = curl
         bell = (ends[0], ends[1])
         startThread {
-            var loop = PoolLoop(pool: self)
+            var loop = PoolLoop(pool: self, connectionsMax: connectionsMax)
             while true { loop.iterate() }
         }
     }
@@ -49,6 +50,16 @@ final class ConnectionPool: HoldfastTransport {
             // Foundation knows more kinds of URLs, such as those with a password.
             return try await FoundationTransport().send(request)
         }
+        do {
+            return try await send(request, to: url)
+        } catch is Libcurl.RefusedTunnel where url.scheme == .http {
+            // Nothing was sent yet, and Foundation needs no tunnel for plain HTTP.
+            return try await FoundationTransport().send(request)
+        }
+    }
+
+    private func send(_ request: HoldfastRequest, to url: HTTPURL) async throws -> HoldfastResponse
+    {
         let id = lastID.add(1, ordering: .relaxed).newValue
         let deadline = ContinuousClock.now + request.timeout
         return try await withTaskCancellationHandler {
@@ -67,7 +78,8 @@ final class ConnectionPool: HoldfastTransport {
     /// Connects on a thread of its own, because libcurl blocks meanwhile.
     func connect(to origin: String) {
         startThread {
-            self.post(.connected(origin: origin, Connection(to: origin, with: self.curl)))
+            let result = Result { try Connection(to: origin, with: self.curl) }
+            self.post(.connected(origin: origin, result))
         }
     }
 

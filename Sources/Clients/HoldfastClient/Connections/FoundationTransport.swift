@@ -5,7 +5,7 @@ import Synchronization
     import FoundationNetworking
 #endif
 
-/// The transport of a fully static program, which can't load libcurl.
+/// The transport where `ConnectionPool` can't serve, such as in a fully static program.
 ///
 /// Each request gets a connection of its own. If a server closes a reused connection instead of
 /// answering, as a killed node does, Foundation sends the request again unseen (Swift 6.3).

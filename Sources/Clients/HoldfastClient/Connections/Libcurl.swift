@@ -14,6 +14,9 @@ struct Libcurl: Sendable {
         case connectTimeoutSeconds = 78
     }
 
+    /// The proxy doesn't allow `CONNECT`, which Squid by default allows only to port 443.
+    struct RefusedTunnel: Error {}
+
     typealias Handle = OpaquePointer
     typealias Transfer =
         @convention(c) (Handle, UnsafeRawPointer?, Int, UnsafeMutablePointer<Int>) -> Int32
@@ -25,6 +28,7 @@ struct Libcurl: Sendable {
     private static let unverifiedPeer: Int32 = 60
     private static let unreadableAuthorities: Int32 = 77
     private static let activeSocket: Int32 = 0x50_002C
+    private static let tunnelStatus: Int32 = 0x20_0016
     private static let http11 = 2
     private static let globalDefault = 3
     private static let openSSLNoCleanup: UInt64 = 0x8_0000
@@ -60,13 +64,13 @@ struct Libcurl: Sendable {
     }
 
     /// Blocks until there is a connection to the origin, such as `https://tickets.example.org`.
-    func connect(to origin: String) -> (handle: Handle, socket: Int32)? {
+    func connect(to origin: String) throws -> (handle: Handle, socket: Int32) {
         // OpenSSL takes 50 ms to parse the file of all authorities. Debian's libcurl also has a
         // folder of them, from which it reads only the one that it needs. So the system's file
         // comes last.
         let ownFile = ProcessInfo.processInfo.environment["SSL_CERT_FILE"]
         for usesSystemFile in [false, true] {
-            guard let handle = open() else { return nil }
+            guard let handle = open() else { break }
             func set(_ option: Option, toText text: UnsafePointer<CChar>?) {
                 _ = setOption(handle, option.rawValue, text)
             }
@@ -82,9 +86,12 @@ struct Libcurl: Sendable {
             var socket: Int32 = -1
             withUnsafeMutablePointer(to: &socket) { _ = getInfo(handle, Self.activeSocket, $0) }
             if code == 0, socket >= 0 { return (handle, socket) }
+            var status = 0
+            withUnsafeMutablePointer(to: &status) { _ = getInfo(handle, Self.tunnelStatus, $0) }
             close(handle)
+            if 400..<500 ~= status { throw RefusedTunnel() }
             guard [Self.unverifiedPeer, Self.unreadableAuthorities].contains(code) else { break }
         }
-        return nil
+        throw NoResponse()
     }
 }

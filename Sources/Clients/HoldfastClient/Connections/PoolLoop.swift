@@ -12,14 +12,19 @@ struct PoolLoop {
     private static let handshakesMax = 16
 
     private let pool: ConnectionPool
-    /// By their origins, oldest first.
+    private let connectionsMax: Int
+    /// By their origins, earliest deadline first. So a probe overtakes the calls, and doesn't take
+    /// a node for silent because of this queue.
     private var waiting: [String: [Attempt]] = [:]
     private var handshakeCounts: [String: Int] = [:]
     private var busy: [(connection: Connection, attempt: Attempt)] = []
     /// Oldest first.
     private var idle: [(connection: Connection, deadline: ContinuousClock.Instant)] = []
 
-    init(pool: ConnectionPool) { self.pool = pool }
+    init(pool: ConnectionPool, connectionsMax: Int) {
+        self.pool = pool
+        self.connectionsMax = connectionsMax
+    }
 
     mutating func iterate() {
         let ready = awaitSockets()
@@ -33,7 +38,14 @@ struct PoolLoop {
         abandon { $0.deadline <= now }
         for old in idle.extract(where: { $0.deadline <= now }) { old.connection.close() }
         for origin in Array(waiting.keys) { dispatch(to: origin) }
-        while idle.count > Self.idleConnectionsMax { idle.removeFirst().connection.close() }
+        while idle.count > min(Self.idleConnectionsMax, room) {
+            idle.removeFirst().connection.close()
+        }
+    }
+
+    /// How many connections there may be beside those that are busy or in the making.
+    private var room: Int {
+        max(0, connectionsMax - busy.count - handshakeCounts.values.reduce(0, +))
     }
 
     /// Returns the descriptors that are ready, which are none if a deadline has come first.
@@ -50,18 +62,21 @@ struct PoolLoop {
 
     private mutating func handle(_ message: ConnectionPool.Message) {
         switch message {
-        case .begin(let attempt): waiting[attempt.url.origin, default: []].append(attempt)
+        case .begin(let attempt):
+            let origin = attempt.url.origin
+            let ahead = waiting[origin]?.lastIndex { $0.deadline <= attempt.deadline } ?? -1
+            waiting[origin, default: []].insert(attempt, at: ahead + 1)
         case .abandon(let id): abandon { $0.id == id }
         case .connected(let origin, let connection):
             handshakeCounts[origin, default: 0] -= 1
             // An attempt shares the fate of a new connection. Otherwise the pool would connect
             // again and again to a server that closes each connection at once.
-            let oldest = waiting[origin]?.first?.id
-            let attempt = waiting[origin]?.extract { $0.id == oldest }.first
+            let first = waiting[origin]?.first?.id
+            let attempt = waiting[origin]?.extract { $0.id == first }.first
             switch (connection, attempt) {
-            case (let connection?, let attempt?): begin(attempt, on: connection)
-            case (let connection?, nil): keep(connection)
-            case (nil, let attempt): attempt?.caller.resume(throwing: NoResponse())
+            case (.success(let connection), let attempt?): begin(attempt, on: connection)
+            case (.success(let connection), nil): keep(connection)
+            case (.failure(let error), let attempt): attempt?.caller.resume(throwing: error)
             }
         }
     }
@@ -74,9 +89,15 @@ struct PoolLoop {
         }
         if !attempts.isEmpty { waiting[origin] = attempts }
         while handshakeCounts[origin, default: 0] < min(attempts.count, Self.handshakesMax) {
+            // Each origin gets one, because a silent node may have taken all the others.
+            guard room > 0 || !isInUse(origin) else { return }
             handshakeCounts[origin, default: 0] += 1
             pool.connect(to: origin)
         }
+    }
+
+    private func isInUse(_ origin: String) -> Bool {
+        handshakeCounts[origin, default: 0] > 0 || busy.contains { $0.connection.origin == origin }
     }
 
     /// The connection that was used last, unless the server has closed it since.
@@ -99,7 +120,14 @@ struct PoolLoop {
         case .waiting: busy.append((connection, attempt))
         case .broken: fail(attempt, on: connection)
         case .answered(let response, let isReusable):
-            if isReusable { keep(connection) } else { connection.close() }
+            if response.status >= 500, !WebAnswer(response).isOverloaded {
+                // After a 504, the attempt may still take effect until its connection is closed.
+                discard(connection)
+            } else if isReusable {
+                keep(connection)
+            } else {
+                connection.close()
+            }
             attempt.caller.resume(returning: response)
         }
     }
@@ -119,13 +147,18 @@ struct PoolLoop {
         }
     }
 
-    /// Also closes the origin's idle connections, because they have probably died too.
     private mutating func fail(_ attempt: Attempt, on connection: Connection) {
+        discard(connection)
+        attempt.caller.resume(throwing: NoResponse())
+    }
+
+    /// Also closes the origin's idle connections, because they probably lead to the same failed
+    /// machine. A load balancer or a name server can lead only a new connection to another one.
+    private mutating func discard(_ connection: Connection) {
         connection.close()
         for other in idle.extract(where: { $0.connection.origin == connection.origin }) {
             other.connection.close()
         }
-        attempt.caller.resume(throwing: NoResponse())
     }
 }
 

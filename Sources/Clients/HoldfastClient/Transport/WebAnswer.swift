@@ -44,6 +44,9 @@ struct WebAnswer: Sendable {
     /// proxy, and guarantees nothing.
     var mayHideAnEffect: Bool { isAfterLostAttempt || status == 503 && problem == nil }
 
+    /// Whether the node is only busy, and nothing was done.
+    var isOverloaded: Bool { status == 503 && !mayHideAnEffect && problem?.code == "overloaded" }
+
     private var problem: Problem? { try? decoded(body) as Problem }
 
     /// The body of a 2xx answer. For any other status, throws a ``Problem``.
