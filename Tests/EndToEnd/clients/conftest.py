@@ -42,7 +42,7 @@ def site(start_cluster):
         yield site
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="session")
 def release(tmp_path_factory):
     """A folder with the last release's sources."""
     if attempt("git", "cat-file", "-e", RELEASE, cwd=ROOT).returncode:
@@ -65,9 +65,9 @@ def compiled(tmp_path_factory):
     return folder
 
 
-@pytest.fixture(scope="module")
-def swift_programs(folder, release):
-    return build(folder, release, ROOT)
+@pytest.fixture(scope="session")
+def swift_programs(tmp_path_factory, release):
+    return build(tmp_path_factory.mktemp("swift"), release, ROOT)
 
 
 @pytest.fixture(scope="module")
