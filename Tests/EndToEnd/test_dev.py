@@ -18,7 +18,7 @@ from email.utils import parsedate_to_datetime
 import pytest
 from cluster import ROOT, wait_until
 from commands import attempt, run, running
-from dev import DAY, HOLDFAST, HOUR, dev_node
+from dev import DAY, HALL, HOLDFAST, HOUR, dev_node
 from holdfast import Client, Problem, sign_token
 from ports import free_port
 from receiver import Receiver
@@ -127,12 +127,30 @@ def test_it_runs_as_a_containers_first_process(tmp_path):
         assert dev.process.wait() == 0
 
 
-def test_the_buyers_page_sells_without_a_key_if_payments_are_simulated(dev):
-    assert "isOpenSale = true" in send(dev, "GET", "/pages/common/settings.js").text
-    event, buyer = dev.event(), Client([dev.url], Client([dev.url]).begin_session()["token"])
-    assert Client([dev.url]).payment_form(event)["provider"] == "simulated"
-    hold = buyer.hold(event, key="k", pick={"quantity": 1})
-    assert buyer.buy(hold["hold_id"], key="k", payment_token="tok_visa")["status"] == "confirmed"
+def test_a_hold_needs_a_key_also_if_payments_are_simulated(dev):
+    assert refusal(Client([dev.url]).hold, dev.event(), key="k", user_id="ann").status == 401
+
+
+def test_a_terminal_gets_a_link_with_which_the_buyers_page_sells():
+    reader, terminal = pty.openpty()
+    command = [HOLDFAST, "dev", "--port", 0, "--payments", "simulated"]
+    with running(*command, stdout=terminal) as process, open(reader) as screen:
+        os.close(terminal)
+        text = "".join(screen.readline() for _ in range(10))
+        link = re.search(r"(http://\S+)/#token/(\S+)", screen.readline())
+        assert link
+        admin = Client([link[1]], re.search(r"admin-key +(\S+)", text)[1])
+        venue = admin.call("POST", "/venues", {"name": "Globe", "sections": HALL}, key="v").json
+        terms = {"name": "Lear", "venue_id": venue["venue_id"], "starts_at": "2099-01-16T19:30:00Z",
+                 "currency": "EUR", "prices": {"*": 4500}}
+        event = admin.call("POST", "/events", terms, key="e").json["event_id"]
+        buyer = Client([link[1]], link[2])
+        assert buyer.payment_form(event)["provider"] == "simulated"
+        hold = buyer.hold(event, key="k", pick={"quantity": 1})
+        order = buyer.buy(hold["hold_id"], key="k", payment_token="tok_visa")
+        process.terminate()
+        process.wait()
+    assert order["status"] == "confirmed"
 
 
 def test_one_user_has_no_rate_limit(dev):

@@ -28,8 +28,8 @@ enum DevCommand {
                     "0.0.0.0"),
                 .option(
                     "--payments KIND", "`own`, the default, if your shop takes the money, or",
-                    "`simulated` for cards such as tok_visa. Buyers then need no key, so the",
-                    "buyer's page sells"
+                    "`simulated` for cards such as tok_visa. A terminal then also gets a link with",
+                    "which the buyer's page sells"
                 ).choices(["own", "simulated"]),
                 .option("--webhooks URL", "post each change to this receiver"),
                 .option(

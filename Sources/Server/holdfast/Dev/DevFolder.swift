@@ -96,6 +96,20 @@ final class DevFolder {
                 + "Choose another --dir")
     }
 
+    /// A JSON Web Token for the user `buyer`, which lasts a year.
+    func signBuyerToken() -> String {
+        func encode(_ bytes: some Sequence<UInt8>) -> String {
+            let digits = Base64.encode(Array(bytes)).filter { $0 != "=" }
+            return String(digits.map { $0 == "+" ? "-" : $0 == "/" ? "_" : $0 })
+        }
+        let expirySeconds = SystemClock.wallNow().rawValue / 1_000 + 365 * 86_400
+        let header = #"{"alg":"HS256","kid":"\#(Self.tokenKeyID)"}"#
+        let claims = #"{"sub":"buyer","exp":\#(expirySeconds)}"#
+        let content = "\(encode(header.utf8)).\(encode(claims.utf8))"
+        let signature = HMACSHA256.authenticate(Array(content.utf8), key: Array(tokenSecret.utf8))
+        return "\(content).\(encode(signature))"
+    }
+
     func save(lead: Milliseconds) throws(DiskError) {
         var disk = PosixDisk()
         try disk.writeFile(Self.clockName, in: path, Array("\(lead.rawValue / 1_000)\n".utf8))

@@ -82,8 +82,6 @@ final class DevProcess: DevHost {
             NewCluster.keyEntry(name: "shop", key: folder.keys.buyer, role: "buyer"),
         ]
         let program = provider.map { #""url": "http://\#($0)", "webhook_secret_file": "secret""# }
-        // The buyer's page has no key, and can pay only through a provider.
-        let isOpenSale = options.payments == .simulated
         let text = """
             {
                 "cluster_id": "\(folder.clusterID)", "node_id": 1, "data_dir": ".",
@@ -95,7 +93,7 @@ final class DevProcess: DevHost {
                 "buyer_tokens": [{"kid": "\(DevFolder.tokenKeyID)", "secret_file": "shop-key"}],
                 "payment_provider": {"kind": "\(options.payments.rawValue)", \(program ?? "")},
                 "open_reads": true, "seller_seats_per_hold_max": 100, "request_log": "all",
-                "open_sales": \(isOpenSale), "log_segment_bytes": 1048576,
+                "log_segment_bytes": 1048576,
             }
             """
         // None of these files is read from the disk.
@@ -167,8 +165,14 @@ final class DevProcess: DevHost {
 
         These are also files in \(folder.path)\(options.directory == nil ? ", until it stops" : "").
         Put a show on sale at \(url)/organize, with the admin's key.
-
+        \(buyersLink)
 
         """
+    }
+
+    /// The buyer's page can pay only through a provider. It gets a token, because `open_sales`
+    /// would let a shop that forgets its key pass its tests.
+    private var buyersLink: String {
+        options.payments == .simulated ? "Buy at \(url)/#token/\(folder.signBuyerToken())\n" : ""
     }
 }
