@@ -313,6 +313,15 @@ def test_a_scheduled_cancellation_refunds_its_orders(dev):
     assert {dev.status(order) for order in orders} == {"cancelled"}
 
 
+def test_the_clients_benchmark_keeps_its_holds_through_a_stall(dev, tmp_path):
+    (tmp_path / "key").write_text(dev.keys["admin"])
+    event = run(ROOT / "scripts/parts/bench/shop.py", "event", dev.url, tmp_path / "key",
+                env=os.environ | {"PYTHONPATH": str(ROOT / "Sources/Clients/python")})
+    hold = dev.hold(event.strip())
+    dev.advance(60)
+    assert dev.buyer.read_hold(hold["hold_id"])["status"] == "held"
+
+
 def test_cancel_in_counts_from_the_nodes_clock(dev, tmp_path):
     dev.advance(DAY)
     event = dev.event()

@@ -17,8 +17,7 @@ from holdfast import Client
 PAUSE_SECONDS = 0.02
 
 
-def make_event(client: Client) -> str:
-    """Its holds expire soon, so it never sells out."""
+def make_event(client: Client, hold_seconds: int = 600) -> str:
     rows = [{"id": f"R{row}", "seats": {"from": 1, "to": 100}} for row in range(50)]
     hall = {"name": "Hall", "sections": [{"id": "S", "name": "Stalls", "rows": rows}]}
     venue = client.call("POST", "/venues", hall, key=uuid.uuid4().hex).json
@@ -28,7 +27,7 @@ def make_event(client: Client) -> str:
         "starts_at": "2099-01-01T20:00:00Z",
         "currency": "EUR",
         "prices": {"*": 1000},
-        "hold_ttl_seconds": {"min": 5, "default": 5, "max": 5},
+        "hold_ttl_seconds": dict.fromkeys(("min", "default", "max"), hold_seconds),
     }
     return str(client.call("POST", "/events", event, key=uuid.uuid4().hex).json["event_id"])
 
@@ -48,7 +47,8 @@ def main(addresses: str, key_file: str, seconds: str) -> None:
     nodes = [f"http://{address}" for address in addresses.split(",")]
     key = Path(key_file).read_text().strip()
     clients = [Client(nodes[first:] + nodes[:first], key) for first in range(len(nodes))]
-    event = make_event(clients[0])
+    # Its holds expire soon, so it never sells out.
+    event = make_event(clients[0], hold_seconds=5)
     print(flush=True)
     end = time.monotonic() + float(seconds)
     with ThreadPoolExecutor(len(clients)) as pool:

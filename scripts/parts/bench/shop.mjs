@@ -18,7 +18,7 @@ async function main() {
       const hold = await shop.hold(event, key, { user_id: key, pick: { quantity: 2 } });
       const pending = await shop.buy(hold.hold_id, key, { paying: {} });
       const order = await shop.reportPayment(String(pending.payment_id), "succeeded");
-      if (order.status !== "confirmed") throw new Error("an order isn't confirmed");
+      if (order.status !== "confirmed") throw new Error(`an order is ${order.status}`);
     }
   }));
 }
