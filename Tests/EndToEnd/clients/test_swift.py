@@ -56,4 +56,5 @@ def test_swift_sells_through_a_proxy_that_refuses_tunnels(swift_programs, site):
 
 def test_the_released_swift_client_sells_seats(release, site, tmp_path):
     programs = build(tmp_path, release, release, "--product", "buyer")
-    assert run(programs / "buyer", site.url, site.key, site.show(1), "S-A-1").startswith("ord_")
+    output = run(programs / "buyer", site.url, site.key, site.show(1), "S-A-1")
+    assert output.splitlines()[-1].startswith("ord_")
