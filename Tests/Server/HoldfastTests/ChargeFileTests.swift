@@ -91,6 +91,18 @@ struct ChargeFileTests {
         #expect(try read(Self.ownHead + "ch_1,\(cells),").charges.map(\.amount) == [128_050])
     }
 
+    /// Otherwise the repair would close a refund that the buyer never got.
+    @Test func failedRowsOfAShopsListAreLeftOut() throws {
+        let file = try read(
+            """
+            reference,amount,currency,refund_of,status
+            ch_1,80,EUR,,paid
+            re_1,40,EUR,ch_1,failed
+            ch_2,80,EUR,,failed
+            """)
+        #expect(file.charges.map(\.net) == [8_000])
+    }
+
     /// Otherwise a charge would be misread.
     @Test(
         arguments: [

@@ -134,13 +134,13 @@ struct ChargeFile {
         let furtherColumns = table.names.filter { !Self.shopColumns.contains($0) && $0 != "status" }
         try table.forEachRow(of: path) { [purpose] line in
             let row = try ShopRow(line)
+            guard !ChargeColumns.hasFailed(line) else { return }
             // Exports that were joined may overlap. But if a further cell differs, such as a date,
             // the provider has done the same thing twice. Only a status may change in between.
             let cells =
                 [row.reference, row.refundOf, row.currency.code, "\(row.amount)"]
                 + furtherColumns.map { line[$0] }
-            let counts = !ChargeColumns.hasFailed(line) && listed.insert(cells).inserted
-            if counts || purpose == .repair { rows.append(row) }
+            if listed.insert(cells).inserted || purpose == .repair { rows.append(row) }
         }
         var refunds: [String: [ShopRow]] = [:]
         for row in rows {
