@@ -170,6 +170,22 @@ struct RepairCaseTests {
         #expect(try theatre.owed() == [])
     }
 
+    /// The change shows the first refund's 25.00, although the dispute has left only 10.00 to pay.
+    /// That is also the sum of both open refunds.
+    @Test func payoutThatADisputeHasReducedClosesNoOtherRefund() throws {
+        try lose {
+            let order = try sell(["S-A-1"])
+            try theatre.ask(
+                "POST /payments/\(order["payment"]?.string("payment_id") ?? "")/disputes",
+                #""reference":"dp_1","status":"lost","amount":1500"#)
+            try theatre.ask("POST \(path(order))/refunds", #""amount":2500"#)
+            try theatre.ask("POST \(path(order))/cancel")
+            try payOut()
+        }
+        #expect(try repair() == [])
+        #expect(try theatre.owed().map { $0.number("amount") } == [1500])
+    }
+
     // MARK: refunds that only the export shows
 
     /// Goodwill may return all of the money, and still leave the buyer their seats.
@@ -185,6 +201,20 @@ struct RepairCaseTests {
         let lines = try repair(theatre.beginRepair(charges: charges))
         #expect(lines.map { $0.hasPrefix("unclear: 40.00 EUR") } == [true])
         #expect(try theatre.read(path(order)).orderStatus == .confirmed)
+    }
+
+    /// The shop has stored only the changes of orders, so it has no record of the refund.
+    @Test func cancelledOrderWhoseRefundOnlyTheExportShowsIsBookedAgain() throws {
+        var charges: [Charge] = []
+        try lose {
+            try theatre.ask("POST \(path(try sell(["S-A-1"])))/cancel")
+            try payOut()
+            charges = try Standing(theatre).charges
+        }
+        theatre.records.removeAll { $0["refund"] != nil }
+        #expect(try repair(theatre.beginRepair(charges: charges)) == [])
+        let ledger = try theatre.read("/ledger").list("data")
+        #expect(ledger.map { $0.number("amount") } == [4000, -4000])
     }
 
     // MARK: steps by hand
@@ -204,22 +234,79 @@ struct RepairCaseTests {
         #expect(sellers == ["desk", "shop"])
     }
 
-    @Test(arguments: [true, false])
-    func orderThatIsBookedByHandMustKeepItsSeller(namesSeller: Bool) throws {
-        var reference = ""
-        try lose { reference = try sell(["S-A-1"])["payment"]?.string("reference") ?? "" }
+    /// Sells a lost order again with the repair's key.
+    private func bookByHand(_ lost: JSONValue, headers: String = "") throws -> JSONValue {
         let key = theatre.repairKey
         try theatre.ask("PATCH /events/\(show)", #""status":"on_sale""#, as: key)
-        let wanted = #""client_reservation_id":"1","seat_ids":["S-A-1"],\#(person("ann"))"#
+        let wanted = #""client_reservation_id":"1","seat_ids":\#(lost.seatIDs),\#(person("ann"))"#
         let hold = try theatre.ask("POST /events/\(show)/reservations", wanted, as: key)
-        let order = try theatre.ask(
+        return try theatre.ask(
             "POST /reservations/\(hold.string("hold_id"))/commit",
-            #""paid":{"method":"card","reference":"\#(reference)","amount":4000,"currency":"EUR"}"#,
-            as: key, headers: namesSeller ? "Holdfast-Seller: shop\r\n" : "")
+            #""paid":{\#(receipt(of: lost)),"amount":4000,"currency":"EUR"}"#, as: key,
+            headers: headers)
+    }
+
+    private func receipt(of order: JSONValue) -> String {
+        let payment = order["payment"] ?? .null
+        return ["method", "reference"].map { #""\#($0)":"\#(payment.string($0))""# }
+            .joined(separator: ",")
+    }
+
+    private func repairWarnsOfUnseenRefunds() throws -> Bool {
         let lines = try repair()
+        #expect(lines.allSatisfy { $0.contains("won't see its refunds") })
+        return !lines.isEmpty
+    }
+
+    @Test(arguments: [true, false])
+    func orderThatIsBookedByHandMustKeepItsSeller(namesSeller: Bool) throws {
+        var lost = JSONValue.null
+        try lose { lost = try sell(["S-A-1"]) }
+        let order = try bookByHand(lost, headers: namesSeller ? "Holdfast-Seller: shop\r\n" : "")
+        #expect(try repairWarnsOfUnseenRefunds() == !namesSeller)
         try theatre.ask("POST \(path(order))/cancel")
         #expect(try theatre.owed(by: MemoryNode.shop).count == (namesSeller ? 1 : 0))
-        #expect(
-            lines.map { $0.contains("shop won't see its refunds") } == (namesSeller ? [] : [true]))
+    }
+
+    /// Every seller sees the refunds of cash.
+    @Test(arguments: [Theatre.Way.shopsCard, .cash])
+    func cancelledOrderThatIsBookedByHandHasALineIfItsRefundIsUnseen(way: Theatre.Way) throws {
+        var lost = JSONValue.null
+        try lose {
+            lost = try sell(["S-A-1"], by: way)
+            try theatre.ask("POST \(path(lost))/cancel")
+        }
+        _ = try bookByHand(lost)
+        #expect(try repairWarnsOfUnseenRefunds() == (way != .cash))
+        #expect(try theatre.owed(by: way.seller).count == (way == .cash ? 1 : 0))
+    }
+
+    /// Pays a pay-later order by card.
+    private func collect(_ order: JSONValue, as key: String) throws {
+        try theatre.ask(
+            "POST /payments/\(order["payment"]?.string("payment_id") ?? "")",
+            #""status":"succeeded","method":"card","reference":"ch_late""#, as: key)
+    }
+
+    /// The key that reports the money becomes the seller of a pay-later order.
+    @Test func payLaterOrderThatIsPaidByHandMustKeepItsSeller() throws {
+        let order = try sell(["S-A-1"], by: .payLater)
+        try lose { try collect(order, as: MemoryNode.shop) }
+        #expect(try dryRun().map { $0.contains("Holdfast-Seller: shop") } == [true])
+        try collect(order, as: theatre.repairKey)
+        #expect(try repairWarnsOfUnseenRefunds())
+    }
+
+    /// No change names the seller of an unpaid order, so the repair reserves it in its own name.
+    @Test func repeatedPayLaterOrderBelongsToTheSellerThatCollectsIt() throws {
+        try lose { try sell(["S-A-1", "S-A-2"], by: .payLater) }
+        #expect(try repair() == [])
+        let order = try #require(try theatre.orders(of: show).first)
+        try theatre.ask(
+            "PATCH /reservations/\(order.string("hold_id"))", #""release_seat_ids":["S-A-2"]"#,
+            as: MemoryNode.shop)
+        try collect(order, as: MemoryNode.shop)
+        try theatre.ask("POST \(path(order))/cancel", as: MemoryNode.shop)
+        #expect(try theatre.owed(by: MemoryNode.shop).count == 1)
     }
 }

@@ -19,8 +19,8 @@ extension Comparison {
                 line.newOrder = new.id
                 line.note = "tell the buyer: only /#order/\(new.id) and its ticket codes work"
                 if isRepairsOrder(new) { honoured.append(line) }
-                compareSeller(of: new, with: history)
             }
+            compareSeller(of: history)
             guard isLost(history) else { continue }
             let booking = booking(of: history)
             line = Line(id: line.id, charge: charge, order: booking.order)
@@ -28,7 +28,8 @@ extension Comparison {
             // The order was probably cancelled after the shop's records end, but goodwill looks the
             // same in an export.
             if let charge, charge.refunded >= charge.amount, booking.order.exchange == nil,
-                history.record.refunds.isEmpty, history.successors.isEmpty
+                history.record.refunds.isEmpty, history.successors.isEmpty,
+                !history.last.order.seats.isEmpty
             {
                 line.note =
                     "unclear: the provider has refunded this order. If it wasn't cancelled, give "
@@ -55,12 +56,14 @@ extension Comparison {
         }
     }
 
-    /// Reports an order that a person has sold again with the repair's key, without naming its
-    /// seller. An order's seller can't be changed.
-    private mutating func compareSeller(of order: OrderState, with history: OrderHistory) {
-        guard let seller = history.record.seller?.name, seller != RepairLock.keyName,
-            books.lock.covers(order.id), feed.recent.contains(order.id),
-            currentPayments(of: history).contains(where: { $0.seller == RepairLock.keyName })
+    /// Reports an order that a person has booked with the repair's key, without naming its seller.
+    /// An order's seller can't be changed. Cash needs no line, because all sellers see its refunds.
+    private mutating func compareSeller(of history: OrderHistory) {
+        guard let order = history.current, books.lock.covers(order.id),
+            feed.recent.contains(order.id),
+            let seller = history.record.seller?.name, seller != RepairLock.keyName,
+            let payment = books.payment(order.payment?.id ?? ""),
+            payment.seller == RepairLock.keyName, payment.method != .cash
         else { return }
         let note =
             "note that \(order.id) was booked without the header Holdfast-Seller. The key "

@@ -102,7 +102,7 @@ extension Comparison {
                     rest.amount < payout.amount
                         && own.contains { $0.id == rest.id && $0.amount == payout.amount }
                 }
-                let isClear = isSettled && owed.count == 1
+                let isClear = isSettled && !owed.contains { $0.amount == payout.amount }
                 let same = owed.first { $0.id == payout.id } ?? (isClear ? reduced : nil)
                 guard let same else { return false }
                 open.removeAll { $0.id == same.id }

@@ -73,8 +73,10 @@ extension Comparison {
     /// key, the key can't change it later, and never sees its refunds.
     func seller(toName line: Line) -> Seller? {
         switch line.step {
-        // These orders keep their seller, whoever makes the request.
-        case .reissue, .recordPayment: return nil
+        // The key that reports a pay-later order's money becomes its seller.
+        case .recordPayment(let order, _, let seller): return order.isPayLater ? seller : nil
+        // A reissued order keeps its seller, whichever key makes the request.
+        case .reissue: return nil
         case let step?: return step.request.seller
         case nil:
             guard let order = line.order, let history = histories[order.id], isLost(history) else {
