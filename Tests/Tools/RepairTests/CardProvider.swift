@@ -10,7 +10,7 @@ struct CardProvider {
     /// By the reference of their payment.
     private var refunds: [String: [ProviderRefund]] = [:]
 
-    var refundedTotal: Int64 { refunds.keys.reduce(0) { $0 + refunded(of: $1) } }
+    var refundedPayments: [String] { Array(refunds.keys) }
 
     func refunded(of payment: String) -> Int64 {
         (refunds[payment] ?? []).reduce(0) { $0 + $1.amount }

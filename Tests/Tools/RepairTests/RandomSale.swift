@@ -11,6 +11,13 @@ struct RandomSale {
 
     var theatre: Theatre
     var random: PRNG
+    /// The seats of the first show's presale.
+    private var presale: [String] = []
+
+    init(theatre: Theatre, random: PRNG) {
+        self.theatre = theatre
+        self.random = random
+    }
 
     mutating func chance(_ percent: UInt64) -> Bool { random.next(below: 100) < percent }
 
@@ -18,7 +25,47 @@ struct RandomSale {
         elements[random.next(in: 0...elements.count - 1)]
     }
 
+    /// Sometimes gives the first show a presale, or sells it out and opens its waiting list. No
+    /// restore may lose these calls, because the changes lack allotments' codes and new wishes.
+    mutating func setUp() throws {
+        let show = theatre.shows[0]
+        let event = "/events/\(show)"
+        if chance(15) {
+            presale = Array(Theatre.seats[1...2])
+            try theatre.ask("PUT \(event)/allotments/fans", #""code":"X""#)
+            try theatre.ask("POST \(event)/blocks", #""seat_ids":\#(presale),"allotment":"fans""#)
+        } else if chance(15) {
+            theatre.hasWaitingList = true
+            for seats in [Theatre.seats[..<2], Theatre.seats[2...]] {
+                try theatre.sell(Array(seats), at: show, by: pick([.card, .cash]), person(buyer()))
+            }
+            try theatre.ask("PUT \(event)/wishes", #""state":"open","order":"arrival""#)
+            for user in Self.customers.prefix(3) {
+                try theatre.ask("POST \(event)/wishes", person(user) + #","pick":{"quantity":1}"#)
+            }
+        }
+    }
+
+    /// A regular's orders look alike, which tests how the repair matches them. A guest has only one
+    /// order, so no line about another order can excuse its loss.
+    private mutating func buyer() -> String {
+        chance(50) ? newGuest() : pick(Self.customers)
+    }
+
+    private func newGuest() -> String { "guest\(theatre.next())" }
+
+    /// - Returns: false if the waiting list has made no offer.
+    private mutating func takeOffer() throws -> Bool {
+        let holds = try theatre.read("/events/\(theatre.shows[0])/reservations").list("data")
+        guard let offer = holds.first(where: { $0.holdStatus == .held }) else { return false }
+        // An order of the cluster's provider isn't sold again once it is cancelled, so its offer
+        // would stay open until it runs out.
+        try theatre.commit(offer, by: pick([.shopsCard, .cash]))
+        return true
+    }
+
     mutating func step() throws {
+        if theatre.hasWaitingList, chance(40), try takeOffer() { return }
         let show = pick([theatre.shows[0]] + theatre.shows)
         let orders = try theatre.orders(of: show)
         let live = orders.filter { $0.orderStatus == .confirmed || $0.orderStatus == .pending }
@@ -43,6 +90,7 @@ struct RandomSale {
         let byCard = live.filter {
             $0.orderStatus == .confirmed && $0["payment"]?["provider"]?.text == "simulated"
                 && $0["exchange"] == nil
+                && $0.list("seats").contains { $0.number("amount") > $0.number("refunded") }
         }
         let owed = try theatre.owed().filter { $0.isExternal && $0.string("method") == "card" }
         if !owed.isEmpty, chance(70) {
@@ -57,7 +105,7 @@ struct RandomSale {
         } else {
             let seats = freeSeats(1, besides: live)
             try theatre.sell(
-                seats, at: show, by: pick([.card, .shopsCard]), person(pick(Self.customers)))
+                seats, at: show, by: pick([.card, .shopsCard]), person(newGuest()))
         }
     }
 
@@ -69,12 +117,22 @@ struct RandomSale {
     }
 
     private mutating func sell(at show: String, besides live: [JSONValue]) throws {
-        let seats = freeSeats(pick([1, 2, 2, 3]), besides: live)
-        var fields = person(pick(Self.customers))
+        var seats = freeSeats(pick([1, 2, 2, 3]), besides: live)
+        var fields = person(buyer())
+        var ways = Theatre.Way.allCases
+        if show == theatre.shows[0], let first = seats.first {
+            // The repair would move the public seats of a mixed order into the presale.
+            seats.removeAll { presale.contains($0) != presale.contains(first) }
+            if presale.contains(first) {
+                fields += #","allotment":"fans","code":"X""#
+                // A lost checkout would leave its seats in the presale, and no change reports it.
+                ways.removeAll { $0 == .checkout }
+            }
+        }
         if chance(6) {
             fields += #","amounts":{\#(seats.map { "\"\($0)\":0" }.joined(separator: ","))}"#
         }
-        try theatre.sell(seats, at: show, by: pick(Theatre.Way.allCases), fields)
+        try theatre.sell(seats, at: show, by: pick(ways), fields)
     }
 
     private mutating func correct(_ order: JSONValue) throws {
@@ -191,11 +249,14 @@ struct RandomSale {
 
     private mutating func change(_ show: String) throws {
         let event = "/events/\(show)"
-        switch random.next(below: 5) {
+        switch random.next(below: 6) {
         case 0: try theatre.attempt("PATCH \(event)", #""prices":{"S":\#(pick([2_500, 5_000]))}"#)
         case 1, 2:
             let block = #""seat_ids":["\#(pick(Theatre.seats))"],"blocked":\#(chance(70))"#
             try theatre.attempt("POST \(event)/blocks", block)
+        case 3:
+            let status = pick(["paused", "ended"])
+            try theatre.attempt("PATCH \(event)", #""status":"\#(status)""#)
         default: try theatre.attempt("PATCH \(event)", #""status":"cancelled""#)
         }
     }

@@ -26,6 +26,7 @@ struct Round {
     /// second restore, after an earlier round's theatre has gone on selling.
     static func play(seed: UInt64, bug: Bug? = nil) throws -> [Round] {
         var sale = RandomSale(theatre: try Theatre(seed: seed), random: PRNG(seed: ~seed))
+        try sale.setUp()
         var first = sale.theatre.node.lastIndex
         let isRecorded = sale.chance(80)
         var before = try sale.play(steps: 7...14, isRecorded: isRecorded)
@@ -58,7 +59,7 @@ struct Round {
 
     /// Does what the runbook says. The first run may be killed.
     private mutating func repair(over link: RepairLink, _ bug: Bug?) throws {
-        var cancelled: Set<String> = []
+        var closed: Set<String> = []
         while true {
             do {
                 var repair = try theatre.beginRepair(charges: charges, over: link)
@@ -71,11 +72,13 @@ struct Round {
                 }
                 let comparison = try repair.run()
                 lines = comparison.lines
-                if let show = lines.first(where: { $0.note.hasSuffix("event cancel \($0.id)") }),
-                    cancelled.insert(show.id).inserted
+                if let show = lines.first(where: { $0.note.hasPrefix("this event was") }),
+                    closed.insert(show.id).inserted
                 {
+                    let status = show.note.hasSuffix("cancel \(show.id)") ? "cancelled" : "ended"
                     try theatre.ask(
-                        "PATCH /events/\(show.id)", #""status":"cancelled""#, as: theatre.repairKey)
+                        "PATCH /events/\(show.id)", #""status":"\#(status)""#,
+                        as: theatre.repairKey)
                     continue
                 }
                 link.writesLeft = .max
@@ -89,14 +92,7 @@ struct Round {
     }
 
     private mutating func judge() throws {
-        var told = lines.map { line in
-            line.order.map { customer(of: $0.user) } ?? line.charge.flatMap(before.payer) ?? line.id
-        }
-        // The seats of an order that is left for a person stay set aside.
-        for line in lines {
-            guard case .honour(let booking, _) = line.step else { continue }
-            told.append("the seats of \(booking.order.event)")
-        }
+        let told = lines.flatMap(subjects)
         let differences = before.differences(from: try Standing(theatre))
         isAsBefore = differences.isEmpty
         var untold = differences.filter { !told.contains($0.fact.subject) }
@@ -112,6 +108,17 @@ struct Round {
                 faults.append("nobody has paid twice: \(line.advice)")
             }
         }
+    }
+
+    /// The subjects of the facts that may differ because of this line.
+    private func subjects(of line: Comparison.Line) -> [String] {
+        guard let order = line.order else { return [line.charge.flatMap(before.payer) ?? line.id] }
+        let seats = "the seats of \(order.event)"
+        // The seats of an order that is left for a person stay set aside.
+        if case .honour = line.step { return [customer(of: order.user), seats] }
+        // An open checkout isn't among the facts, but its seats can't be blocked again.
+        if order.awaitsSeller, !order.isPayLater { return [seats] }
+        return [customer(of: order.user), "the charge \(order.payment?.reference ?? "")"]
     }
 
     /// The charges of the cluster's provider that `holdfast reconcile` lists as unknown. The repair

@@ -4,11 +4,12 @@ import Primitives
 
 @testable import Organizer
 
-/// Who has which seats and which money, and what each show offers. It leaves out the ids and ticket
-/// codes, which a repair can't bring back. It reads the API without the repair's decoders.
+/// A summary of each customer's seats and money, and of each show's status and prices. The summary
+/// leaves out ids and ticket codes, because a repair can't bring them back. It reads the API
+/// without the repair's decoders.
 struct Standing {
     struct Fact: Hashable {
-        /// A customer or a show.
+        /// A customer, a show, a show's seats, or a charge of the cluster's provider.
         let subject: String
         let text: String
         /// Set if the fact is what the ledger has of this charge.
@@ -30,15 +31,14 @@ struct Standing {
             owed = try theatre.owed()
         }
         provider = theatre.node.provider
-        add("the provider", "has refunded", provider.refundedTotal)
+        for charge in provider.refundedPayments {
+            add("the charge \(charge)", "was refunded", provider.refunded(of: charge))
+        }
         for show in theatre.shows {
             let event = try theatre.read("/events/\(show)")
             add(show, "\(event.string("status")) at \(event["prices"]?.number("S") ?? 0)")
-            if event.eventStatus != .cancelled {
-                let seats = try theatre.read("/events/\(show)/seatmap?consistency=linearizable")
-                let counts = seats["availability"]?["counts"] ?? .null
-                add("the seats of \(show)", "blocked", counts.number("blocked"))
-            }
+            // Until a sale resumes, the repair's allotment keeps its seats, and no wish gets any.
+            if event.eventStatus == .onSale { try addFreeSeats(of: show, theatre) }
             for order in try theatre.orders(of: show) { addSeats(of: order) }
             ledger += try theatre.read("/events/\(show)/payments").list("data")
         }
@@ -106,6 +106,22 @@ struct Standing {
 
     private func name(_ document: JSONValue) -> String {
         "\(document.string("user_id")) (\(document["holder"]?.string("name") ?? ""))"
+    }
+
+    private mutating func addFreeSeats(of show: String, _ theatre: Theatre) throws {
+        let event = "/events/\(show)"
+        let seats = try theatre.read("\(event)/seatmap?consistency=linearizable")
+        let counts = seats["availability"]?["counts"] ?? .null
+        add("the seats of \(show)", "blocked", counts.number("blocked"))
+        guard show == theatre.shows[0] else { return }
+        for row in try theatre.read("\(event)/allotments").list("data")
+        where row.string("allotment") == "fans" {
+            add("the seats of \(show)", "in the presale", row.number("available"))
+        }
+        guard theatre.hasWaitingList else { return }
+        for wish in try theatre.read("\(event)/wishes/open").list("data") {
+            add(customer(of: wish), "is on the waiting list")
+        }
     }
 
     /// No change reports that a checkout has begun, so its seats don't count.

@@ -32,6 +32,15 @@ extension Theatre {
         guard let hold = try attempt("POST /events/\(show)/reservations", wanted, as: key) else {
             return nil
         }
+        return try commit(hold, by: way, as: key, headers: headers)
+    }
+
+    /// Releases the hold, and returns nil, if the node refuses.
+    @discardableResult
+    func commit(_ hold: JSONValue, by way: Way, as key: String? = nil, headers: String = "") throws
+        -> JSONValue?
+    {
+        let key = key ?? way.seller
         let amount = hold.number("amount")
         func paid(_ method: String, _ reference: String) -> String {
             let terms = #""method":"\#(method)","reference":"\#(reference)","amount":\#(amount)"#

@@ -13,6 +13,8 @@ final class Theatre {
 
     private(set) var node: MemoryNode
     private(set) var shows: [String] = []
+    /// Whether the first show has a waiting list.
+    var hasWaitingList = false
     /// The shop's copy of `GET /changes`.
     var records: [JSONValue] = [] { didSet { decoded = nil } }
     private var decoded: ShopRecords?
@@ -41,6 +43,7 @@ final class Theatre {
     init(copying other: Theatre) {
         node = other.node
         shows = other.shows
+        hasWaitingList = other.hasWaitingList
         records = other.records
         decoded = other.decoded
         counter = other.counter
