@@ -6,8 +6,8 @@ import Testing
 struct RandomRepairTests {
     private static let seedsPerBatch: UInt64 = 50
 
-    /// Nine batches have 1,800 rounds.
-    @Test(arguments: 0..<9 as Range<UInt64>)
+    /// Ten batches have 2,000 rounds.
+    @Test(arguments: 0..<10 as Range<UInt64>)
     func everyRoundEndsAsBeforeTheLossOrWithALine(batch: UInt64) throws {
         var (count, asBefore) = (0, 0)
         for seed in batch * Self.seedsPerBatch..<(batch + 1) * Self.seedsPerBatch {
