@@ -113,6 +113,7 @@ struct Standing {
         let seats = try theatre.read("\(event)/seatmap?consistency=linearizable")
         let counts = seats["availability"]?["counts"] ?? .null
         add("the seats of \(show)", "blocked", counts.number("blocked"))
+        // Only the first show can have a presale and a waiting list.
         guard show == theatre.shows[0] else { return }
         for row in try theatre.read("\(event)/allotments").list("data")
         where row.string("allotment") == "fans" {
