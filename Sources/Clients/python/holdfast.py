@@ -1332,9 +1332,12 @@ class _Attempt:
                 if self.is_over:  # The answer may have been cut short.
                     return _Failure(self._reason, was_sent=True)
                 self.is_over = True
+            has_failed = answer.status >= 500 and answer.code != "overloaded"
             # After a 1xx, the real answer is still to come. After a 504, the attempt may be too.
-            is_reusable = bool(connection.sock) and (
-                200 <= answer.status < 500 or answer.status == 503 and bool(answer.code))
+            is_reusable = bool(connection.sock) and answer.status >= 200 and not has_failed
+            if has_failed:
+                # A load balancer can lead only a new connection to another machine.
+                pool.close(self.node)
             return answer
         except (OSError, http.client.HTTPException, json.JSONDecodeError,
                 UnicodeDecodeError) as error:

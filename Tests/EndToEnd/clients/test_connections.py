@@ -4,6 +4,7 @@ import os
 import socket
 import ssl
 import sys
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import holdfast
@@ -92,6 +93,21 @@ def test_python_closes_a_connection_whose_attempt_may_go_on(machine, status):
     client.order("ord_1")
     client.order("ord_1")
     assert machine.connections[0] not in machine.connections[1:]
+
+
+@pytest.mark.usefixtures("trust")
+def test_python_lets_a_load_balancer_lead_a_retry_away_from_a_failed_machine(machine):
+    def await_both(path):
+        both_arrived.wait()
+
+    client, both_arrived = holdfast.Client([machine.url], timeout=10), threading.Barrier(2)
+    machine.before_answer = await_both
+    with ThreadPoolExecutor(2) as pool:
+        list(pool.map(client.order, ["ord_1", "ord_2"]))
+    failed = set(machine.connections)
+    machine.before_answer = lambda path: (503, {}) if machine.connections[-1] in failed else None
+    client.order("ord_3")
+    assert machine.calls.count("/orders/ord_3") == 2
 
 
 @pytest.mark.usefixtures("trust")
