@@ -47,6 +47,8 @@ _Result = TypeVar("_Result")
 # Common firewalls block a request without one.
 _USER_AGENT = "holdfast-python"
 _PENDING = "the payment provider hasn't answered yet"
+# After these, a new connection wouldn't help, and one for each retry would use up the shop's ports.
+_SHORTAGES = ("overloaded", "storage_full", "memory_full")
 # The words that the API has in places where other paths have an id.
 _FIXED_SEGMENTS = ("|entries|flush|hall|list|members|open|owed|reports|results|search|snapshot"
                    "|status|transfer")
@@ -1332,7 +1334,7 @@ class _Attempt:
                 if self.is_over:  # The answer may have been cut short.
                     return _Failure(self._reason, was_sent=True)
                 self.is_over = True
-            has_failed = answer.status >= 500 and answer.code != "overloaded"
+            has_failed = answer.status >= 500 and answer.code not in _SHORTAGES
             # After a 1xx, the real answer is still to come. After a 504, the attempt may be too.
             is_reusable = bool(connection.sock) and answer.status >= 200 and not has_failed
             if has_failed:

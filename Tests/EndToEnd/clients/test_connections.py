@@ -111,6 +111,17 @@ def test_python_lets_a_load_balancer_lead_a_retry_away_from_a_failed_machine(mac
 
 
 @pytest.mark.usefixtures("trust")
+@pytest.mark.parametrize("code", ["overloaded", "storage_full", "memory_full"])
+def test_python_keeps_its_connection_while_the_whole_cluster_refuses(machine, code):
+    answers = [(503, {})]
+    machine.fields = {"code": code}
+    machine.before_answer = lambda path: answers.pop() if answers else None
+    holdfast.Client([machine.url]).order("ord_1")
+    first, second = machine.connections
+    assert first is second
+
+
+@pytest.mark.usefixtures("trust")
 def test_python_threads_share_one_tls_context_and_get_their_own_answers(machine, monkeypatch):
     def create():
         contexts.append(ssl.create_default_context())

@@ -93,7 +93,7 @@ class Node(http.server.BaseHTTPRequestHandler):
             scripted = machine.before_answer(self.path)
         machine.is_up.wait()
         status, headers = scripted or (200, {})
-        fields = {"code": "no_leader"} if status == 503 else machine.fields
+        fields = ({"code": "no_leader"} if status == 503 else {}) | machine.fields
         body = json.dumps({"node": machine.name, "path": self.path, **fields}).encode()
         self.send_response(status)
         for name, value in {"Content-Type": "application/json", **headers}.items():
