@@ -41,9 +41,11 @@ public struct HoldfastClient: Sendable {
         node: URL, others: [URL] = [], key: String? = nil, timeLimit: Duration = .seconds(30),
         strict: Bool = false
     ) {
+        // Probes skip the limit. If they waited for slow calls, a healthy node would seem silent.
+        let silence = Silence(memory: .shared, roundTrip: ConnectionPool.shared.roundTrip)
         self.init(
-            node: node, others: others, key: key, timeLimit: timeLimit, strict: strict,
-            transport: ConnectionPool.shared)
+            nodes: [node] + others, key: key, timeLimit: timeLimit, strict: strict,
+            silence: silence, roundTrip: LimitedTransport.shared.roundTrip)
     }
 
     /// Creates a client that sends its requests through your own HTTP client.

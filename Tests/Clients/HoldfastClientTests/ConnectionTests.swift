@@ -1,8 +1,7 @@
 import Foundation
+import HoldfastClient
 import Synchronization
 import Testing
-
-@testable import HoldfastClient
 
 // The default transport against a node whose every byte comes from a script.
 
@@ -11,7 +10,6 @@ private final class ScriptedNode: Sendable {
     enum Step {
         case answer(String)
         case answerAndClose(String)
-        case staySilent
     }
 
     struct Request {
@@ -41,10 +39,8 @@ private final class ScriptedNode: Sendable {
         }
     }
 
-    var url: URL { listener.url }
-
     func client(key: String? = nil) -> HoldfastClient {
-        var client = HoldfastClient(node: url, key: key, timeLimit: .seconds(600))
+        var client = HoldfastClient(node: listener.url, key: key, timeLimit: .seconds(600))
         client.onRetry = { _ in }
         return client
     }
@@ -62,7 +58,6 @@ private final class ScriptedNode: Sendable {
             case .answerAndClose(let text):
                 send(socket, text, text.utf8.count, Int32(MSG_NOSIGNAL))
                 shutdown(socket, Int32(SHUT_RDWR))
-            case .staySilent: break
             }
         }
         close(socket)
@@ -117,26 +112,6 @@ private func refusal(_ status: Int, code: String = "any") -> String {
         }
     }
 
-    @Test func attemptsBeyondTheLimitWaitByTheirDeadlinesAndBlockNoOtherNode() async throws {
-        let pool = try #require(ConnectionPool(connectionsMax: 1))
-        let (node, other) = (try ScriptedNode([.staySilent]), try ScriptedNode())
-        func begin(_ path: String, at node: ScriptedNode, seconds: Int) -> Task<Int, any Error> {
-            let url = node.url.appending(path: path)
-            let request = HoldfastRequest(url: url, timeout: .seconds(seconds))
-            return Task.immediate { try await pool.send(request).status }
-        }
-        let unanswered = begin("unanswered", at: node, seconds: 900)
-        while node.requests.isEmpty { try await Task.sleep(for: .milliseconds(1)) }
-        let call = begin("call", at: node, seconds: 900)
-        let probe = begin("probe", at: node, seconds: 300)
-        #expect(try await begin("other", at: other, seconds: 900).value == 200)
-        unanswered.cancel()
-        #expect(try await [call.value, probe.value] == [200, 200])
-        let paths = node.requests.map { $0.head.split(separator: " ")[1] }
-        #expect(paths == ["/unanswered", "/probe", "/call"])
-        #expect(node.requests.map(\.connection) == [0, 1, 1])
-    }
-
     @Test func anAnswerWithoutALengthEndsWithItsConnection() async throws {
         let answer = "HTTP/1.0 200 OK\r\nContent-Type: application/json\r\n\r\n{}"
         let client = try ScriptedNode([.answerAndClose(answer)]).client()
@@ -185,6 +160,7 @@ private func refusal(_ status: Int, code: String = "any") -> String {
 
     @Test(arguments: [
         (refusal(503, code: "overloaded"), 0), (refusal(503, code: "no_leader"), 1),
+        (refusal(503, code: "storage_full"), 0), (refusal(503, code: "memory_full"), 0),
         (refusal(504), 1), (response(503, "<h1>"), 1),
         (response(200, "", header: "Connection: close"), 1), (response(200, "") + "HTTP/1.1 4", 1),
     ])

@@ -1,7 +1,11 @@
 """The Swift client on two real groups. Building it takes a minute."""
 
+import time
+
 import pytest
+from cluster import wait_until
 from commands import attempt, run, trusting
+from silent_machine import Machine
 from swift_programs import build
 from two_groups import TOKEN_SECRET
 from wire import Server, answer
@@ -52,6 +56,35 @@ def test_swift_sells_through_a_proxy_that_refuses_tunnels(swift_programs, site):
         output = run("env", f"http_proxy={proxy.url}", "no_proxy=", "NO_PROXY=",
                      swift_programs / "buyer", site.url, site.key, site.show(1), "S-A-1")
     assert output.splitlines()[-1].startswith("ord_") and "POST" in methods
+
+
+def test_swift_limits_its_connections_to_a_proxy_that_refuses_tunnels(swift_programs):
+    def answer_slowly(request, connection):
+        if request.method == "CONNECT":
+            connection.sendall(answer(403))
+        else:
+            running.add(request.path)
+            counts.append(len(running))
+            time.sleep(1)
+            running.remove(request.path)
+            connection.sendall(answer(200, {}))
+
+    running, counts = set(), []
+    with Server(answer_slowly) as proxy:
+        run("env", f"http_proxy={proxy.url}", "no_proxy=", "NO_PROXY=", "prlimit", "--nofile=120",
+            swift_programs / "rush", 60, proxy.url)
+    assert len(counts) == 60 and max(counts) <= 120 // 6
+
+
+def test_swift_probes_a_node_whose_calls_have_taken_all_connections(swift_programs):
+    def await_probes(path):
+        wait_until(lambda: busy.probes >= 2 or other.calls, "probes")
+
+    with Machine("A") as busy, Machine("B") as other:
+        busy.before_answer = await_probes
+        run("env", "no_proxy=127.0.0.1", "prlimit", "--nofile=120", swift_programs / "rush", 30,
+            busy.url, other.url)
+    assert len(busy.calls) == 30 and not other.calls
 
 
 def test_the_released_swift_client_sells_seats(release, site, tmp_path):

@@ -31,16 +31,14 @@ final class ConnectionPool: HoldfastTransport {
     private let messages = Mutex([Message]())
     private let lastID = Atomic(0)
 
-    /// - Parameter connectionsMax: libcurl takes three file descriptors for a connection, so the
-    ///   default leaves half of them to the program. Dispatch crashes if it can't get one.
-    init?(connectionsMax: Int = sysconf(Int32(_SC_OPEN_MAX)) / 6) {
+    private init?() {
         var ends: [Int32] = [0, 0]
         guard let curl = Libcurl(), pipe(&ends) == 0 else { return nil }
         for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
         self.curl = curl
         bell = (ends[0], ends[1])
         startThread {
-            var loop = PoolLoop(pool: self, connectionsMax: connectionsMax)
+            var loop = PoolLoop(pool: self)
             while true { loop.iterate() }
         }
     }

@@ -12,7 +12,6 @@ struct PoolLoop {
     private static let handshakesMax = 16
 
     private let pool: ConnectionPool
-    private let connectionsMax: Int
     /// By their origins, earliest deadline first. So a probe overtakes the calls, and doesn't take
     /// a node for silent because of this queue.
     private var waiting: [String: [Attempt]] = [:]
@@ -21,10 +20,7 @@ struct PoolLoop {
     /// Oldest first.
     private var idle: [(connection: Connection, deadline: ContinuousClock.Instant)] = []
 
-    init(pool: ConnectionPool, connectionsMax: Int) {
-        self.pool = pool
-        self.connectionsMax = connectionsMax
-    }
+    init(pool: ConnectionPool) { self.pool = pool }
 
     mutating func iterate() {
         let ready = awaitSockets()
@@ -45,7 +41,7 @@ struct PoolLoop {
 
     /// How many connections there may be beside those that are busy or in the making.
     private var room: Int {
-        max(0, connectionsMax - busy.count - handshakeCounts.values.reduce(0, +))
+        max(0, LimitedTransport.connectionsMax - busy.count - handshakeCounts.values.reduce(0, +))
     }
 
     /// Returns the descriptors that are ready, which are none if a deadline has come first.
@@ -89,15 +85,9 @@ struct PoolLoop {
         }
         if !attempts.isEmpty { waiting[origin] = attempts }
         while handshakeCounts[origin, default: 0] < min(attempts.count, Self.handshakesMax) {
-            // Each origin gets one, because a silent node may have taken all the others.
-            guard room > 0 || !isInUse(origin) else { return }
             handshakeCounts[origin, default: 0] += 1
             pool.connect(to: origin)
         }
-    }
-
-    private func isInUse(_ origin: String) -> Bool {
-        handshakeCounts[origin, default: 0] > 0 || busy.contains { $0.connection.origin == origin }
     }
 
     /// The connection that was used last, unless the server has closed it since.
@@ -120,7 +110,7 @@ struct PoolLoop {
         case .waiting: busy.append((connection, attempt))
         case .broken: fail(attempt, on: connection)
         case .answered(let response, let isReusable):
-            if response.status >= 500, !WebAnswer(response).isOverloaded {
+            if response.status >= 500, !WebAnswer(response).isShortage {
                 // After a 504, the attempt may still take effect until its connection is closed.
                 discard(connection)
             } else if isReusable {

@@ -44,8 +44,12 @@ struct WebAnswer: Sendable {
     /// proxy, and guarantees nothing.
     var mayHideAnEffect: Bool { isAfterLostAttempt || status == 503 && problem == nil }
 
-    /// Whether the node is only busy, and nothing was done.
-    var isOverloaded: Bool { status == 503 && !mayHideAnEffect && problem?.code == "overloaded" }
+    /// Whether the cluster only lacks time or space, and nothing was done. A new connection
+    /// wouldn't help, and one for each retry would use up the shop's ports.
+    var isShortage: Bool {
+        status == 503 && !mayHideAnEffect
+            && ["overloaded", "storage_full", "memory_full"].contains(problem?.code)
+    }
 
     private var problem: Problem? { try? decoded(body) as Problem }
 
