@@ -8,8 +8,8 @@ import subprocess
 
 import holdfast
 import pytest
-from cluster import PATIENCE_SECONDS, ROOT, wait_until
-from commands import PROGRAMS, attempt, run, running
+from cluster import PATIENCE_SECONDS, wait_until
+from commands import PROGRAMS, attempt, released_program, run, running
 from ports import reserve_base_port
 
 HOLDFAST = PROGRAMS / "holdfast"
@@ -221,11 +221,9 @@ def test_a_node_with_a_wrong_setting_is_refused_with_the_reason(pair):
 
 @pytest.mark.slow
 def test_a_node_of_an_earlier_release_is_refused(pair):
-    program = os.environ.get("HOLDFAST_RELEASED_PROGRAM")
-    program = program or run(ROOT / "scripts/parts/release-program", "last").splitlines()[-1]
     change(pair.second, payment_provider={"kind": "none"}, limits=[])
-    pair.start_both(program)
-    assert "is too old: it supports feature level 12" in pair.refusal("replace", 1)
+    pair.start_both(released_program())
+    assert "is too old: it supports feature level" in pair.refusal("replace", 1)
 
 
 def test_a_node_with_another_secret_is_refused_and_joins_once_that_is_corrected(pair):

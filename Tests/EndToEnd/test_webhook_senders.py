@@ -14,11 +14,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from cluster import ROOT, Cluster, wait_until
-from commands import make_certificate, run, running
+from cluster import Cluster, wait_until
+from commands import make_certificate, released_program, run, running
 from problems import await_problems, health
 from test_restore import HALL, HOLDFAST, buy, restore_cluster
-from wire import Request, Server, answer
+from wire import Request, Server, answer, forward
 
 Change = dict[str, Any]
 
@@ -30,6 +30,7 @@ class Site:
         self.stack, self.folder, self.cluster = stack, folder, cluster
         cluster.event = cluster.make_event("Show", HALL, {"S": 1000})
         cluster.seats = itertools.count(1)
+        self.nodes: list[str] = cluster.nodes
         self.accepted: list[Change] = []
         self.judge: Callable[[Change], int] = lambda _: 200
         self.url = stack.enter_context(Server(self.serve)).url
@@ -44,7 +45,7 @@ class Site:
         connection.sendall(answer(status, {}))
 
     def start(self, names: str, *options: object, program: object = HOLDFAST, **more: Any) -> None:
-        nodes = [word for node in self.cluster.nodes for word in ("--url", node)]
+        nodes = [word for node in self.nodes for word in ("--url", node)]
         for name in names:
             with (self.folder / f"{name}.log").open("w") as log:
                 self.processes[name] = self.stack.enter_context(running(
@@ -87,11 +88,6 @@ class Site:
 def site(tmp_path: Path, cluster: Cluster) -> Iterator[Site]:
     with contextlib.ExitStack() as stack:
         yield Site(stack, tmp_path, cluster)
-
-
-def released_program() -> str:
-    program = os.environ.get("HOLDFAST_RELEASED_PROGRAM")
-    return program or run(ROOT / "scripts/parts/release-program", "last").splitlines()[-1]
 
 
 def exchange(cluster: Cluster, order: str) -> str:
@@ -284,7 +280,13 @@ def test_a_released_sender_and_a_standby_continue_each_others_cursor(site: Site)
 
 
 @pytest.mark.slow
-def test_standbys_all_send_until_a_node_is_upgraded(tmp_path: Path) -> None:
+def test_standbys_all_send_until_a_node_takes_their_reports(tmp_path: Path) -> None:
+    def serve_as_old_node(request: Request, connection: Any) -> None:
+        """Until `is_upgraded`, this refuses a standby's report, as 0.4.0 does."""
+        is_refused = request.path == "/health/reports" and not is_upgraded.is_set()
+        connection.sendall(answer(400, {}) if is_refused else forward(request, cluster.nodes[1]))
+
+    is_upgraded = threading.Event()
     with contextlib.ExitStack() as stack:
         environment = {"HOLDFAST_BINARY": released_program()}
         cluster = stack.enter_context(Cluster(tmp_path / "cluster", environment=environment))
@@ -294,6 +296,7 @@ def test_standbys_all_send_until_a_node_is_upgraded(tmp_path: Path) -> None:
         await_problems(cluster, "webhooks_failing")
         site.end("a")
         site.judge = lambda _: 200
+        site.nodes = [stack.enter_context(Server(serve_as_old_node)).url]
         site.start("ab", "--standby")
         wait_until(lambda: all("taking over" in site.log(name) for name in "ab"), "both")
         assert "too old for --standby" in site.log("a")
@@ -301,6 +304,7 @@ def test_standbys_all_send_until_a_node_is_upgraded(tmp_path: Path) -> None:
         cluster.environment["HOLDFAST_BINARY"] = str(HOLDFAST)
         cluster.do("stop", "2")
         cluster.do("start", "2")
+        is_upgraded.set()
         site.await_sender()
         site.await_orders(buy(cluster))
         # The released nodes get the standbys' reports from the new one.

@@ -1,15 +1,13 @@
 """Two real groups behind one address, with a seller's key and a secret for buyers' tokens."""
 
-import contextlib
 import hashlib
-import http.client
 import json
 import re
 import uuid
 from urllib.parse import parse_qsl, urlsplit
 
 from holdfast import group_of
-from wire import answer
+from wire import forward
 
 PRICE, SELLER_KEY = 4500, "seller-" + "s" * 32
 # As `openssl rand -hex 32` writes it.
@@ -35,15 +33,7 @@ class TwoGroups:
 
     def forward(self, request):
         """Returns the bytes of the answer."""
-        node = self.groups[self.group_for(request.path)].nodes[0]
-        with contextlib.closing(http.client.HTTPConnection(node.removeprefix("http://"))) as link:
-            link.request(request.method, request.path, request.body or None,
-                         request.headers | {"accept-encoding": "identity"})
-            response = link.getresponse()
-            headers = {name: value for name, value in response.getheaders()
-                       if name in ("Retry-After", "Holdfast-Warning")}
-            return answer(response.status, response.read(), response.getheader("Content-Type", ""),
-                          **headers)
+        return forward(request, self.groups[self.group_for(request.path)].nodes[0])
 
     def ask(self, method, path, body=None):
         """Makes a call as the administrator."""

@@ -29,6 +29,12 @@ def run(*command, **options):
     return done.stdout
 
 
+def released_program():
+    """Returns the last release's `holdfast`, which takes minutes to build."""
+    program = os.environ.get("HOLDFAST_RELEASED_PROGRAM")
+    return program or run(ROOT / "scripts/parts/release-program", "last").splitlines()[-1]
+
+
 @contextlib.contextmanager
 def running(*command, **options):
     """Runs a program in the background. At the end, kills it and all its children."""

@@ -68,3 +68,15 @@ def answer(status, body=b"", content_type="application/json", **headers):
     headers |= {"Content_Type": content_type, "Content_Length": len(content), "Connection": "close"}
     lines = "".join(f"{name.replace('_', '-')}: {value}\r\n" for name, value in headers.items())
     return f"HTTP/1.1 {status} Status\r\n{lines}\r\n".encode() + content
+
+
+def forward(request, node):
+    """The bytes of the node's answer to the request."""
+    with contextlib.closing(http.client.HTTPConnection(node.removeprefix("http://"))) as link:
+        link.request(request.method, request.path, request.body or None,
+                     request.headers | {"accept-encoding": "identity"})
+        response = link.getresponse()
+        headers = {name: value for name, value in response.getheaders()
+                   if name in ("Retry-After", "Holdfast-Warning")}
+        return answer(response.status, response.read(), response.getheader("Content-Type", ""),
+                      **headers)
