@@ -187,9 +187,10 @@ def test_lost_site_is_restored_from_a_file_with_mail_and_webhooks(shop):
     (shop.folder / "payments.csv").write_text(f"{export}ch_1,9.00,0,eur,pay_{'0' * 29}\n")
     assert "1 lines need your attention" in shop.run(lines("order compare"))
     shop.run("\n".join(line for line in advice.splitlines() if "operate event" in line))
-    shop.outside("buy", shop.order["event_id"])
-    received = ("To: ada@example.org", shop.order["order_id"])
+    order = shop.outside("buy", shop.order["event_id"])
+    received = ("To: ada@example.org", "cluster.restored", f'"order_id":"{order["order_id"]}"')
     eventually(lambda: all(one in shop.run(f"{OUTSIDE} logs outside") for one in received))
+    assert shop.order["order_id"] not in shop.run(f"{OUTSIDE} logs outside")
     eventually(lambda: not problems(shop))
 
 

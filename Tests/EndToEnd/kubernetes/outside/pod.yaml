@@ -17,7 +17,7 @@ spec:
         - -c
         - |
           python3 -u -W ignore -m smtpd -n -c DebuggingServer 0.0.0.0:25 &
-          python3 -u receiver.py 2>/dev/null | grep --line-buffered ada@ &
+          python3 -u receiver.py 2>/dev/null | grep --line-buffered -e ada@ -e cluster.restored &
           holdfast-stand-in stripe --listen 0.0.0.0:443 --dir /tmp/stripe --calls-per-second 10000 \
               --key-file stripe-key --webhook-secret-file stripe-webhook-secret 2>/tmp/stripe.log
       resources: {requests: {cpu: 200m}}
