@@ -90,13 +90,21 @@ extension ClusterTests {
                 try cluster.start(3)
                 try cluster.awaitReady()
                 #expect(try cluster.persist(sale.hold(["S-A-1"], key: "a")).status == 201)
-                #expect(try cluster.digestsWhenEqual(Array(cluster.nodes)).count == 1)
+                // Node 3 may apply the entry before its disk has it, and so before it acknowledges.
+                let leader = try cluster.status(1)
+                _ = try eventually("the leader has node 3's acknowledgement") {
+                    let members = try cluster.ask(.get("/cluster/status"), of: 1)["members"]
+                    let match = members?[2]?["match_index"]?.integer ?? 0
+                    return match >= leader.commitIndex ? true : nil
+                }
                 try cluster.kill([3])
                 for name in names {
                     try FileManager.default.removeItem(atPath: "\(folder)/\(name)")
                     try FileManager.default.copyItem(
                         atPath: temporary.file(name), toPath: "\(folder)/\(name)")
                 }
+                // A new leader wouldn't know what node 3 has acknowledged.
+                try cluster.expectLeadership(of: 1, since: leader.term)
                 try cluster.start(3)
                 #expect(try cluster.process(3).wait() == .exited(1))
                 let message = "this node's disk has lost an entry that the node had acknowledged"
