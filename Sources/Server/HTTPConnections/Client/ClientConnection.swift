@@ -26,13 +26,14 @@ final class ClientConnection {
     /// Its index among its client's connections.
     var slot = 0
     var registration: Registration?
-    var phase: Phase
-    var parser: ResponseParser
+    // Exclusivity isn't checked, because these values can't call back into the client.
+    @exclusivity(unchecked) var phase: Phase
+    @exclusivity(unchecked) var parser: ResponseParser
     var output = OutputBuffer(byteLimit: 1 << 20)
-    var head: ResponseHead?
-    var body: [UInt8] = []
+    @exclusivity(unchecked) var head: ResponseHead?
+    @exclusivity(unchecked) var body: [UInt8] = []
     /// The beginning of the current response, up to `statusBytes`.
-    var firstBytes: [UInt8] = []
+    @exclusivity(unchecked) var firstBytes: [UInt8] = []
     /// Whether an earlier round trip was completed on this connection.
     var hasBeenUsed = false
 

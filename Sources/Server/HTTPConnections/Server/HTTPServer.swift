@@ -38,16 +38,16 @@ package final class HTTPServer<Service: HTTPService> {
     private(set) var connections: [Connection?] = []
     private var freeSlots: [Int] = []
     private var lastGeneration: UInt64 = 0
-    /// Connections that `flush` visits.
-    var dirty: [Connection] = []
+    /// Connections that `flush` visits. `Connection` explains why exclusivity isn't checked.
+    @exclusivity(unchecked) var dirty: [Connection] = []
     /// Connections whose received requests wait for the next iteration, in order.
     private var postponed: [Connection] = []
     /// When this iteration's time for requests ends, and when the iteration began.
     private var timeSlice: (end: MonotonicTime, iteration: MonotonicTime)
     /// The bytes of unfinished requests in all connections.
-    var inputBytes = 0
+    @exclusivity(unchecked) var inputBytes = 0
     /// The bytes of responses that clients have yet to read. A shared body counts once per client.
-    package internal(set) var outputBytes = 0
+    @exclusivity(unchecked) package internal(set) var outputBytes = 0
     /// Connections with responses whose bodies come from other threads.
     var streaming: [Connection] = []
     /// Its size limits what one connection receives in one iteration.

@@ -263,12 +263,12 @@ final class Connection {
     var registration: Registration?
     /// The socket events that the loop reports.
     var interest = Interest.read
-    /// Exclusivity isn't checked, because a value can't call back into the code that is changing
-    /// it. This saves a check on each call.
+    // Exclusivity isn't checked for what each request changes, because these values can't call back
+    // into the code that is changing them. This saves a check on each use.
     @exclusivity(unchecked) var pipeline: Pipeline
-    var wait = Pipeline.Wait.forRequest
+    @exclusivity(unchecked) var wait = Pipeline.Wait.forRequest
     /// Nil while it waits for the service.
-    var deadline: MonotonicTime?
+    @exclusivity(unchecked) var deadline: MonotonicTime?
 
     /// The request with a live response (one that the service keeps appending to), and when that
     /// response ends.
@@ -279,14 +279,14 @@ final class Connection {
     /// The response to that head, if the service has rejected it.
     var rejection: HTTPResponse?
     /// Its shares of the server's `inputBytes` and `outputBytes`.
-    var inputBytes = 0
-    var outputBytes = 0
+    @exclusivity(unchecked) var inputBytes = 0
+    @exclusivity(unchecked) var outputBytes = 0
     /// Whether the server's next `flush` visits it.
-    var isDirty = false
+    @exclusivity(unchecked) var isDirty = false
     /// Whether received requests wait for the next iteration.
-    var isPostponed = false
+    @exclusivity(unchecked) var isPostponed = false
     /// Whether it has been used since the last sweep, and may therefore keep spare buffers.
-    var wasUsed = false
+    @exclusivity(unchecked) var wasUsed = false
 
     init(id: ConnectionID, socket: consuming StreamSocket, limits: HTTPServerLimits) {
         self.id = id
