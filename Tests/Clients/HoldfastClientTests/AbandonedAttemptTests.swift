@@ -94,6 +94,18 @@ func anAttemptEndsAndClosesAtTheTimeoutOfItsRequest(_ transport: any HoldfastTra
     try await node.abandon(request, of: transport, cancelling: false)
 }
 
+/// An attempt that has waited for a connection may have only a fraction of a second left.
+@Test(.timeLimit(.minutes(1)), arguments: transports)
+func anAttemptWithLessThanASecondStillWaitsForItsAnswer(_ transport: any HoldfastTransport)
+    async throws
+{
+    let (node, start) = (try Listener(), ContinuousClock.now)
+    let request = HoldfastRequest(url: node.url, timeout: .milliseconds(900))
+    #expect(try await transport.roundTrip(request) == nil)
+    #expect(start.duration(to: .now) >= request.timeout)
+    withExtendedLifetime(node) {}
+}
+
 @Test(arguments: [(nil, 10.0), ("25", 35), ("-1", 10), ("1e99", 10)] as [(String?, Double)])
 func anAttemptGetsTenSecondsBeyondTheWaitThatItAsksFor(wait: String?, seconds: Double) throws {
     let call = Call("GET", ["changes"], query: ["wait_seconds": wait])

@@ -19,7 +19,9 @@ struct FoundationTransport: HoldfastTransport {
         let (answers, continuation) = AsyncStream.makeStream(of: HoldfastResponse.self)
         let configuration = URLSessionConfiguration.ephemeral
         configuration.urlCache = nil
-        configuration.timeoutIntervalForRequest = given.timeout / .seconds(1)
+        // Foundation rounds down to whole seconds (Swift 6.3). With less than a second, it would
+        // send the request and give up at once.
+        configuration.timeoutIntervalForRequest = (given.timeout / .seconds(1)).rounded(.up)
         let session = URLSession(
             configuration: configuration, delegate: Receiver(continuation), delegateQueue: nil)
         let task = session.dataTask(with: request)
