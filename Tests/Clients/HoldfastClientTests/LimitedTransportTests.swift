@@ -74,4 +74,21 @@ extension LimitedTransport {
         first.cancel()
         #expect(try await nodes.paths(2) == ["first", "last"])
     }
+
+    @Test func anAttemptWhoseTurnComesTooLateIsNeverSentAndPassesItsTurnOn() async throws {
+        let time = Mutex(ContinuousClock.now)
+        let limited = LimitedTransport(nodes, attemptsMax: 1) { time.withLock { $0 } }
+        let attempts = try ["a/first", "a/late"].map { try limited.begin($0) }
+        time.withLock { $0 += .seconds(900) }
+        attempts[0].cancel()
+        // If the late attempt is sent, only a cancellation ends it.
+        await withTaskCancellationHandler {
+            _ = await attempts[1].result
+        } onCancel: {
+            attempts[1].cancel()
+        }
+        let next = try limited.begin("a/next")
+        defer { next.cancel() }
+        #expect(try await nodes.paths(2) == ["first", "next"])
+    }
 }
