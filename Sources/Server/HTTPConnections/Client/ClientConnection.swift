@@ -26,7 +26,8 @@ final class ClientConnection {
     /// Its index among its client's connections.
     var slot = 0
     var registration: Registration?
-    // Exclusivity isn't checked, because these values can't call back into the client.
+    // Exclusivity isn't checked, because changing these values never calls back into the client.
+    // `phase` holds the caller's closures, but the client keeps the round trip alive meanwhile.
     @exclusivity(unchecked) var phase: Phase
     @exclusivity(unchecked) var parser: ResponseParser
     var output = OutputBuffer(byteLimit: 1 << 20)
