@@ -108,6 +108,7 @@ def test_a_large_copy_is_continued_cheaply_and_survives_kills(site):
             site.add_fillers([fillers])[0].unlink()
         if random.random() < 0.1:
             shutil.rmtree(site.state, ignore_errors=True)
+        began = time.monotonic()
         with (
             running(*site.command("--once"), **site.settings) as copy,
             contextlib.suppress(subprocess.TimeoutExpired),
@@ -115,6 +116,9 @@ def test_a_large_copy_is_continued_cheaply_and_survives_kills(site):
             copy.wait(random.uniform(0, window))
         assert copy.returncode in (0, -signal.SIGKILL)
         kills += copy.returncode != 0
+        # The first run may have been slowed by other tests. Most kills would then come too late.
+        if copy.returncode == 0:
+            seconds = min(seconds, time.monotonic() - began)
         reaches.append(reach(site))
     print(reaches)
     assert reaches == sorted(reaches) and len(set(reaches)) > KILLS // 20
