@@ -181,6 +181,7 @@ extension ClusterTests {
                     + (level < KeptShop.level ? [] : KeptShop.play(in: cluster, key: key))
                     + (level < KeptCashDesk.level ? [] : KeptCashDesk.play(in: cluster, key: key))
                     + (level < 12 ? [] : KeptCashDesk.handOver(in: cluster, key: key))
+                    + (level < 14 ? [] : KeptCashDesk.chargeTwice(in: cluster, key: key))
             }
             let first = try sell("first")
             let saved = try Program.run(

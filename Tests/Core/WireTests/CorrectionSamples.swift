@@ -14,16 +14,16 @@ extension CommandSamples {
         refund: id(7))
 
     static let sellersReports = [
-        CommandForms("unreleased", "pledgeForPayment", late, { .moveStep($0) })
+        CommandForms("b56d5e1", "pledgeForPayment", late, { .moveStep($0) })
             .only(["method": { $0.latePayment?.method = "card" }]),
-        CommandForms("unreleased", "observePayment", report, { .observePayment($0) })
+        CommandForms("b56d5e1", "observePayment", report, { .observePayment($0) })
             .only(["method": { $0.method = "card" }]),
         CommandForms(
-            "unreleased", "settlePayment",
+            "b56d5e1", "settlePayment",
             SettlePayment(payment: id(5), isPaid: true, reference: "r"), { .settlePayment($0) }
         ).only(["refund if unused": { $0.refundsIfUnused = true }]),
         CommandForms(
-            "unreleased", "settleRefund",
+            "b56d5e1", "settleRefund",
             ObserveRefund(refund: id(2), reference: "r", status: .paidOut), { .observeRefund($0) }
         ).only([
             "pending": { $0.payoutStatus = .pending },
@@ -31,7 +31,7 @@ extension CommandSamples {
             "failed": { $0.payoutStatus = .failed },
         ]),
         CommandForms(
-            "unreleased", "observeDispute",
+            "b56d5e1", "observeDispute",
             ObserveDispute(
                 payment: id(5), dispute: Dispute(reference: "d", status: .open, amount: 6)),
             { .observeDispute($0) }

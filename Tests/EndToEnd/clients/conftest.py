@@ -15,7 +15,7 @@ from two_groups import TwoGroups
 from wire import Server
 
 CLIENTS, HERE = ROOT / "Sources/Clients", Path(__file__).parent
-RELEASE = "93089247"
+RELEASE = "b56d5e1f"
 
 
 @pytest.fixture(scope="module")

@@ -10,7 +10,7 @@ from cluster import ROOT
 from commands import PROGRAMS, attempt, require, run
 
 HERE = Path(__file__).parent
-RELEASE = "93089247"
+RELEASE = "b56d5e1f"
 NGINX = re.search(
     "image: nginx:(.*)", (ROOT / "cluster-configs/kubernetes/base/edge/edge.yaml").read_text()
 )[1]

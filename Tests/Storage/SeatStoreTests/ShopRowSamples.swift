@@ -55,13 +55,13 @@ extension RowSample {
             return payout
         }
         return others(
-            "unreleased payment", \.payments, payment(1, order: 1),
+            "b56d5e1 payment", \.payments, payment(1, order: 1),
             [
                 "with a reporter": { $0.reporter = "till" },
                 "refused when archived": { $0.refusedReports = [refused] },
             ])
             + others(
-                "unreleased refund", \.refunds, refund(1, payment: 1),
+                "b56d5e1 refund", \.refunds, refund(1, payment: 1),
                 ["with payouts": { $0.payouts = payouts }])
     }()
 }

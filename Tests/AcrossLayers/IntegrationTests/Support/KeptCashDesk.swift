@@ -1,7 +1,7 @@
 import HTTPProtocol
 import Testing
 
-/// Sales with the rows of feature levels 11 and 12, and the answers that never change.
+/// Sales with the rows of feature levels 11 to 14, and the answers that never change.
 enum KeptCashDesk {
     static let level = 11
 
@@ -48,6 +48,31 @@ enum KeptCashDesk {
         let refund = try #require(refunded["open_refunds"]?[0]?["refund_id"]?.text)
         try sale.expect(.patch, order, #""user_id":"joe","holder":{"name":"Joe"}"#)
         try sale.expect(.post, "/payments/\(refund)/refunded", #""method":"cash""#)
+        return try cluster.record(reads: [order, "/events/\(sale.event)/payments"])
+    }
+
+    /// Needs level 14. A seat with its own price is paid twice. The second charge goes back at the
+    /// second attempt, and the first is disputed.
+    static func chargeTwice(in cluster: TestCluster, key: String) throws -> [KeptRelease.Exchange] {
+        let sale = try Sale(
+            in: cluster, key: "\(key) checkout", startsAt: KeptSale.start, rows: 1, seatsPerRow: 10)
+        try sale.change("", #""prices":{"*":5000,"S-A-1":2000,"S-A-2..4":7500}"#, method: .patch)
+        let hold = try sale.hold(with: #""seat_ids":["S-A-1"]"#, user: "kim", key: "kim")
+        let begun = try sale.expect(
+            .post, "/reservations/\(hold)/commit", #""paying":{},"idempotency_key":"kim""#)
+        let payment = "/payments/\(try #require(begun["payment_id"]?.text))"
+        let paid = #""status":"succeeded","refund_if_unused":true,"reference":"#
+        try sale.expect(.post, payment, paid + #""ch_1""#)
+        let twice = try sale.expect(.post, payment, paid + #""ch_2""#)
+        let refund = try #require(twice["open_refunds"]?[0]?["refund_id"]?.text)
+        let payout = "/payments/\(refund)/payout"
+        try sale.expect(.post, payout, #""status":"pending","reference":"re_1""#)
+        try sale.expect(.post, payout, #""status":"failed","reference":"re_1""#)
+        try sale.expect(.post, payout, #""status":"succeeded","reference":"re_2""#)
+        try sale.expect(
+            .post, payment + "/disputes",
+            #""reference":"dp_1","status":"open","amount":2000,"payment_reference":"ch_1""#)
+        let order = "/orders/\(try #require(begun["order_id"]?.text))"
         return try cluster.record(reads: [order, "/events/\(sale.event)/payments"])
     }
 }

@@ -40,6 +40,7 @@ struct ShopProgram {
         if kept.level >= 10 { try runShop() }
         if kept.level >= 11 { try runBoxOffice() }
         if kept.level >= 12 { try checkAmounts() }
+        if kept.level >= 14 { try runOwnCheckout() }
         try send("GET", "/events/\(event)/seatmap?include=availability&consistency=linearizable")
     }
 
@@ -160,6 +161,26 @@ struct ShopProgram {
         let refund = try #require(refunded?["open_refunds"]?[0]?["refund_id"]?.text)
         try send("POST", "/payments/\(refund)/refunded", #""reference":"R-3","method":"cash""#)
         try send("GET", "/events/\(event)?cached=true&consistency=linearizable")
+    }
+
+    private mutating func runOwnCheckout() throws {
+        try send(
+            "PATCH", "/events/\(event)", #""prices":{"*":5000,"S-A-30":2000,"S-A-31..35":7500}"#)
+        let order = try send(
+            "POST", "/reservations/\(try hold())/commit", #""paying":{},"idempotency_key":"own""#)
+        let payment = "/payments/\(try #require(order?["payment_id"]?.text))"
+        let paid = #""status":"succeeded","refund_if_unused":true,"reference":"#
+        try send("POST", payment, paid + #""ch_1""#)
+        let twice = try send("POST", payment, paid + #""ch_2""#)
+        let refund = try #require(twice?["open_refunds"]?[0]?["refund_id"]?.text)
+        for status in ["pending", "succeeded", "failed"] {
+            try send(
+                "POST", "/payments/\(refund)/payout",
+                #""status":"\#(status)","reference":"re_1","expected_amount":5000"#)
+        }
+        try send(
+            "POST", payment + "/disputes",
+            #""reference":"dp_1","status":"lost","amount":3000,"payment_reference":"ch_1""#)
     }
 
     /// Holds the next seat. `SEAT` in `own` is replaced with its name.
