@@ -50,6 +50,8 @@ struct EntryFacts {
     var reopened: Set<EventID> = []
     /// Events whose waiting room a command switches off. A later command may open it again.
     var roomsSwitchedOff: Set<EventID> = []
+    /// The limits on active buyers that commands set. A later command may replace one again.
+    var activeLimits: [EventID: [UInt32]] = [:]
     /// Whether a command blocks or unblocks seats.
     var blocksSeats = false
     /// Whether events remember when their date was changed.
@@ -93,8 +95,11 @@ extension EntryFacts {
                 windows[shard] = [windows[shard], step.replayWindow].compactMap(\.self).min()
             case .shard(_, .archiveEvent(let step)):
                 archiveAges[step.event] = .seconds(Int64(step.ageMinSeconds))
-            case .shard(_, .feature(.waitingRoom(.set(let change)))) where change.state == .off:
-                roomsSwitchedOff.insert(change.event)
+            case .shard(_, .feature(.waitingRoom(.set(let change)))):
+                if change.state == .off { roomsSwitchedOff.insert(change.event) }
+                if let max = change.activeMax {
+                    activeLimits[change.event, default: []].append(max)
+                }
             case .shard(_, .setBlocked): blocksSeats = true
             case .shard(_, .amendEvent(let change)) where change.status == .cancelled:
                 cancelled.insert(change.event)

@@ -136,7 +136,9 @@ struct QueueAudit {
             if isNew, isClosed {
                 violations.append(Violation(.closedToAll, "\(row) at \(clock.rawValue)"))
             }
-            take(row, former, at: clock, &violations)
+            let limits =
+                events[row.eventNumber].flatMap { facts.activeLimits[$0.content.event] } ?? []
+            take(row, former, limits, at: clock, &violations)
         }
         for ended in changes.features.queues.endedAdmissions {
             end(upTo: ended.last, ofEvent: ended.eventNumber, &violations)
@@ -196,8 +198,9 @@ struct QueueAudit {
 
     /// Checks an admission that is new, or that an order has changed. A new admission must begin
     /// with the next number.
+    /// - Parameter limitsSet: the limits on active buyers that the entry's commands set.
     private mutating func take(
-        _ row: AdmissionRow, _ former: [UInt32: Room], at clock: WallTime,
+        _ row: AdmissionRow, _ former: [UInt32: Room], _ limitsSet: [UInt32], at clock: WallTime,
         _ violations: inout [Violation]
     ) {
         guard var room = rooms.removeValue(forKey: row.eventNumber) else { return }
@@ -231,7 +234,7 @@ struct QueueAudit {
             violations.append(Violation(.turnsLast, "\(row) begins while nothing is sold"))
         }
         // The number of buyers who have a turn must stay within the limit. Zero means no limit.
-        let limits = settings.map(\.activeMax)
+        let limits = settings.map(\.activeMax) + limitsSet
         let active = room.activeCount(at: clock)
         if !limits.contains(0), active > limits.max() ?? 0 {
             violations.append(Violation(.placesLast, "\(row) makes \(active) of \(limits)"))

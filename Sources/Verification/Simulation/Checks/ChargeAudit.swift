@@ -76,8 +76,13 @@ package struct ChargeAudit {
             let due = isPaidToSeller ? 0 : price - view.paidElsewhere
             // A lost dispute has already paid the buyer, so up to its amount may stay unrefunded.
             let lost = view.payments.flatMap(\.disputes).filter { $0.status == .lost }
-            if !(due...lost.reduce(due) { $0 + $1.amount }).contains(kept[order] ?? 0) {
-                let refunds = view.payments.flatMap { log.inventory.refunds(ofPayment: $0.id) }
+            // The view of a purged order is from before the purge. Money that it had moved to
+            // another event may have been refunded since.
+            let refunds = view.payments.flatMap { log.inventory.refunds(ofPayment: $0.id) }
+            let later = refunds.reduce(-view.refunded) { $0 + $1.amount }
+            let moved = log.inventory.order(order) == nil ? min(later, -view.paidElsewhere) : 0
+            let allowed = due - max(0, moved)...lost.reduce(due) { $0 + $1.amount }
+            if !allowed.contains(kept[order] ?? 0) {
                 violate(
                     "order \(order.text) is \(view.status): \(kept[order] ?? 0) kept of \(due), "
                         + "with \(view.payments) and \(refunds)")
