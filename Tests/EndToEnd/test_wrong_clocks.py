@@ -1,7 +1,8 @@
-"""One machine's clocks are wrong, and no hold ends early."""
+"""Some machines' clocks are wrong, and no hold ends early."""
 
 import itertools
 import os
+import shutil
 import signal
 import time
 
@@ -9,27 +10,32 @@ import pytest
 from cluster import Cluster, wait_until
 from commands import require, run
 from problems import health
-from test_restore import HALL, buy, hold
+from test_restore import HALL, HOLDFAST, buy, hold
 
 
 @pytest.fixture
 def shop(tmp_path):
-    """Node 1 leads. Both of its clocks are shifted by what the file `shop.shift` says."""
+    """Node 1 leads. `shift` moves both of its clocks."""
     with Cluster(tmp_path / "cluster") as shop:
         shop.event, shop.seats = shop.make_event("Show", HALL, {"S": 1000}), itertools.count(1)
-        shop.shift = tmp_path / "shift"
-        shop.shift.write_text("+0")
-        library = run(require("faketime", "faketime"), "-m", "-f", "+0", "printenv", "LD_PRELOAD")
-        plain = shop.environment
         shop.do("stop", "1")
-        shop.environment = plain | {
-            "LD_PRELOAD": library.strip(), "FAKETIME_TIMESTAMP_FILE": str(shop.shift),
-            "FAKETIME_NO_CACHE": "1", "FAKETIME_DONT_FAKE_MONOTONIC": "0"}
-        shop.do("start", "1")
-        shop.environment = plain
+        start_shifted(shop, 1, "+0")
         shop.await_ready(1)
         wait_until(lambda: leads(shop), "node 1 to lead")
         yield shop
+
+
+def start_shifted(shop, number, text):
+    """Only node 1's monotonic clock is shifted, too."""
+    shift(shop, text, number)
+    library = run(require("faketime", "faketime"), "-m", "-f", "+0", "printenv", "LD_PRELOAD")
+    plain = shop.environment
+    shop.environment = plain | {
+        "LD_PRELOAD": library.strip(), "FAKETIME_NO_CACHE": "1",
+        "FAKETIME_TIMESTAMP_FILE": str(shop.folder.parent / f"shift-{number}"),
+        "FAKETIME_DONT_FAKE_MONOTONIC": "0" if number == 1 else "1"}
+    shop.do("start", str(number))
+    shop.environment = plain
 
 
 def leads(shop):
@@ -39,10 +45,40 @@ def leads(shop):
     return False
 
 
-def shift(shop, text):
-    new = shop.shift.with_suffix(".new")
+def shift(shop, text, number=1):
+    new = shop.folder.parent / "shift.new"
     new.write_text(text)
-    new.replace(shop.shift)
+    new.replace(shop.folder.parent / f"shift-{number}")
+
+
+def test_fast_clock_ends_no_hold_while_another_clock_falls_behind(shop):
+    shop.do("stop", "2")
+    start_shifted(shop, 2, "+0")
+    shop.await_ready(2)
+    held = hold(shop)["hold_id"]
+    shift(shop, "+3600")
+    wait_until(lambda: "clock differs" in (shop.folder / "node-1/node.log").read_text())
+    buy(shop)
+    shift(shop, "-15", 2)
+    wait_until(lambda: "clocks differ" in (shop.folder / "node-3/node.log").read_text())
+    buy(shop)
+    assert shop.ask("GET", f"/reservations/{held}")["status"] == "held"
+
+
+def test_newest_log_leads_despite_its_clock_while_an_empty_node_waits_to_join(shop):
+    shop.do("kill", "3")
+    order = buy(shop)
+    for number in "12":
+        shop.do("kill", number)
+    (shop.folder / "node-2/identity").unlink()
+    for name in ["wal", "shards"]:
+        shutil.rmtree(shop.folder / "node-2" / name)
+    run(HOLDFAST, "init", "--join", "--config", shop.folder / "node-2/config.json")
+    for number in "23":
+        shop.do("start", number)
+    start_shifted(shop, 1, "+2")
+    assert shop.ask("GET", f"/orders/{order}")["status"] == "confirmed"
+    shop.await_ready(2)
 
 
 def test_jump_of_both_clocks_of_the_leader_ends_no_hold(shop):

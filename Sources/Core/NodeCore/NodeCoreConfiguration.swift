@@ -56,7 +56,7 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     package var stalenessMax: Milliseconds = .seconds(5)
     /// How long a linearizable read waits for its confirmation.
     package var readTimeout: Milliseconds = .seconds(2)
-    /// A node doesn't lead if its clock differs by more than this from a quorum's.
+    /// A node lets others lead if its clock differs by more than this from a quorum's.
     package var clockSkewMax: Milliseconds = Milliseconds(500)
     /// How long requests keep waiting for their proposals after this node has lost its leadership,
     /// in case the next leader commits them.

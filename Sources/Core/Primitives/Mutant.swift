@@ -51,7 +51,7 @@
     case doubtIgnored = "doubt-ignored"
     /// A node drops entries that the others were elected without, although they may be sales.
     case onlyCopyDropped = "only-copy-dropped"
-    /// The only node with a sale can't lead because of its clock, although the others wait for it.
+    /// A node with a wrong clock never leads, even if no other node can win.
     case wrongClockBarsOnlyCopy = "wrong-clock-bars-only-copy"
     /// A node in doubt waits for silent members, although the latest leader has kept running.
     case latestLeaderIgnored = "latest-leader-ignored"
@@ -61,8 +61,22 @@
     case newerLogPassedOver = "newer-log-passed-over"
     /// The minute of a node in doubt runs while no election could succeed.
     case minuteRunsAlone = "minute-runs-alone"
-    /// A node in doubt votes again in a term whose record it has lost.
+    /// A node in doubt that comes late waits a whole minute of its own.
+    case waitNotShared = "wait-not-shared"
+    /// A node in doubt stays in the term in which it has lost entries.
+    case doubtKeepsTerm = "doubt-keeps-term"
+    /// A node ends its doubt as soon as it follows a leader.
+    case doubtEndsEarly = "doubt-ends-early"
+    /// A restart ends a doubt.
+    case doubtLostInRestart = "doubt-lost-in-restart"
+    /// A second loss leaves the term of the first one's doubt as it is.
+    case secondTearIgnored = "second-tear-ignored"
+    /// A node loses its term and vote with the end of its log.
+    case termLostWithLog = "term-lost-with-log"
+    /// A node trusts the term in a torn log that an earlier version has written.
     case termsNotSkipped = "terms-not-skipped"
+    /// Entries count as committed although they are back only because a truncation was lost.
+    case truncatedEntriesTrusted = "truncated-entries-trusted"
     /// Only the latest forced election is remembered.
     case earlierElectionsForgotten = "earlier-elections-forgotten"
     /// A late node stops for good, although the cluster lacks only holds of its log.
@@ -309,8 +323,10 @@
     case monotonicJumpCounted = "monotonic-jump-counted"
     /// Of two nodes whose clocks differ, neither leads.
     case twoClocksStopSales = "two-clocks-stop-sales"
-    /// Of two clocks that differ, the log follows the later one.
+    /// A clock that is far behind the log counts as a vote for the latest clock.
     case laterClockFollowed = "later-clock-followed"
+    /// A right clock whose frames are late is taken for one that was set back.
+    case lateFramesCredited = "late-frames-credited"
     /// Of two clocks that run at different rates, the log follows the faster one.
     case fasterClockFollowed = "faster-clock-followed"
     /// The log follows most of the clocks that are heard, although those may be a minority.

@@ -84,7 +84,7 @@ export const words = {
     room: "Außerhalb der Ordner der Knoten Platz schaffen oder die Platte vergrößern.",
     memory: "Den Knoten mehr Arbeitsspeicher geben. Zahlungen laufen inzwischen weiter.",
     slow: "Herausfinden, was die Platte bremst. Der Knoten holt von selbst auf.",
-    clock: "Die Uhr der Maschine stellen. Bis dahin kann der Knoten nicht führen.",
+    clock: "Die Uhr der Maschine stellen. Bis dahin führt der Knoten nur, wenn kein anderer kann.",
     read: "Vor jedem Neustart das Handbuch lesen.",
     provider: "Prüfen, ob der Zahlungsdienst antwortet.",
     program: "Das zuständige Programm starten oder sein Log lesen.",

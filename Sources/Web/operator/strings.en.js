@@ -82,7 +82,7 @@ export const words = {
     room: "Free up space outside the nodes' own folders, or enlarge the disk.",
     memory: "Give the nodes more memory. Payments continue meanwhile.",
     slow: "Find out what is slowing the disk down. The node will catch up by itself.",
-    clock: "Correct that machine's clock. Until then, the node can't be the leader.",
+    clock: "Correct that machine's clock. Until then, the node leads only if no other can.",
     read: "Read the runbook before you restart anything.",
     provider: "Check whether the payment provider is responding.",
     program: "Start its program, or read that program's log.",

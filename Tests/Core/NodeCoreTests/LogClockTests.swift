@@ -12,7 +12,7 @@ import Testing
     /// A clock that a majority has just confirmed at second 1,000.
     private static func confirmedClock() -> LogClock {
         var clock = LogClock(.zero, at: at(0))
-        clock.confirm(WallTime(1_000_000), at: at(0))
+        clock.confirm(WallTime(1_000_000)...WallTime(1_000_000), at: at(0))
         return clock
     }
 
@@ -20,13 +20,19 @@ import Testing
     /// - Parameter majority: how far the majority's time has moved after so many milliseconds.
     private static func progress(
         aimingAt lead: Int64 = 0, majority: (Int64) -> Int64
-    ) -> Int64 {
+    ) throws -> Int64 {
+        let voterSets = try VoterSets(voters: [NodeID(1)])
+        var rule = MajorityTime()
         var clock = confirmedClock()
         var last = clock.stamp(at: at(0))
         for tick in stride(from: 10, through: 10_000, by: 10) as StrideThrough<Int64> {
             let now = at(UInt64(tick))
             let target = WallTime(1_000_000 + tick + lead)
-            clock.confirm(WallTime(1_000_000 + majority(tick)), at: now)
+            let shown = WallTime(1_000_000 + majority(tick))
+            let bounds = rule.bounds(among: voterSets, stamp: clock.stamp(at: now)) { _ in
+                ClockReading(shown: shown, atMost: shown)
+            }
+            clock.confirm(try #require(bounds), at: now)
             clock.aim(at: target...target, now: now)
             #expect(clock.stamp(at: now) >= last)
             last = clock.stamp(at: now)
@@ -42,25 +48,26 @@ import Testing
 
     @Test func logClockCatchesUpWithTheMajorityAndReportsTheStep() {
         var clock = Self.confirmedClock()
-        #expect(clock.confirm(WallTime(1_005_000), at: Self.at(1_000)) == .seconds(4))
+        let later = WallTime(1_005_000)
+        #expect(clock.confirm(later...later, at: Self.at(1_000)) == .seconds(4))
         #expect(clock.stamp(at: Self.at(1_000)) == WallTime(1_005_000))
     }
 
-    @Test func logClockRunsNoFasterThanTheMajority() {
-        #expect(Self.progress { $0 / 2 } == 5_250)
+    @Test func logClockRunsNoFasterThanTheMajority() throws {
+        #expect(try Self.progress { $0 / 2 } == 5_250)
     }
 
-    @Test func logClockGoesOnWhenTheMajorityIsSetBack() {
-        #expect(Self.progress { $0 < 3_000 ? $0 : $0 - 60_000 } == 10_000)
+    @Test func logClockGoesOnWhenTheMajorityIsSetBack() throws {
+        #expect(try Self.progress { $0 < 3_000 ? $0 : $0 - 60_000 } == 10_000)
     }
 
-    @Test func logClockIsSlewedByAtMostOnePercent() {
-        #expect(Self.progress(aimingAt: 200) { $0 } == 10_099)
-        #expect(Self.progress(aimingAt: -200) { $0 - 200 } == 9_900)
+    @Test func logClockIsSlewedByAtMostOnePercent() throws {
+        #expect(try Self.progress(aimingAt: 200) { $0 } == 10_099)
+        #expect(try Self.progress(aimingAt: -200) { $0 - 200 } == 9_900)
     }
 
-    @Test func networkDelaysDoNotSlewTheLogClock() {
-        #expect(Self.progress(aimingAt: -5) { $0 - 5 } == 10_000)
+    @Test func networkDelaysDoNotSlewTheLogClock() throws {
+        #expect(try Self.progress(aimingAt: -5) { $0 - 5 } == 10_000)
     }
 
     @Test func raisingTheLogClockNeverSetsItBack() {
@@ -231,18 +238,6 @@ import Testing
             samples.record(clock, from: NodeID(peer), at: Self.now(0).monotonic)
         }
         #expect(samples.agreement(at: Self.now(0)) == .agreed(offset: .zero))
-    }
-
-    @Test func timeOfMajorityCountsSilentVotersAsBehind() throws {
-        var samples = try Self.samples(5)
-        let now = Self.now(0)
-        let ahead = Self.now(3_600_000).wall
-        samples.record(ahead, from: NodeID(2), at: now.monotonic)
-        #expect(samples.timeOfMajority(at: now) == nil)
-        samples.record(ahead, from: NodeID(3), at: now.monotonic)
-        #expect(samples.timeOfMajority(at: now) == now.wall)
-        samples.record(ahead, from: NodeID(4), at: now.monotonic)
-        #expect(samples.timeOfMajority(at: now) == ahead)
     }
 
     @Test func clocksOfNonMembersAreIgnored() throws {

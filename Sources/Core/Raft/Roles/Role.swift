@@ -15,7 +15,7 @@ package enum Role: Hashable, Sendable {
 package enum Eligibility: Sendable {
     /// Votes, and campaigns if there is no leader.
     case full
-    /// Votes, but never campaigns, because its disk stalls or its clock differs from the others'.
+    /// Votes, but doesn't campaign, because its disk stalls or its clock differs from the others'.
     case votesOnly
 }
 

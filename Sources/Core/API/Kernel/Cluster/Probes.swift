@@ -164,7 +164,7 @@ extension Impairment {
         case .diskFull: "This node's disk is nearly full or rejects writes."
         case .logStalled: "This node can't lead because its disk is too slow for the log."
         case .clockDiffers:
-            "This node's clock differs from the other nodes'. It leads only if no majority agrees."
+            "This node's clock differs from the other nodes'. It leads only if no other node can."
         case .filesDamaged:
             "A file on this node is damaged. Read the runbook before you restart the node."
         }

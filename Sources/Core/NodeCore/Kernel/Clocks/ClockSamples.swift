@@ -176,44 +176,24 @@ package struct ClockSamples: Sendable {
         let (median, all) = spread(of: known)
         if hasMajority(near: .zero) { return .agreed(offset: median) }
         // No majority is near this node's clock. Check whether one is near any peer's clock.
-        var isOutvoted = peers.indices.contains { known[$0].map(hasMajority) ?? false }
-        // A planted bug, which only the simulator can switch on.
-        plant(.twoClocksStopSales) { isOutvoted = true }
+        let isOutvoted = peers.indices.contains { known[$0].map(hasMajority) ?? false }
         return isOutvoted ? .disagreed(offset: median) : .undecided(offset: median, all: all)
     }
 
-    /// The latest time that the clocks of a majority of all voters have shown. It relies on no
-    /// monotonic clock, and delays only make it earlier. Nil unless a majority was just heard.
-    /// - Parameter earliestRight: earlier clocks are known to be wrong, so they don't hold the time
-    ///   back, unless they are a majority.
-    package func timeOfMajority(
-        at now: Instant, ignoringClocksBefore earliestRight: WallTime = .zero
-    ) -> WallTime? {
-        guard !voterSets.voters.isEmpty else { return now.wall }
-        func reading(of id: NodeID) -> WallTime? {
-            guard let slot = slot(of: id) else { return now.wall }
-            guard let heardAt = peers[slot].heardAt,
-                now.monotonic.milliseconds(since: heardAt) <= Self.readingFreshFor
-            else { return nil }
-            return peers[slot].reading
+    /// The member's clock, if it was just heard. What it has shown relies on no monotonic clock,
+    /// and delays only make that earlier.
+    func reading(of id: NodeID, at now: Instant) -> ClockReading? {
+        guard let slot = slot(of: id) else {
+            return ClockReading(shown: now.wall, atMost: now.wall)
         }
-        func isWrong(_ id: NodeID) -> Bool { reading(of: id).map { $0 < earliestRight } ?? false }
-        let ignoresWrong = earliestRight > .zero && !voterSets.hasMajority(isWrong)
-        var latest: WallTime?
-        for member in voterSets.members {
-            guard let time = reading(of: member), time > latest ?? .zero else { continue }
-            func hasReached(_ id: NodeID) -> Bool { reading(of: id).map { $0 >= time } ?? false }
-            var isBacked = voterSets.hasMajority { hasReached($0) || ignoresWrong && isWrong($0) }
-            plant(.fastestClockFollowed) { isBacked = true }
-            plant(.heardClocksFollowed) {
-                let heard = voterSets.voters.filter { reading(of: $0) != nil }
-                if heard.count > 2, heard.count(where: hasReached) * 2 > heard.count {
-                    isBacked = true
-                }
-            }
-            if isBacked { latest = time }
+        guard let shown = peers[slot].reading, let heardAt = peers[slot].heardAt,
+            now.monotonic.milliseconds(since: heardAt) <= Self.readingFreshFor
+        else { return nil }
+        let atMost = ceiling(of: slot, at: now).map {
+            $0 + now.monotonic.milliseconds(since: .zero)
         }
-        return latest
+        // If the clock has shown more than that, it was set after the round trip.
+        return ClockReading(shown: shown, atMost: atMost.flatMap { $0 >= shown ? $0 : nil })
     }
 
     /// Samples rely on this node's monotonic clock, so they are worthless if it may have jumped.
@@ -265,10 +245,16 @@ package struct ClockSamples: Sendable {
         // A peer that seems to be behind may only be far away. If a recent round trip gives an
         // upper bound, take the offset between the bounds that is nearest to zero. For example,
         // bounds of -300 ms and -20 ms give -20 ms, and bounds of -300 ms and +50 ms give 0.
-        guard floor < .zero, let ceiling = peers[slot].ceiling,
+        guard floor < .zero, let ceiling = ceiling(of: slot, at: now) else { return floor }
+        return max(floor, min(.zero, ceiling - origin))
+    }
+
+    /// The upper bound for the peer's `origin`, if a recent round trip has given one.
+    private func ceiling(of slot: Int, at now: Instant) -> WallTime? {
+        guard let ceiling = peers[slot].ceiling,
             now.monotonic.milliseconds(since: ceiling.measuredAt) <= Self.roundTripFreshFor
-        else { return floor }
-        return max(floor, min(.zero, ceiling.origin - origin))
+        else { return nil }
+        return ceiling.origin
     }
 
     /// The latest `origin` among the peer's fresh samples, which has the least network delay in it.

@@ -1,8 +1,8 @@
 // Works out the cluster's time from this node's clocks and its peers'.
 //
 // At each tick, the node compares its wall clock with the others' (`ClockSamples`). The result
-// decides whether it may lead, and steers the clock that stamps log entries (`LogClock`). Nodes
-// also hear each other's clocks through gossip, the status report that they send four times a
+// decides how soon it may campaign, and steers the clock that stamps log entries (`LogClock`).
+// Nodes also hear each other's clocks through gossip, the status report that they send four times a
 // second.
 
 import Inventory
@@ -15,6 +15,7 @@ struct Clocks: Sendable {
     var peers: ClockSamples
     /// The result of that comparison at the last tick.
     private(set) var agreement: ClockSamples.Agreement
+    private var majority = MajorityTime()
     private var clock: LogClock
     private var isLeading = false
     /// Whether a majority's clocks were heard just before the last tick.
@@ -68,8 +69,7 @@ struct Clocks: Sendable {
     }
 
     /// Compares this node's clock with its peers', and adjusts the other clocks to the quorum's.
-    /// - Parameter logTime: the stamp of the last applied entry.
-    mutating func compare(at now: Instant, logTime: WallTime, _ effects: inout Effects) {
+    mutating func compare(at now: Instant, _ effects: inout Effects) {
         let before = agreement
         agreement = settledAgreement(at: now)
         switch (before, agreement) {
@@ -81,7 +81,7 @@ struct Clocks: Sendable {
         case (.disagreed, .agreed), (.undecided, .agreed): effects.events.append(.clockAgrees)
         case (_, _): break
         }
-        let step = follow(agreement, at: now, logTime: logTime)
+        let step = follow(agreement, at: now)
         if isLeading, step > .seconds(1), peers.voterSets.members.count == 1 {
             effects.events.append(.clockStepped(step))
         }
@@ -97,18 +97,12 @@ struct Clocks: Sendable {
     }
 
     /// Moves the cluster's clock on to the majority's time.
-    ///
-    /// Suppose that two nodes are left, and their clocks say 12:00 and 13:00. The majority's time
-    /// is 12:00, which ends no hold early. If the cluster's clock has reached 12:05 already, it
-    /// goes on from there. But if the log has an entry from 12:05, the earlier clock must be the
-    /// wrong one, so it is 13:00.
     /// - Returns: the step by which the clock has caught up.
     @discardableResult
-    private mutating func follow(
-        _ agreement: ClockSamples.Agreement, at now: Instant, logTime: WallTime
-    ) -> Milliseconds {
+    private mutating func follow(_ agreement: ClockSamples.Agreement, at now: Instant)
+        -> Milliseconds
+    {
         isConfirmed = false
-        var earliestRight = WallTime.zero
         let times: ClosedRange<WallTime>
         switch agreement {
         case .unknown: return .zero
@@ -116,14 +110,21 @@ struct Clocks: Sendable {
             times = now.wall + offset...now.wall + offset
         case .undecided(_, let all):
             times = now.wall + all.lowerBound...now.wall + all.upperBound
-            earliestRight = logTime + (.zero - LogClock.leadMax)
-            plant(.laterClockFollowed) { earliestRight = times.upperBound + Milliseconds(-500) }
         }
         if !isLeading { clock.set(within: times, at: now.monotonic) }
-        guard let reached = peers.timeOfMajority(at: now, ignoringClocksBefore: earliestRight)
-        else { return .zero }
+        let stamp = clock.stamp(at: now.monotonic)
+        var bounds = majority.bounds(among: peers.voterSets, stamp: stamp) { [peers] in
+            peers.reading(of: $0, at: now)
+        }
+        plant(.laterClockFollowed) {
+            guard let reached = bounds?.lowerBound, reached + LogClock.leadMax < stamp else {
+                return
+            }
+            bounds = times.upperBound...times.upperBound
+        }
+        guard let bounds else { return .zero }
         isConfirmed = true
-        let step = clock.confirm(reached, at: now.monotonic)
+        let step = clock.confirm(bounds, at: now.monotonic)
         clock.aim(at: times, now: now.monotonic)
         return step
     }
@@ -140,17 +141,21 @@ struct Clocks: Sendable {
     /// Whether this node knows the time well enough to begin a leadership. If the clocks are
     /// undecided, it first waits for other members' gossip.
     func mayBeginLeadership(at now: MonotonicTime) -> Bool {
-        switch agreement {
-        case .agreed: true
+        if Mutant.twoClocksStopSales.isPlanted, case .undecided = agreement { return false }
+        return switch agreement {
+        case .agreed, .disagreed: true
         case .undecided: undecidedSince + Self.gossipTime <= now
-        case .disagreed, .unknown: false
+        case .unknown: false
         }
     }
 
-    /// Members that can't lead because of their clocks. While no majority agrees, there are none,
-    /// because this node's own clock may be the wrong one.
+    /// Whether a majority agrees on a time that is too far from this node's clock.
+    var isOutvoted: Bool { if case .disagreed = agreement { true } else { false } }
+
+    /// Members that shouldn't lead because of their clocks. There are none unless a majority agrees
+    /// with this node, because its own clock may be the wrong one.
     func skewedMembers(at now: Instant) -> [NodeID] {
-        if case .undecided = agreement { [] } else { peers.skewedMembers(at: now) }
+        if case .agreed = agreement { peers.skewedMembers(at: now) } else { [] }
     }
 
     /// Measures how far the log's clock is ahead of the quorum's, and reports it if that is too
@@ -167,7 +172,7 @@ struct Clocks: Sendable {
 
     /// - Parameter logTime: the stamp of the last entry in the log.
     mutating func beginLeadership(logTime: WallTime, at now: Instant) {
-        follow(settledAgreement(at: now), at: now, logTime: logTime)
+        follow(settledAgreement(at: now), at: now)
         isLeading = true
         if Mutant.stampGoesBack.isPlanted { return }
         clock.raise(to: logTime, at: now.monotonic)

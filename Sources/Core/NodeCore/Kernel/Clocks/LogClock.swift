@@ -5,9 +5,7 @@
 // expired.
 //
 // Any one clock may be wrong, wall clock or monotonic clock, and one jump could end every hold. So
-// the log has one rule: **time passes only as far as a majority's wall clocks have shown it**. If
-// five voters' frames say 13:00, 13:00, 12:00, 12:00 and 12:00, it is 12:00. It is also 12:00 if
-// only the first three are heard. Every majority includes a right clock, so the log is never ahead.
+// the log follows a majority's wall clocks (`MajorityTime.swift`).
 //
 // The monotonic clock fills in between two frames, for a quarter of a second at most. It also runs
 // up to 1 % faster or slower to meet the majority's time, which is called slewing.
@@ -25,8 +23,6 @@ package struct LogClock: Sendable {
     private var readAt: MonotonicTime
     /// How much faster than the monotonic clock it runs, in thousandths: -10, 0 or 10.
     private var slewPerMille: Int64 = 0
-    /// The majority's time when it last moved.
-    private var confirmed = WallTime.zero
     /// The clock stands still here until the majority's time moves on.
     private var limit: WallTime
 
@@ -34,10 +30,7 @@ package struct LogClock: Sendable {
     /// slewing needs 1,000 s to make up for these 10 s.
     package static let leadMax = Milliseconds.seconds(10)
     /// How far the monotonic clock may carry the time beyond the majority's.
-    private static let leeway = Milliseconds(250)
-    /// A larger move of the majority's time is a clock that was set. A smaller move back is a frame
-    /// that was delayed.
-    private static let moveMax = Milliseconds(750)
+    static let leeway = Milliseconds(250)
     private static let slewPerMilleMax: Int64 = 10
     /// Smaller differences are network delays, not drift.
     private static let slewDeadband = Milliseconds(5)
@@ -52,21 +45,19 @@ package struct LogClock: Sendable {
     /// The stamp that an entry would get if it were proposed now.
     package func stamp(at now: MonotonicTime) -> WallTime { min(time(at: now), limit) }
 
-    /// Takes the latest time that a majority's clocks have shown.
-    /// - Returns: how far this clock was behind that time.
+    /// Takes the bounds that `MajorityTime` has found. The clock catches up with the lower one at
+    /// once, and may run up to the higher one.
+    /// - Returns: how far this clock was behind.
     @discardableResult
-    package mutating func confirm(_ reached: WallTime, at now: MonotonicTime) -> Milliseconds {
-        let move = reached - confirmed
-        let wasSet = move.rawValue.magnitude > Self.moveMax.rawValue.magnitude
-        guard move > .zero || wasSet else { return .zero }
-        confirmed = reached
-        limit = max(reached + Self.leeway, wasSet ? limit : limit + move)
+    package mutating func confirm(
+        _ bounds: ClosedRange<WallTime>, at now: MonotonicTime
+    ) -> Milliseconds {
+        limit = max(stamp(at: now), bounds.upperBound + Self.leeway)
         // A planted bug, which only the simulator can switch on.
         plant(.fasterClockFollowed) { limit = max(limit, time(at: now)) }
-        let lag = reached - time(at: now)
+        let lag = bounds.lowerBound - time(at: now)
         if Mutant.lagNotClosed.isPlanted, lag > .zero { return .zero }
-        set(within: reached...limit, at: now)
-        limit = min(limit, time(at: now) + Self.leeway)
+        set(within: bounds.lowerBound...limit, at: now)
         return max(.zero, lag)
     }
 

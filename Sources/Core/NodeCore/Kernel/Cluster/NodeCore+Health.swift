@@ -4,14 +4,17 @@
 // but is useless or wrong, so such a leader has to notice that by itself. It steps down in these
 // cases:
 //
-// - Its clock is more than 500 ms away from a time that a majority agrees on.
+// - Its clock has moved more than 500 ms away from a time that a majority agrees on.
 // - Its own log has been stuck for 1 s.
 // - The members' state digests differ, and no majority is known to agree with its own.
 // - It has committed nothing for 5 s although entries are waiting.
 //
-// The first three also keep a node from campaigning. It still votes, because the others may need it
-// for a majority. If the stall comes from full disks on a majority, the leader stays, because no
-// other could do better.
+// The second and third also keep a node from campaigning. It still votes, because the others may
+// need it for a majority. If the stall comes from full disks on a majority, the leader stays,
+// because no other could do better.
+//
+// A wrong clock only delays the campaign, because its node may be the only one that can win. Such a
+// leader does no harm, because its stamps follow the majority's clocks.
 //
 // A node halts if a majority agrees on a state that differs from its own, because even its reads
 // could be wrong.
@@ -28,6 +31,8 @@ struct HealthState: Sendable {
     fileprivate(set) var isLogStalled = false
     /// Members' states differ, and no majority is known to have the same state as this node.
     fileprivate(set) var isStateDisputed = false
+    /// Since when this node has had a wrong clock, and no other node as its leader.
+    fileprivate var outvotedSince = MonotonicTime.zero
 
     /// - Parameter peers: the other voters.
     init(peers: [NodeID]) { digests = StateDigests(peers: peers) }
@@ -83,19 +88,27 @@ extension NodeCore {
     /// campaign. If it already leads, nothing is done here. Every message carries its sender's
     /// clock, so that leader hears no quorum at all, and Raft deposes it anyway (CheckQuorum).
     mutating func updateEligibility() {
-        var mustStepDown = health.isLogStalled || health.isStateDisputed
-        var knowsTime = clocks.mayBeginLeadership(at: now.monotonic)
-        if case .disagreed = clocks.agreement {
-            // This node's clock is wrong, so it usually must not lead. If nobody else can be
-            // elected, it leads by the majority's time, until the others have its entries.
-            knowsTime = isLogAwaited
-            // A planted bug, which only the simulator can switch on.
-            plant(.wrongClockBarsOnlyCopy) { knowsTime = false }
-            if !knowsTime { mustStepDown = true }
+        let followsAnother = raft.leader != nil && !isLeading
+        if !clocks.isOutvoted || followsAnother { health.outvotedSince = now.monotonic }
+        var givesWay = clocks.isOutvoted && now.monotonic < health.outvotedSince + campaignDelay
+        // A planted bug, which only the simulator can switch on.
+        plant(.wrongClockBarsOnlyCopy) { givesWay = clocks.isOutvoted }
+        raft.eligibility = isFitToLead && !givesWay ? .full : .votesOnly
+        if isLeading, givesWay || health.isLogStalled || health.isStateDisputed {
+            raft.stepDown(effects: &raftEffects)
         }
-        let mayCampaign = !mustStepDown && knowsTime
-        raft.eligibility = mayCampaign ? .full : .votesOnly
-        if mustStepDown, isLeading { raft.stepDown(effects: &raftEffects) }
+    }
+
+    /// Whether this node would campaign if no other did.
+    var isFitToLead: Bool {
+        !health.isLogStalled && !health.isStateDisputed
+            && clocks.mayBeginLeadership(at: now.monotonic)
+    }
+
+    /// How long a node with a wrong clock leaves the election to the others: three timeouts.
+    private var campaignDelay: Milliseconds {
+        let ticks = 3 * configuration.raft.electionTicksMax
+        return Milliseconds(Int64(ticks) * NodeCoreConfiguration.tick.rawValue)
     }
 }
 
