@@ -10,7 +10,7 @@ let package = Package(
         .target(name: "Primitives", dependencies: ["CSHA256"], path: "Sources/Core/Primitives"),
         .target(
             name: "Raft", dependencies: ["Primitives"], path: "Sources/Core/Raft",
-            exclude: ["README.md"]),
+            exclude: ["README.md", "Doubt.md"]),
         .target(
             name: "Inventory", dependencies: ["Primitives"], path: "Sources/Core/Inventory",
             exclude: ["README.md"]),

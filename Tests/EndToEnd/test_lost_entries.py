@@ -1,8 +1,10 @@
-"""Two of three nodes confirm a sale, and then one of them loses the end of its log."""
+"""Nodes lose the end of their log, with sales or votes that they had confirmed."""
 
 import itertools
+import os
 import re
 import shutil
+import signal
 import struct
 import time
 
@@ -11,11 +13,12 @@ from cluster import ROOT, Cluster, wait_until
 from commands import PROGRAMS, attempt, require, run
 from holdfast import Client, HoldfastError
 from ports import free_port
-from problems import await_problems
+from problems import await_problems, health
 from test_restore import HALL, HOLDFAST, buy, hold
 
 RUNBOOK = ROOT / "Sources/Documentation/Operations/Runbook"
 RECORD_HEAD_BYTES = 20
+SEGMENT_HEADER_BYTES = 512
 
 
 def recipe(page, heading):
@@ -33,10 +36,43 @@ def record_with(text, segment):
     raise AssertionError("no record has the text")
 
 
+def first_record_after_term(term, segment):
+    """Returns the offset of the first record of a later term and its vote."""
+    offset = SEGMENT_HEADER_BYTES
+    while True:
+        size, kind = struct.unpack_from("<IB", segment, offset + 4)
+        if kind == 2 and struct.unpack_from("<Q", segment, offset + RECORD_HEAD_BYTES)[0] > term:
+            return offset
+        offset += -(-(RECORD_HEAD_BYTES + size) // 8) * 8
+
+
+def tear_a_write(folder):
+    """Leaves the beginning of a record at the end of a stopped node's log."""
+    path = max((folder / "wal").glob("*.wal"))
+    segment = path.read_bytes()
+    end = -(-len(segment.rstrip(b"\0")) // 8) * 8
+    path.write_bytes(segment[:end] + b"unfinished write" * 4 + segment[end + 64 :])
+
+
+def set_wait(folder, value):
+    config = folder / "config.json"
+    text = re.sub(r'"doubt_wait_seconds": [^,]+,', "", config.read_text())
+    config.write_text(text.replace('"node_id"', f'"doubt_wait_seconds": {value}, "node_id"', 1))
+
+
+def status(shop, number):
+    return shop.ask("GET", "/cluster/status", at=shop.nodes[number - 1])
+
+
+def await_wait(shop, number, silent):
+    node = shop.nodes[number - 1]
+    wait_until(lambda: f"waits for node {silent}" in str(health(node, shop.key)), "/health")
+
+
 class Outage:
     """`order` is in the log of node `keeper` alone. The two other nodes have just been started."""
 
-    def __init__(self, shop, sell=buy, keeper_writes_rows=False):
+    def __init__(self, shop, sell=buy, keeper_writes_rows=False, wait=None):
         self.shop = shop
         shop.event, shop.seats = shop.make_event("Show", HALL, {"S": 1000}), itertools.count(7001)
         self.keeper = int(shop.ask("GET", "/cluster/status")["leader_id"])
@@ -58,6 +94,8 @@ class Outage:
         path = max((self.data(self.torn) / "wal").glob("*.wal"))
         segment = path.read_bytes()
         path.write_bytes(segment[: record_with(b"h7001", segment)])
+        if wait is not None:
+            set_wait(self.data(self.torn), wait)
         for number in (self.torn, behind):
             shop.do("start", str(number))
         self.others = [shop.nodes[number - 1] for number in (self.torn, behind)]
@@ -124,7 +162,7 @@ def test_node_that_returns_too_late_keeps_the_sale_and_the_runbook_finds_it(outa
 @pytest.mark.parametrize("has_rows", [False, True])
 def test_node_that_returns_too_late_with_only_a_hold_drops_it_and_rejoins(tmp_path, has_rows):
     with Cluster(tmp_path / "cluster") as shop:
-        outage = Outage(shop, sell=hold, keeper_writes_rows=has_rows)
+        outage = Outage(shop, sell=hold, keeper_writes_rows=has_rows, wait=2)
         order = buy(shop)
         shop.do("start", str(outage.keeper))
         shop.await_ready(outage.keeper)
@@ -135,6 +173,109 @@ def test_node_that_returns_too_late_with_only_a_hold_drops_it_and_rejoins(tmp_pa
             shop.ask("GET", f"/reservations/{outage.order['hold_id']}", at=keeper)
 
 
+@pytest.mark.slow
+def test_node_that_waits_forever_goes_on_once_it_is_restarted_with_a_number(tmp_path):
+    with Cluster(tmp_path / "cluster") as shop:
+        outage = Outage(shop, wait='"forever"')
+        await_wait(shop, outage.torn, outage.keeper)
+        with pytest.raises(HoldfastError):
+            buy(shop, Client(outage.others, shop.key, timeout=70))
+        shop.do("stop", str(outage.torn))
+        set_wait(outage.data(outage.torn), 1)
+        shop.do("start", str(outage.torn))
+        buy(shop)
+        assert "may have the only copy of the last sales; keep its disk" in outage.log(outage.torn)
+
+
+@pytest.mark.slow
+def test_revision_names_another_seat_map_after_a_forced_election(tmp_path):
+    """Promises.md must say so."""
+
+    def read(shop):
+        path = f"/events/{shop.event}/seatmap?include=availability&consistency=linearizable"
+        return shop.ask("GET", path)
+
+    with Cluster(tmp_path / "cluster") as shop:
+        lost = Outage(shop, sell=lambda shop: hold(shop) and read(shop), wait=1).order
+        hold(shop)
+        kept = read(shop)
+    assert lost["revision"] == kept["revision"] and lost["availability"] != kept["availability"]
+    promises = (RUNBOOK / "../../Reference/Promises.md").read_text()
+    assert re.search(r"revision identifies one seat map[^.]*forced\s+election", promises)
+
+
+@pytest.mark.parametrize("old_leader", ["frozen", "resigned"])
+def test_node_that_lost_its_vote_does_not_help_the_deposed_leader(tmp_path, old_leader):
+    with Cluster(tmp_path / "cluster") as shop:
+        shop.event, shop.seats = shop.make_event("Show", HALL, {"S": 1000}), itertools.count(1)
+        before = shop.ask("GET", "/cluster/status")
+        first = int(before["leader_id"])
+        folders = {number: shop.folder / f"node-{number}" for number in shop.numbers}
+        others = [number for number in shop.numbers if number != first]
+        if old_leader == "frozen":
+            shop.do("pause", str(first))
+        # Their next processes can't connect to a paused one, so it never learns of the election.
+        for number in others:
+            shop.do("kill", str(number))
+            shutil.copytree(folders[number] / "shards", tmp_path / f"rows-{number}")
+        if old_leader == "resigned":
+            wait_until(lambda: "no longer leads" in (folders[first] / "node.log").read_text())
+            shop.do("pause", str(first))
+        for number in others:
+            shop.do("start", str(number))
+        order = buy(shop, Client([shop.nodes[n - 1] for n in others], shop.key, timeout=120))
+        after = status(shop, others[0])
+        keeper = int(after["leader_id"])
+        (torn,) = (number for number in others if number != keeper)
+        for number in others:
+            shop.do("kill", str(number))
+        shutil.rmtree(folders[torn] / "shards")
+        (tmp_path / f"rows-{torn}").rename(folders[torn] / "shards")
+        path = max((folders[torn] / "wal").glob("*.wal"))
+        segment = path.read_bytes()
+        path.write_bytes(segment[: first_record_after_term(before["term"], segment) + 12])
+
+        shop.do("start", str(torn))
+        term = status(shop, torn)["term"]
+        shop.do("resume", str(first))
+        shop.seats = itertools.count(1)
+        with pytest.raises(HoldfastError):
+            hold(shop, "ben", Client([shop.nodes[first - 1]], shop.key, timeout=4))
+        assert term == after["term"] + 1
+        await_wait(shop, torn, keeper)
+        shop.do("start", str(keeper))
+        assert shop.ask("GET", f"/orders/{order}")["status"] == "confirmed"
+
+
+@pytest.mark.slow
+def test_late_node_in_doubt_does_not_prolong_the_wait(tmp_path):
+    with Cluster(tmp_path / "cluster", node_count=5) as shop:
+        shop.event, shop.seats = shop.make_event("Show", HALL, {"S": 1000}), itertools.count(1)
+        leader = int(shop.ask("GET", "/cluster/status")["leader_id"])
+        *early, dead = (number for number in shop.numbers if number != leader)
+        for number in [dead, early[0]]:
+            shop.do("kill", str(number))
+        buy(shop)
+        # The leader's log becomes the newest, by a hold that reaches no other node.
+        for number in early[1:]:
+            pid = (shop.folder / f"node-{number}/pid").read_text().split()[0]
+            os.kill(int(pid), signal.SIGSTOP)
+        with pytest.raises(HoldfastError):
+            hold(shop, client=Client([shop.nodes[leader - 1]], shop.key, timeout=2))
+        for number in early[1:]:
+            shop.do("kill", str(number))
+        shop.do("kill", str(leader))
+        for number in [*early[1:], leader]:
+            tear_a_write(shop.folder / f"node-{number}")
+        for number in early:
+            shop.do("start", str(number))
+        begin = time.monotonic()
+        time.sleep(35)
+        shop.do("start", str(leader))
+        buy(shop)
+        assert 55 < time.monotonic() - begin < 75
+
+
 def tear_a_write_beside_a_dead_node(shop):
     """Returns the seconds from the torn node's start to the next sale, and that node's log."""
     shop.event, shop.seats = shop.make_event("Show", HALL, {"S": 1000}), itertools.count(1)
@@ -143,10 +284,7 @@ def tear_a_write_beside_a_dead_node(shop):
     shop.do("kill", str(dead))
     buy(shop)
     shop.do("kill", str(torn))
-    path = max((shop.folder / f"node-{torn}/wal").glob("*.wal"))
-    segment = path.read_bytes()
-    end = -(-len(segment.rstrip(b"\0")) // 8) * 8
-    path.write_bytes(segment[:end] + b"unfinished write" * 4 + segment[end + 64 :])
+    tear_a_write(shop.folder / f"node-{torn}")
     leader_log = shop.folder / f"node-{leader}/node.log"
     wait_until(lambda: "no longer leads" in leader_log.read_text(), "the leader's resignation")
     begin = time.monotonic()

@@ -38,6 +38,8 @@ package struct Raft: Sendable {
 
     /// The newest term that this node knows of, and its vote in that term, on disk or not.
     package internal(set) var hardState: HardState
+    /// A term that is on disk. It is the newest, unless that is still being written.
+    private(set) var syncedTerm: Term
     /// The role with its data. Only `become` replaces it.
     var state = RoleState.follower(leader: nil)
     /// This node's role in the current term. `state` has it, too, but is large, and checking it
@@ -53,7 +55,7 @@ package struct Raft: Sendable {
     var doubt: LogDoubt?
     /// The last term that this node has led since it started.
     var ledTerm: Term?
-    /// Elections whose winner may have lacked committed entries (`LogDoubt.swift`), oldest first.
+    /// Elections whose winner may have lacked committed entries, oldest first.
     /// Each is kept until every voter has an entry of its term or a later one.
     package internal(set) var forcedElections: [ForcedElection]
     var writeTracker: WriteTracker
@@ -75,12 +77,13 @@ package struct Raft: Sendable {
         timer = ElectionTimer(configuration, random: &random)
         self.random = random
         hardState = restored.hardState
+        syncedTerm = restored.hardState.term
         commitIndex = restored.committed
         log = LogView(restored)
         memberships = MembershipHistory(
             restored.membership.map { IndexedMembership(index: restored.committed, membership: $0) }
                 ?? IndexedMembership(index: .zero, membership: configuration.bootstrap))
-        doubt = restored.marks.isEndInDoubt ? LogDoubt(configuration) : nil
+        doubt = restored.marks.doubtTerm.map(LogDoubt.init)
         forcedElections = restored.marks.forcedElections
         writeTracker = WriteTracker(durableIndex: restored.last.index)
         for entry in restored.tail where entry.index > memberships.newest.index {
@@ -209,6 +212,7 @@ extension Raft {
     package mutating func durable(_ report: DurabilityReport, effects: inout RaftEffects) {
         defer { issueWrite(&effects) }
         writeTracker.record(report)
+        if writeTracker.isHardStateSynced { syncedTerm = term }
         awaitingSync.release(report, effects: &effects)
         switch state {
         case .candidate: countOwnVote(&effects)

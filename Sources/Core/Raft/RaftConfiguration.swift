@@ -24,7 +24,8 @@ package struct RaftConfiguration: Equatable, Sendable {
     /// How long a follower waits for a leader whose connection has ended. A leader that is still
     /// running connects again and sends a heartbeat within this time.
     package var disconnectTicks = 12
-    /// How long a node that may have lost its last entries waits for silent voters.
+    /// How long a node that may have lost its last entries waits for silent members. With `max`,
+    /// it never stops waiting.
     package var doubtTicks = 6_000
     /// The most bytes of entries in one append, headers included. The first entry is always sent,
     /// whatever its size.

@@ -2,10 +2,15 @@ import Primitives
 import Raft
 import Testing
 
-/// Node 1 may have lost entries after its second one. Node 2 asks for its vote.
+/// Node 1 may have lost entries of term 1 after its second one. Node 2 asks for its vote. The
+/// golden scripts `doubt-*.txt` play the model checker's counterexamples.
 struct DoubtTests {
-    private func bench(voters: [UInt16] = [1, 2, 3]) throws -> Bench {
-        try Bench(voters: voters, terms: [1, 1], isEndInDoubt: true) { $0.doubtTicks = 100 }
+    private func bench(voters: [UInt16] = [1, 2, 3], doubtTicks: Int = 100) throws -> Bench {
+        var bench = try Bench(voters: voters, terms: [1, 1], doubtTerm: 1) {
+            $0.doubtTicks = doubtTicks
+        }
+        bench.perform { $0.start(effects: &$1) }
+        return bench
     }
 
     private func askForVote(_ bench: inout Bench, for last: LogPosition) -> Bool {
@@ -15,10 +20,27 @@ struct DoubtTests {
     }
 
     private func claim(
-        _ last: LogPosition, term: UInt64 = 1, hasLed: Bool = false, canCampaign: Bool = true
+        _ last: LogPosition, term: UInt64 = 2, hasLed: Bool = false, canCampaign: Bool = true,
+        waitedTicks: UInt32? = nil
     ) -> LogClaim {
-        let standing = LogClaim.Standing(term: Term(term), hasLed: hasLed, canCampaign: canCampaign)
+        let standing = LogClaim.Standing(
+            term: Term(term), hasLed: hasLed, canCampaign: canCampaign,
+            doubt: waitedTicks.map { LogClaim.Doubt(term: Term(1), waitedTicks: $0) })
         return LogClaim(last: last, standing: standing)
+    }
+
+    @Test func nodeInDoubtMovesOnByOneTermAndClaimsItOnceItIsSynced() throws {
+        var bench = try bench()
+        #expect(bench.writes.map(\.hardState) == [HardState(term: Term(2), vote: nil)])
+        #expect(bench.raft.claim(canCampaign: true).standing?.term == Term(1))
+        bench.sync()
+        #expect(bench.raft.claim(canCampaign: true).standing?.term == Term(2))
+    }
+
+    @Test func restartInDoubtCostsNoFurtherTerm() throws {
+        var bench = try Bench(terms: [1, 1], term: 2, doubtTerm: 1)
+        bench.perform { $0.start(effects: &$1) }
+        #expect(bench.raft.term == Term(2) && bench.raft.isInDoubt)
     }
 
     @Test func nodeInDoubtVotesOnlyForTheNewestOfAllLogs() throws {
@@ -60,29 +82,49 @@ struct DoubtTests {
         bench.hear([2: claim(at(1, 3), hasLed: true)])
         #expect(!askForVote(&bench, for: at(1, 2)))
         #expect(askForVote(&bench, for: at(1, 3)))
-        #expect(bench.raft.forcedElections.map(\.isPrecaution) == [true])
+        #expect(bench.raft.forcedElections.isEmpty)
     }
 
-    @Test func leaderThatHadASuccessorProvesNothing() throws {
-        var bench = try bench(voters: [1, 2, 3, 4, 5])
-        bench.hear([2: claim(at(1, 3), hasLed: true), 3: claim(at(1, 2), term: 2)])
-        #expect(!askForVote(&bench, for: at(1, 3)))
+    @Test func nodeThatWaitsForeverForcesNoElectionAndNamesTheSilentMember() throws {
+        var bench = try bench(doubtTicks: .max)
+        for _ in 0..<3 { bench.hear([2: claim(at(1, 2), waitedTicks: .max)], ticks: 1 << 31) }
+        #expect(!askForVote(&bench, for: at(1, 2)))
+        #expect(bench.raft.awaitedMembers == [NodeID(3)])
     }
 
-    /// Node 3 may have lost its vote for a later leader, and node 1 that leader's entries.
-    @Test func twoNodesInDoubtAreNoWitnessesForEachOther() throws {
-        var bench = try bench(voters: [1, 2, 3, 4, 5])
-        var torn = claim(at(1, 2))
-        torn.isInDoubt = true
-        bench.hear([2: claim(at(1, 3), hasLed: true), 3: torn])
-        #expect(!askForVote(&bench, for: at(1, 3)))
-    }
-
-    /// Node 3 may have entries of terms 8 and 9, which node 1 has lost with its last records.
-    @Test func forcedElectionReusesNoTermThatMayBeLost() throws {
+    @Test func nodeInDoubtThatComesLateJoinsTheOthersWait() throws {
         var bench = try bench()
-        bench.hear([2: claim(at(1, 2), term: 7)], ticks: 100)
-        #expect(bench.writes.last?.hardState == HardState(term: Term(1_007), vote: nil))
+        bench.hear([2: claim(at(1, 2), waitedTicks: 90)])
+        #expect(!askForVote(&bench, for: at(1, 2)))
+        bench.hear([2: claim(at(1, 2), waitedTicks: 90)], ticks: 10)
+        #expect(askForVote(&bench, for: at(1, 2)))
+    }
+
+    @Test func waitOfANodeInDoubtBeginsAgainAfterALeaderHasLasted() throws {
+        var bench = try bench()
+        bench.hear([2: claim(at(1, 2))], ticks: 100)
+        bench.receive(.heartbeat(3), from: 3)
+        bench.hear([3: claim(at(3, 9), term: 3)], ticks: 200)
+        #expect(bench.raft.awaitsAllLogs)
+    }
+
+    @Test func nodeInDoubtAwaitsTheMembersThatItsLostEntriesHaveAdded() throws {
+        var bench = try bench()
+        let members = [1, 2, 4].map { NodeInstance(NodeID($0)) }
+        bench.perform { raft, _ in raft.record(members: members, asOf: LogIndex(3)) }
+        bench.hear([2: claim(at(1, 3)), 3: claim(at(1, 2))])
+        #expect(!askForVote(&bench, for: at(1, 3)), "node 4 may have entry 4")
+        bench.hear([4: claim(at(1, 3))])
+        #expect(askForVote(&bench, for: at(1, 3)))
+    }
+
+    /// Its disk may only be unmounted.
+    @Test func emptyNodeDoesNotSpeakForTheMemberThatItReplaces() throws {
+        var bench = try bench()
+        let empty = NodeInstance(NodeID(3), Incarnation(7))
+        bench.perform { $0.record(claim(.zero), of: empty, effects: &$1) }
+        bench.hear([2: claim(at(1, 2))])
+        #expect(!askForVote(&bench, for: at(1, 2)))
     }
 
     @Test func nodeThatHasFollowedOneForcedElectionIsNotStoppedByTheNext() throws {
@@ -109,6 +151,6 @@ extension Bench {
         for (node, claim) in claims {
             perform { $0.record(claim, of: NodeInstance(NodeID(node)), effects: &$1) }
         }
-        perform { $0.wait(ticks: ticks, hearing: claims.map { NodeID($0.key) }, effects: &$1) }
+        raft.wait(ticks: ticks, hearing: claims.map { NodeID($0.key) })
     }
 }

@@ -276,7 +276,8 @@ struct HandshakeTests {
         let released = ProtocolVersionRange(oldest: 4, newest: 5)
         for (versions, others, agreed) in [
             (older, ProtocolVersionRange.supported, 4), (.supported, older, 4),
-            (released, .supported, 5), (.supported, released, 5), (.supported, .supported, 10),
+            (released, .supported, 5), (.supported, released, 5), (.supported, .supported, 11),
+            (ProtocolVersionRange(oldest: 4, newest: 10), .supported, 10),
             (ProtocolVersionRange(oldest: 4, newest: 9), .supported, 9),
             (ProtocolVersionRange(oldest: 4, newest: 8), .supported, 8),
             (ProtocolVersionRange(oldest: 4, newest: 7), .supported, 7),

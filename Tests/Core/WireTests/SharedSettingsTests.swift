@@ -41,9 +41,22 @@ private let logReportWithStanding = LogReport(
     #expect(Hex.encode(writer.bytes) == "fe" + last + "0e" + "0600000000000000" + "00")
 }
 
+/// Its node has led term 0, and is now in term 6.
+private let logReportWithDoubt = LogReport(
+    LogClaim(
+        last: .zero,
+        standing: LogClaim.Standing(
+            term: Term(6), hasLed: true, doubt: LogClaim.Doubt(term: Term(5), waitedTicks: 9))))
+
+@Test func logReportForProtocolTenNamesNoDoubtAndNoEarlierLeadership() {
+    var report = logReportWithDoubt
+    report.limitToProtocol10()
+    #expect(report.claim.standing == LogClaim.Standing(term: Term(6)))
+}
+
 @Test(
     arguments: [nil, MemoryReport(headroom: .scarce, spareBytes: 7)],
-    [nil, LogReport(LogClaim(last: .zero)), logReport, logReportWithStanding])
+    [nil, LogReport(LogClaim(last: .zero)), logReport, logReportWithStanding, logReportWithDoubt])
 func gossipKeepsEachOfItsOptionalParts(memory: MemoryReport?, log: LogReport?) throws {
     let gossip = Gossip(
         state: StateDigest(index: .zero, digest: 1),

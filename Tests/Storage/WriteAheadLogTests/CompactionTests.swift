@@ -152,7 +152,7 @@ struct CompactionTests {
         #expect(log.spareBytesMissing == 0)
         log.dropSpare()
         #expect(log.spareBytesMissing == Fixture.options.segmentBytes)
-        #expect(try log.disk.list(directory: Fixture.directory).count == 1)
+        #expect(try log.fileCount == 1)
         try log.commit(Fixture.write(1, Fixture.entries(1...40, bytes: 100)))
         #expect(log.segments.count > 2)
         while try log.prepareSpare() != .ready {}
@@ -168,8 +168,7 @@ struct CompactionTests {
         #expect(log.segments.count == 2)
         let path = Fixture.path(ofSegment: 2)
         #expect(log.disk.contents(of: path)?.count == Fixture.options.segmentBytes)
-        let names = try log.disk.list(directory: Fixture.directory)
-        #expect(names.count == 2, "the spare is used up")
+        #expect(try log.fileCount == 2, "the spare is used up")
     }
 
     @Test func withoutASpareAFileGrowsAheadOfItsRecords() throws {
@@ -189,7 +188,7 @@ struct CompactionTests {
 
     @Test func preallocationOnAFullDiskIsHarmless() throws {
         var log = try Fixture.newLog(options: Fixture.options(preallocatedBytes: 1_500))
-        log.disk.faults.capacityBytes = 1_000
+        log.disk.faults.capacityBytes = log.disk.usedBytes + 480
         for id in UInt64(1)...5 { try log.commit(Fixture.write(id, [Fixture.entry(id)])) }
         log.disk.faults.capacityBytes = nil
         #expect(try Fixture.open(log.disk).restored.last.index == LogIndex(5))
@@ -199,7 +198,7 @@ struct CompactionTests {
         var log = try Fixture.newLog()
         while try log.prepareSpare() != .ready {}
         var reopened = try Fixture.open(log.disk).log
-        #expect(try reopened.disk.list(directory: Fixture.directory).count == 1)
+        #expect(try reopened.fileCount == 1)
         #expect(try reopened.prepareSpare() == .more)
     }
 }

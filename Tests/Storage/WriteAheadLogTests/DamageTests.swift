@@ -180,8 +180,7 @@ struct DamageTests {
         for name in ["notes.txt", "1.wal", "0000000000000000000x.wal"] {
             _ = try disk.open(Fixture.directory + "/" + name, mode: .create)
         }
-        var log = try Fixture.open(disk).log
-        #expect(try log.disk.list(directory: Fixture.directory).count == 4)
+        #expect(try Fixture.open(disk).log.fileCount == 4)
     }
 
     /// The records are valid and at the right offset of the right segment, but belong to another

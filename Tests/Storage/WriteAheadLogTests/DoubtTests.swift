@@ -32,12 +32,12 @@ struct DoubtTests {
     }
 
     private func isInDoubt(_ disk: SimulatedDisk) throws -> Bool {
-        try Fixture.open(disk, committed: LogIndex(60)).restored.marks.isEndInDoubt
+        try Fixture.open(disk, committed: LogIndex(60)).restored.marks.doubtTerm != nil
     }
 
     @Test func wholeLogIsNotInDoubt() throws {
         #expect(try !isInDoubt(recycledLog().disk))
-        #expect(try !Fixture.open(Fixture.disk()).restored.marks.isEndInDoubt)
+        #expect(try Fixture.open(Fixture.disk()).restored.marks.doubtTerm == nil)
     }
 
     @Test func anyDamageToTheLastBatchRaisesDoubt() throws {
@@ -57,7 +57,7 @@ struct DoubtTests {
         var random = PRNG(seed: 1)
         disk.crash(random: &random)
         var (log, restored) = try Fixture.open(disk, committed: LogIndex(60))
-        #expect(restored.marks.isEndInDoubt)
+        #expect(restored.marks.doubtTerm == Term(1))
         var write = Fixture.write(1)
         let elections = [6, 10].map { ForcedElection(term: Term($0), lastKept: restored.last) }
         for marks in [DoubtMarks(forcedElections: elections), DoubtMarks()] {

@@ -150,7 +150,7 @@ struct FailureTests {
     /// The same bytes go to the same place once there is space.
     @Test func syncSucceedsOnceAFullDiskHasSpace() throws {
         var log = try Fixture.newLog()
-        log.disk.faults.capacityBytes = 1_500
+        log.disk.faults.capacityBytes = log.disk.usedBytes + 980
         var last: UInt64 = 0
         #expect(throws: WALError.self) {
             while last < 100 {

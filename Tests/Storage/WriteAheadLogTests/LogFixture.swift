@@ -103,6 +103,14 @@ extension WriteAheadLog {
 }
 
 extension WriteAheadLog where D == SimulatedDisk {
+    /// The number of files in its directory, besides the copies of the term and vote.
+    var fileCount: Int {
+        get throws {
+            var disk = disk
+            return try disk.list(directory: directory).count - HardStateCopies.fileNames.count
+        }
+    }
+
     /// The power fails during the `operations`th operation from here.
     mutating func losePower(after operations: Int) {
         disk.faults.losesPowerAt = disk.operations + operations

@@ -1,22 +1,23 @@
 // Keeps a node that may have lost its last entries from helping to forget them.
 //
 // Raft relies on a voter to refuse a candidate that lacks an entry which the voter has
-// acknowledged. A node that drops a bad last record at startup can't be sure of that
-// (`LogScan.swift`). For example, A and B commit entry 20 while C is down. Then both lose power,
-// and B's copy is damaged. B and C could now elect a leader without entry 20.
+// acknowledged. A node that drops bad records at startup can't be sure of that (`LogScan.swift`).
+// For example, A and B commit entry 20 while C is down. Then both lose power, and B's copy is
+// damaged. B and C could now elect a leader without entry 20.
 //
-// So a node in doubt votes only for a log that has everything that it may have lost. It can know
-// that in two ways, and neither takes longer than any election:
+// Such a node is *in doubt*. It still has its term T, so it can only have lost entries that it
+// acknowledged in T or before. It moves on to T + 1 at once, and votes only for a log that has all
+// those entries. It can know that in two ways, and neither takes longer than an election:
 //
-// - It has heard from every voter, and the log is as new as all of theirs.
-// - The log is as new as that of the latest leader, which has run ever since (`latestLeadersEnd`).
+// - It has heard every member in a term after T, and the log is as new as all of theirs.
+// - The log is as new as that of a former leader of T or a later term, which has kept running.
 //
-// A may never return, so B stops waiting once it has heard a majority for a minute. If B then votes
-// for a log that may not be the newest, that is a *forced election*. The members store it and tell
-// each other, so that A doesn't drop entry 20 in silence if it comes back. Even then, B passes over
-// no newer log that it hears, so a forced election loses only what silent members have.
+// A may never return, so B stops waiting after `doubtTicks`. If B then votes for a log that may not
+// be the newest, that is a *forced election* (`ForcedElections.swift`). Even then, B passes over no
+// newer log that it hears, so a forced election loses only what silent members have.
 //
-// The doubt ends when the node has caught up with a leader.
+// The doubt ends when the node has caught up with a leader. `Doubt.md` argues each of these rules,
+// and a model checker explores them.
 
 package import Primitives
 
@@ -24,14 +25,30 @@ package import Primitives
 package struct LogClaim: Hashable, Sendable {
     /// The member's part in elections.
     package struct Standing: Hashable, Sendable {
+        /// The term on its disk, because a crash could take a later one back.
         package var term: Term
-        /// Whether the member has led that term and stepped down, without a restart since.
+        /// Whether it has led the term of its last entry and stepped down, without a restart since.
         package var hasLed: Bool
         package var canCampaign: Bool
-        package init(term: Term, hasLed: Bool = false, canCampaign: Bool = true) {
+        /// Nil if it isn't in doubt, and before peer protocol 11.
+        package var doubt: Doubt?
+        package init(
+            term: Term, hasLed: Bool = false, canCampaign: Bool = true, doubt: Doubt? = nil
+        ) {
             self.term = term
             self.hasLed = hasLed
             self.canCampaign = canCampaign
+            self.doubt = doubt
+        }
+    }
+
+    /// The member's `LogDoubt`, as far as other nodes in doubt need it.
+    package struct Doubt: Hashable, Sendable {
+        package var term: Term
+        package var waitedTicks: UInt32
+        package init(term: Term, waitedTicks: UInt32) {
+            self.term = term
+            self.waitedTicks = waitedTicks
         }
     }
 
@@ -45,63 +62,38 @@ package struct LogClaim: Hashable, Sendable {
         self.isInDoubt = isInDoubt
         self.standing = standing
     }
-
-    fileprivate var term: Term { standing?.term ?? last.term }
 }
 
 /// What a node in doubt knows of the other members' logs.
 struct LogDoubt: Sendable {
-    /// How long the node still waits for silent voters.
-    fileprivate var ticksLeft: Int
+    /// The latest term in which this node can have acknowledged an entry that it has lost.
+    let term: Term
+    /// For how long a majority has been heard without a leader.
+    fileprivate var waitedTicks: UInt32 = 0
+    fileprivate var ticksWithLeader = 0
     /// Each member's latest claim.
     fileprivate var claims: [NodeID: LogClaim] = [:]
     /// The other voters that are heard at the moment.
     fileprivate var heard: [NodeID] = []
-    /// The end of a log that is known to have everything that this node has lost.
-    fileprivate var sufficientEnd: LogPosition?
-    fileprivate var hasSkippedTerms = false
+    /// The end of a former leader's log, which has everything that this node has lost.
+    fileprivate var formerLeadersEnd: LogPosition?
+    /// The members, if a peer knows newer ones than this node's log has.
+    fileprivate var newerMembers: (index: LogIndex, instances: [NodeInstance])?
 
-    /// The number of terms that a node skips before it votes without having heard everybody. It may
-    /// also have lost the record of a vote. If the election reused that term, two different entries
-    /// could have the same term and index, and Raft would take them for the same entry.
-    fileprivate static let skippedTerms: UInt64 = 1_000
+    /// Once a leader has lasted for this long, the next outage has a wait of its own.
+    fileprivate static let lastingLeaderTicks = 200
 
-    init(_ configuration: RaftConfiguration) { ticksLeft = configuration.doubtTicks }
-}
-
-/// An election whose winner may have lacked committed entries.
-package struct ForcedElection: Hashable, Sendable {
-    package var term: Term
-    /// The candidate's last entry.
-    package var lastKept: LogPosition
-    package init(term: Term, lastKept: LogPosition) {
-        self.term = term
-        self.lastKept = lastKept
-    }
-
-    /// Records an election whose winner had every entry up to the end of `keptTerm`.
-    fileprivate init(term: Term, keptTerm: Term) {
-        self.init(term: term, lastKept: LogPosition(term: keptTerm, index: Self.endOfTerm))
-    }
-
-    /// Whether the winner lacked nothing, unless a disk has lost more than its last write. Nobody
-    /// is warned of such an election, but a member with later entries still keeps them.
-    package var isPrecaution: Bool { lastKept.index == Self.endOfTerm }
-
-    private static let endOfTerm = LogIndex(UInt64(Int64.max))
-
-    /// A node remembers the latest ones, up to this number.
-    package static let countMax = 8
+    init(term: Term) { self.term = term }
 }
 
 /// What a node stores on disk about its doubt, beside its log.
 package struct DoubtMarks: Hashable, Sendable {
-    /// Whether the log may have lost entries at its end that this node had acknowledged.
-    package var isEndInDoubt: Bool
+    /// Set if the log may have lost entries that this node acknowledged in this term or before.
+    package var doubtTerm: Term?
     /// Oldest first.
     package var forcedElections: [ForcedElection]
-    package init(isEndInDoubt: Bool = false, forcedElections: [ForcedElection] = []) {
-        self.isEndInDoubt = isEndInDoubt
+    package init(doubtTerm: Term? = nil, forcedElections: [ForcedElection] = []) {
+        self.doubtTerm = doubtTerm
         self.forcedElections = forcedElections
     }
 }
@@ -110,112 +102,144 @@ extension Raft {
     /// Whether this node may lack entries that it had acknowledged before it started.
     package var isInDoubt: Bool { doubt != nil }
 
-    /// Whether this node is in doubt, and its time to wait for silent voters hasn't run out.
-    package var awaitsAllLogs: Bool { doubt.map { $0.ticksLeft > 0 } ?? false }
+    /// Whether this node is in doubt, and its time to wait for silent members hasn't run out.
+    package var awaitsAllLogs: Bool {
+        doubt.map { $0.waitedTicks < configuration.doubtTicks } ?? false
+    }
 
-    /// Whether this node has led the current term since it started, and has stepped down.
-    package var hasLedThisTerm: Bool { ledTerm == term && role != .leader }
+    /// The members without whose claims this node may not vote.
+    package var awaitedMembers: [NodeID] {
+        guard let doubt, awaitsAllLogs, doubt.formerLeadersEnd == nil else { return [] }
+        return otherMembers(doubt).filter { lastAfterDoubtTerm(of: $0, doubt) == nil }
+    }
+
+    /// What this node tells the others about its log.
+    package func claim(canCampaign: Bool) -> LogClaim {
+        let standing = LogClaim.Standing(
+            term: syncedTerm, hasLed: ledTerm == log.last.term && role != .leader,
+            canCampaign: canCampaign,
+            doubt: doubt.map { LogClaim.Doubt(term: $0.term, waitedTicks: $0.waitedTicks) })
+        return LogClaim(last: lastPositionForVoting, isInDoubt: isInDoubt, standing: standing)
+    }
+
+    /// Moves on to the next term, so that no leader goes on that has counted this node's lost
+    /// entries as stored.
+    mutating func leaveDoubtTerm(_ effects: inout RaftEffects) {
+        // A planted bug, which only the simulator can switch on.
+        if Mutant.doubtKeepsTerm.isPlanted { return }
+        guard let doubt, term <= doubt.term else { return }
+        follow(term: doubt.term.next, effects: &effects)
+        issueWrite(&effects)
+    }
+
+    /// Records the members that a peer knows to be committed. This node may have lost the entry
+    /// that added some of them, and they may have the other copies of its later entries.
+    package mutating func record(members: [NodeInstance], asOf index: LogIndex) {
+        guard let doubt, index > doubt.newerMembers?.index ?? membershipIndex else { return }
+        self.doubt?.newerMembers = (index, members)
+        for member in members where !isCurrent(member, doubt) {
+            self.doubt?.claims[member.node] = nil
+        }
+    }
 
     /// Records what a member says about its log.
     package mutating func record(
         _ claim: LogClaim, of member: NodeInstance, effects: inout RaftEffects
     ) {
-        doubt?.claims[member.node] = claim
-        guard membership.hasMember(member) else {
-            // A wiped member has forgotten its votes, too.
-            doubt?.claims[member.node]?.isInDoubt = true
+        if let doubt, isCurrent(member, doubt) {
+            self.doubt?.claims[member.node] = claim
+            if !doubt.heard.contains(member.node) { self.doubt?.heard.append(member.node) }
+            var isTrusted = claim.standing?.hasLed == true && claim.last.term >= doubt.term
+            plant(.deposedLeaderTrusted) { isTrusted = claim.standing?.hasLed == true }
+            plant(.latestLeaderIgnored) { isTrusted = false }
+            if isTrusted, doubt.formerLeadersEnd == nil {
+                self.doubt?.formerLeadersEnd = claim.last
+            }
+        }
+        // A member in doubt needs this node's claim from its own new term.
+        guard claim.isInDoubt, membership.hasMember(member), let standing = claim.standing else {
             return
         }
-        if doubt?.heard.contains(member.node) == false { doubt?.heard.append(member.node) }
-        // The member has skipped terms. Learning that from a rejection would cost another timeout.
-        guard claim.isInDoubt, claim.term > term, leader == nil else { return }
-        follow(term: claim.term, effects: &effects)
-        issueWrite(&effects)
+        if standing.term > term {
+            follow(term: standing.term, effects: &effects)
+            issueWrite(&effects)
+        }
+        // That term has deposed this node, which is likely to win again. So it campaigns at once.
+        if ledTerm?.next == term, role == .follower(leader: nil), hardState.vote == nil {
+            timer.shorten(to: configuration.heartbeatTicks)
+        }
     }
 
     /// Lets time pass for a node in doubt.
     /// - Parameter heard: the other voters from which frames are arriving.
-    package mutating func wait(ticks: Int, hearing heard: [NodeID], effects: inout RaftEffects) {
+    package mutating func wait(ticks: Int, hearing heard: [NodeID]) {
         guard var doubt else { return }
-        doubt.heard = heard
-        var hearsMajority = voterSets.hasMajority { $0 == id || heard.contains($0) }
-        // A planted bug, which only the simulator can switch on.
+        defer { self.doubt = doubt }
+        doubt.heard = heard.filter { doubt.claims[$0] != nil }
+        guard leader == nil else {
+            doubt.ticksWithLeader += ticks
+            if doubt.ticksWithLeader >= LogDoubt.lastingLeaderTicks { doubt.waitedTicks = 0 }
+            return
+        }
+        doubt.ticksWithLeader = 0
+        var hearsMajority = voterSets.hasMajority { $0 == id || doubt.heard.contains($0) }
         plant(.minuteRunsAlone) { hearsMajority = true }
-        if hearsMajority { doubt.ticksLeft = max(0, doubt.ticksLeft - ticks) }
-        doubt.sufficientEnd = doubt.sufficientEnd ?? latestLeadersEnd(doubt)
-        let hasWaitedEnough = doubt.ticksLeft == 0 || doubt.sufficientEnd != nil
-        if hasWaitedEnough, !doubt.hasSkippedTerms, leader == nil {
-            doubt.hasSkippedTerms = true
-            skipTerms(after: doubt.claims.values.reduce(term) { max($0, $1.term) }, &effects)
-        }
-        self.doubt = doubt
-    }
-
-    private mutating func skipTerms(after highest: Term, _ effects: inout RaftEffects) {
-        if Mutant.termsNotSkipped.isPlanted { return }
-        follow(term: Term(highest.rawValue + LogDoubt.skippedTerms), effects: &effects)
-        issueWrite(&effects)
-    }
-
-    /// Where the log of the latest leader ends, if this node hears it and it has run ever since.
-    /// That log has every entry that this node has acknowledged.
-    ///
-    /// The latest leader is that of the highest term which a majority knows. Any later leader would
-    /// have needed this node's vote, and then its acknowledgement. Those are two writes, and a torn
-    /// log loses only the last, so this node would know the term. That isn't true of two nodes in
-    /// doubt, because one may have lost the vote and the other the entries. So they don't both
-    /// count towards the majority.
-    private func latestLeadersEnd(_ doubt: LogDoubt) -> LogPosition? {
-        if Mutant.latestLeaderIgnored.isPlanted { return nil }
-        let isKnownToMajority = voterSets.hasMajority { voter in
-            if voter == id { return true }
-            guard let claim = doubt.claims[voter] else { return false }
-            return claim.standing != nil && !claim.isInDoubt
-        }
-        guard isKnownToMajority else { return nil }
-        var highest = doubt.claims.values.reduce(term) { max($0, $1.term) }
-        let leaders = doubt.heard.compactMap { doubt.claims[$0] }
-            .filter { $0.standing?.hasLed == true && !$0.isInDoubt }
-        plant(.deposedLeaderTrusted) { highest = leaders.first?.term ?? highest }
-        return leaders.first { $0.term == highest }?.last
+        guard hearsMajority else { return }
+        // A node that comes late joins the others' wait, or the outage would last for both.
+        var others = doubt.heard.compactMap { doubt.claims[$0]?.standing?.doubt?.waitedTicks }
+        plant(.waitNotShared) { others = [] }
+        doubt.waitedTicks = others.reduce(UInt32(clamping: Int(doubt.waitedTicks) + ticks), max)
     }
 
     /// Whether the doubt, if any, lets this node vote for a log that ends at `last`.
     func doubtAllowsVote(for last: LogPosition) -> Bool {
         if Mutant.doubtIgnored.isPlanted { return true }
-        guard let doubt, !isAtLeastAsNewAsAllVoters(last) else { return true }
+        guard let doubt, !hasAllLostEntries(last) else { return true }
         var passesOverNewerLog = doubt.heard.contains { voter in
             guard voterSets.isVoter(voter), let claim = doubt.claims[voter] else { return false }
             return claim.last > last && claim.standing?.canCampaign != false
         }
         plant(.newerLogPassedOver) { passesOverNewerLog = false }
-        guard doubt.hasSkippedTerms, !passesOverNewerLog else { return false }
-        return doubt.ticksLeft == 0 || isSufficient(last)
+        return !awaitsAllLogs && !passesOverNewerLog
     }
 
-    /// Records a forced election if this node votes for a log that may not be the newest. Called
-    /// when this node votes in the current term, for itself or for another.
-    mutating func recordVote(for last: LogPosition) {
-        guard isInDoubt, !isAtLeastAsNewAsAllVoters(last) else { return }
-        let election =
-            isSufficient(last)
-            ? ForcedElection(term: term, keptTerm: last.term)
-            : ForcedElection(term: term, lastKept: last)
-        store(forcedElections + [election])
+    /// Whether a log that ends at `last` is known to have every entry that this node has lost.
+    func hasAllLostEntries(_ last: LogPosition) -> Bool {
+        guard let doubt else { return true }
+        return isAtLeastAsNewAsFormerLeader(last, doubt) || isAtLeastAsNewAsAllVoters(last, doubt)
     }
 
-    private func isSufficient(_ last: LogPosition) -> Bool {
-        guard let end = doubt?.sufficientEnd else { return false }
-        return last >= end
+    private func isAtLeastAsNewAsFormerLeader(_ last: LogPosition, _ doubt: LogDoubt) -> Bool {
+        doubt.formerLeadersEnd.map { $0 <= last } ?? false
     }
 
-    /// Whether all other voters have reported their logs, and none of them ends after `last`.
-    private func isAtLeastAsNewAsAllVoters(_ last: LogPosition) -> Bool {
-        voterSets.members.allSatisfy { member in
-            if member == id || !voterSets.isVoter(member) { return true }
-            guard let claim = doubt?.claims[member] else { return false }
-            return claim.last <= last
+    /// Learners count too, because this node may have lost the entry that promoted them.
+    private func isAtLeastAsNewAsAllVoters(_ last: LogPosition, _ doubt: LogDoubt) -> Bool {
+        otherMembers(doubt).allSatisfy { member in
+            lastAfterDoubtTerm(of: member, doubt).map { $0 <= last } ?? false
         }
+    }
+
+    /// Where the member's log ends. Nil unless the member has left the doubt's term, because until
+    /// then it may still get more of the entries that this node has lost.
+    ///
+    /// The same goes for the other members' doubts. Otherwise A could pass an entry on to B after
+    /// B's claim, and lose it before its own claim, so that neither claim would show the entry.
+    private func lastAfterDoubtTerm(of member: NodeID, _ doubt: LogDoubt) -> LogPosition? {
+        guard let claim = doubt.claims[member] else { return nil }
+        let latest = doubt.claims.values.compactMap(\.standing?.doubt?.term).reduce(doubt.term, max)
+        // A version before 0.6.0 doesn't name its term.
+        let hasLeftTerm = claim.standing.map { $0.term > latest } ?? true
+        return hasLeftTerm ? claim.last : nil
+    }
+
+    private func otherMembers(_ doubt: LogDoubt) -> [NodeID] {
+        (doubt.newerMembers?.instances.map(\.node) ?? voterSets.members).filter { $0 != id }
+    }
+
+    /// A wiped member isn't current. It can't speak for its former disk, which may still exist.
+    private func isCurrent(_ member: NodeInstance, _ doubt: LogDoubt) -> Bool {
+        doubt.newerMembers?.instances.contains(member) ?? membership.hasMember(member)
     }
 
     /// Call this once the log has everything that a leader had committed after this node started.
@@ -225,51 +249,7 @@ extension Raft {
         issueWrite(&effects)
     }
 
-    /// Replaces the forced elections that this node remembers.
-    package mutating func remember(_ elections: [ForcedElection], effects: inout RaftEffects) {
-        store(elections)
-        issueWrite(&effects)
-    }
-
-    private mutating func store(_ elections: [ForcedElection]) {
-        var latest = Set(elections).sorted { ($0.term, $0.lastKept) < ($1.term, $1.lastKept) }
-        while latest.count > ForcedElection.countMax {
-            latest.remove(at: latest.firstIndex(where: \.isPrecaution) ?? 0)
-        }
-        plant(.earlierElectionsForgotten) { latest = latest.suffix(1) }
-        guard latest != forcedElections else { return }
-        forcedElections = latest
-        writeTracker.stage(doubtMarks)
-    }
-
-    private var doubtMarks: DoubtMarks {
-        DoubtMarks(isEndInDoubt: isInDoubt, forcedElections: forcedElections)
-    }
-
-    /// The index of this node's first entry that the winner of a forced election may have lacked.
-    /// Nil if this node has no such entry.
-    package var firstEntryMissedByElection: LogIndex? {
-        // Find the elections that came after this log's last term, but whose winner's log ended
-        // before this one. The missed entries begin after the last one that both logs can share.
-        forcedElections.filter { log.last.term < $0.term && log.last > $0.lastKept }
-            .map { firstEntry(notIn: $0.lastKept) }.min()
-    }
-
-    /// The first entry that a log which ends at `end` is known to lack. It may be compacted.
-    private func firstEntry(notIn end: LogPosition) -> LogIndex {
-        log.base > end ? min(log.base.index, end.index.next) : log.newest(atMost: end).index.next
-    }
-
-    /// Whether the leader's message may make this node drop entries.
-    package func mayDropEntries(for message: Message) -> Bool {
-        if case .snapshotOffer(let offer) = message { return !log.matches(offer.base) }
-        guard case .appendRequest(let request) = message else { return false }
-        // Compacted entries can't be compared, so this node would acknowledge them unseen.
-        if !forcedElections.isEmpty, let missed = firstEntryMissedByElection,
-            missed <= log.base.index
-        {
-            return true
-        }
-        return request.entries.contains { $0.index <= log.last.index && !log.matches($0.position) }
+    var doubtMarks: DoubtMarks {
+        DoubtMarks(doubtTerm: doubt?.term, forcedElections: forcedElections)
     }
 }

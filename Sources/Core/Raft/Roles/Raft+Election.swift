@@ -23,6 +23,7 @@ extension Raft {
     /// Called once, after `eligibility` is set and before any other input. If this node is the only
     /// voter, it needn't wait to find out that there is no leader.
     package mutating func start(effects: inout RaftEffects) {
+        leaveDoubtTerm(&effects)
         guard eligibility == .full, voterSets.hasQuorum({ $0 == id }) else { return }
         campaign(effects: &effects)
     }

@@ -27,11 +27,14 @@ package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible
     package static let withLogReports: UInt8 = 9
     /// Gossip also has the sender's standing in elections.
     package static let withStandings: UInt8 = 10
+    /// A standing also describes its node's doubt, and `hasLed` outlasts the term.
+    package static let withDoubts: UInt8 = 11
 
     /// The versions that Holdfast 0.1 speaks.
     package static let firstRelease = ProtocolVersionRange(oldest: checksummed, newest: checksummed)
     /// The versions that this program speaks.
-    package static let supported = ProtocolVersionRange(oldest: checksummed, newest: withStandings)
+    package static let supported = ProtocolVersionRange(
+        oldest: checksummed, newest: withDoubts)
 
     package var description: String { oldest == newest ? "\(newest)" : "\(oldest) to \(newest)" }
 

@@ -2,6 +2,7 @@ import API
 import Inventory
 import NodeCore
 import Primitives
+import Raft
 
 /// Some settings should be the same on all members (`SharedSetting`). Nodes exchange digests of
 /// these settings, so that they can report a difference without revealing a value.
@@ -53,6 +54,7 @@ extension NodeConfiguration {
         case .corsOrigins: list(api.corsOrigins.map(\.text))
         case .sendsMail: "\(api.sendsMail)"
         case .groups: "\(api.groupCount)"
+        case .doubtWaitSeconds: "\(core.raft.doubtTicks)"
         }
     }
 

@@ -85,6 +85,7 @@ extension NodeConfiguration {
             "election_timeout_max_ms", 50...120_000, .milliseconds, into: &elections.timeoutMax)
         try root.read(
             "disconnect_timeout_ms", 10...120_000, .milliseconds, into: &elections.disconnect)
+        core.raft.doubtTicks = try root.doubtTicks() ?? core.raft.doubtTicks
     }
 
     private mutating func readHolds(
@@ -239,6 +240,7 @@ extension NodeConfiguration {
             raft.electionTicksMax = ticks(elections.timeoutMax)
             raft.disconnectTicks = ticks(elections.disconnect)
             raft.uncommittedBytesMax = core.raft.uncommittedBytesMax
+            raft.doubtTicks = core.raft.doubtTicks
             try raft.validate()
             return raft
         } catch {
@@ -263,6 +265,22 @@ extension ConfigurationObject {
     fileprivate mutating func nodeID() throws(ConfigurationError) -> NodeID {
         guard let id = try number("node_id", 1...65_535) else { throw error("node_id", .missing) }
         return NodeID(UInt16(id))
+    }
+
+    /// Reads `doubt_wait_seconds`, which is a number or "forever".
+    fileprivate mutating func doubtTicks() throws(ConfigurationError) -> Int? {
+        let key = "doubt_wait_seconds"
+        // Reading the key twice would list it twice among the known ones.
+        var copy = self
+        guard let text = try? copy.optionalText(key) else {
+            let ticksPerSecond = 1_000 / NodeCoreConfiguration.tick.rawValue
+            return try number(key, 0...86_400).map { Int($0 * ticksPerSecond) }
+        }
+        self = copy
+        guard text == "forever" else {
+            throw error(key, .wrongType(expected: "a whole number, or \"forever\""))
+        }
+        return .max
     }
 
     /// Reads `data_dir`, without surrounding spaces. Version 0.1 took such spaces as part of the

@@ -44,7 +44,7 @@ extension Node {
             logger.warn("this node was removed from the cluster; stop it, or add it again")
         case .clockDisagrees(let offset):
             logger.error(
-                "clock differs from the quorum's, so this node can't be the leader",
+                "clock differs from the quorum's, so this node leads only if no other can",
                 ["offset_ms": .integer(offset.rawValue)])
         case .clocksUndecided(let difference):
             logger.error(
@@ -108,7 +108,7 @@ extension Node {
         case .waiting:
             logger.warn(
                 "the log may have lost its last entries",
-                ["votes": "when it has heard all members or the last leader, or after a minute"])
+                ["votes": "after it hears all members or the last leader, or doubt_wait_seconds"])
         case .waitingEnded:
             logger.warn("this node no longer waits for all members before it votes")
         case .resolved: logger.info("the log is complete again")

@@ -76,7 +76,7 @@ package struct LogReader<D: Disk>: EntrySource {
     /// Throws if the log doesn't continue from an entry that is known to be committed. Startup
     /// makes the same check.
     package func requireReaching(_ committed: LogIndex) throws(WALError) {
-        try scan.requireReaching(committed)
+        try scan.requireReaching(committed, nil)
     }
 
     package mutating func read(

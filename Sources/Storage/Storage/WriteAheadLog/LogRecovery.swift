@@ -1,18 +1,18 @@
 // Turns the files that the last process left behind into a log that can be appended to.
-// `WriteAheadLog.open` takes three steps:
+// `WriteAheadLog.open` takes four steps:
 //
 // 1. `findSegments` checks that the segments belong to this node, and that their numbers have no
 //    gap.
 // 2. `scan` reads their records, and finds where the log ends (`LogScan`).
-// 3. `makeDurable` makes sure that the disk has everything that was just read. It also removes a
-//    bad last record, which may have been an acknowledged entry. So it first stores that the log's
-//    end is in doubt (`DoubtMarks`).
+// 3. `marks` decides whether the log's end is in doubt, also from the copies of term and vote.
+// 4. `makeDurable` makes sure that the disk has everything that was just read. It also removes bad
+//    last records, which may have been acknowledged entries. So it first stores the marks.
 //
 // The last step is needed because being readable doesn't make a record durable. If the last process
 // was killed, or its sync failed, the record may exist only in the kernel's cache. Raft treats the
 // whole restored log as synced, and will acknowledge it to the leader.
 //
-// The first two steps change nothing, so a damaged log stays as it was found. The third may be
+// The first three steps change nothing, so a damaged log stays as it was found. The last may be
 // interrupted at any point, and the next startup then begins again.
 
 import Primitives
@@ -130,15 +130,34 @@ struct LogRecovery<D: Disk> {
         return nil
     }
 
-    /// The `DoubtMarks` that this startup or an earlier one has stored.
-    mutating func marks() throws(WALError) -> DoubtMarks {
-        DoubtMarks(
+    /// The number of terms that a node skips if it may have lost its term, too. That takes it past
+    /// every term in which it can have voted.
+    private static var skippedTerms: UInt64 { 1_000 }
+
+    /// The marks that an earlier startup has stored, with the doubt that this one finds.
+    /// - Parameter copy: nil if no copy of the term and vote can be read.
+    mutating func marks(of scan: LogScan, _ copy: HardStateCopy?) throws(WALError) -> DoubtMarks {
+        var marks = DoubtMarks(
             names: try onDisk { () throws(DiskError) in try disk.list(directory: directory) })
+        let state = scan.metadata.newerHardState(in: copy)
+        let isNewLoss = scan.isEndInDoubt || state != nil
+        var term = (state ?? scan.metadata.hardState).term
+        var isTermCertain = copy?.isCurrent == true
+        // Planted bugs, which only the simulator can switch on.
+        plant(.termsNotSkipped) { isTermCertain = true }
+        plant(.doubtLostInRestart) { marks.doubtTerm = nil }
+        plant(.secondTearIgnored) { term = marks.doubtTerm ?? term }
+        if !isTermCertain { term = Term(term.rawValue + Self.skippedTerms) }
+        // An earlier doubt keeps its term, unless that is unknown.
+        let isEarlierTermUnknown = marks.doubtTerm.map { $0 == .zero || !isTermCertain } ?? false
+        if isNewLoss || isEarlierTermUnknown {
+            marks.doubtTerm = max(marks.doubtTerm ?? term, term)
+        }
+        return marks
     }
 
-    private mutating func recordDoubt() throws(WALError) {
-        var marks = try marks()
-        marks.isEndInDoubt = true
+    private mutating func storeIfInDoubt(_ marks: DoubtMarks) throws(WALError) {
+        guard marks.doubtTerm != nil else { return }
         try retryable { () throws(DiskError) in try marks.store(in: directory, on: &disk) }
     }
 
@@ -151,22 +170,23 @@ struct LogRecovery<D: Disk> {
     /// the beginning of the next segment. If it were rewritten in place, a power failure could
     /// destroy it even though an earlier process had synced and reported it.
     /// - Returns: the size of the newest segment's file.
-    mutating func makeDurable(_ newest: Newest, of scan: inout LogScan) throws(WALError) -> Int {
+    mutating func makeDurable(
+        _ newest: Newest, of scan: inout LogScan, _ marks: DoubtMarks
+    ) throws(WALError) -> Int {
         let end = scan.segments[scan.segments.count - 1].end
         let oldest = scan.segments[0].number
         let syncedEnd = scan.syncedEnd
-        let isEndInDoubt = scan.isEndInDoubt
         let endsCleanly = scan.isKnownSynced && newest.isBlank(from: end)
         if !endsCleanly {
             // Scan the newest segment again, but only its synced part. This comes before any
             // change, because it finds damage if `syncedEnd` is inside a record.
             scan = newest.before
             try scan.scan(newest.bytes, of: newest.header, file: newest.file, upTo: syncedEnd)
-            if isEndInDoubt { try recordDoubt() }
+            try storeIfInDoubt(marks)
             try removeLeftovers(before: oldest)
             return try moveBatch(from: syncedEnd, upTo: end, of: newest, &scan)
         }
-        if isEndInDoubt { try recordDoubt() }
+        try storeIfInDoubt(marks)
         try removeLeftovers(before: oldest)
         // Write the mark records at the segment's end again, in case their sync failed. They are
         // empty, and only state that everything before them is synced, so they may be rewritten in
@@ -228,15 +248,19 @@ struct LogRecovery<D: Disk> {
             }
             try disk.sync(directory: directory)
         }
+        HardStateCopies.removeFormerSpare(in: directory, on: &disk)
     }
 }
 
 extension LogScan {
     /// Throws unless the log continues from `committed`, the last entry known to be committed. It
-    /// must neither end before that entry nor begin after the next one.
-    func requireReaching(_ committed: LogIndex) throws(WALError) {
+    /// must neither end before that entry nor begin after the next one. Nor may it have
+    /// returned to entries that a truncation had removed.
+    func requireReaching(_ committed: LogIndex, _ copy: HardStateCopy?) throws(WALError) {
         let newest = segments[segments.count - 1]
-        guard metadata.last.index >= committed else {
+        var hasOtherEntries = copy?.contradicts(metadata.terms, through: committed) ?? false
+        plant(.truncatedEntriesTrusted) { hasOtherEntries = false }
+        guard metadata.last.index >= committed, !hasOtherEntries else {
             throw .damaged(newest.number, offset: newest.end, .committedEntryMissing(committed))
         }
         guard metadata.base.index <= committed else {

@@ -10,7 +10,7 @@ import Wire
 /// may also be an old segment that compaction has recycled. Its records are harmless, because each
 /// checksum is seeded with its own segment's number.
 enum SpareSegment {
-    static let fileName = "next.spare"
+    static let fileName = "segment.spare"
 
     case none
     case zeroing(FileHandle, bytes: Int)

@@ -1,7 +1,7 @@
 // Restores files of the Raft log that somebody has deleted while the node was running. The node
 // still has them open, so it can copy their contents into new files.
 
-package import Primitives
+import Primitives
 
 extension WriteAheadLog {
     private static var copiedBytesMax: Int { 1 << 20 }
@@ -9,11 +9,17 @@ extension WriteAheadLog {
     /// Whether a file of this log was deleted or renamed while it was open. The log then works as
     /// before, because an open file needs no name, but the next startup would lack it.
     package mutating func lacksFiles() -> Bool {
-        (try? missingSegments())?.isEmpty == false
+        guard let names = try? presentNames() else { return false }
+        return !names.isSuperset(of: segments.map(\.number.fileName) + HardStateCopies.fileNames)
     }
 
     /// Writes such files again from their open handles. After an error, it can be called again.
-    package mutating func rewriteMissingFiles() throws(DiskError) {
+    package mutating func rewriteMissingFiles() throws(WALError) {
+        try onDisk { () throws(DiskError) in try rewriteMissingSegments() }
+        try copies.open(metadata, of: identity, in: directory, on: &disk)
+    }
+
+    private mutating func rewriteMissingSegments() throws(DiskError) {
         dropSpare()
         if (try? disk.list(directory: directory)) == nil {
             try disk.makeDirectory(directory)
@@ -21,7 +27,9 @@ extension WriteAheadLog {
         }
         // The newest first, in case of a crash in between. Startup would mistake the older files
         // alone for the whole log, and silently lose the newest entries.
-        for index in try missingSegments().reversed() {
+        let names = try presentNames()
+        for index in segments.indices.reversed()
+        where !names.contains(segments[index].number.fileName) {
             // The copy is written under the spare segment's name, and renamed once it is synced.
             let copy = try Self.openSpare(in: directory, &disk)
             do throws(DiskError) {
@@ -37,15 +45,14 @@ extension WriteAheadLog {
         }
     }
 
-    private mutating func missingSegments() throws(DiskError) -> [Int] {
-        var names: Set<String> = []
+    private mutating func presentNames() throws(DiskError) -> Set<String> {
         do {
-            names = Set(try disk.list(directory: directory))
+            return Set(try disk.list(directory: directory))
         } catch {
             // ENOENT: the whole folder is gone.
             guard error.errno == 2 else { throw error }
+            return []
         }
-        return segments.indices.filter { !names.contains(segments[$0].number.fileName) }
     }
 
     private mutating func rewrite(_ segment: Segment, as copy: FileHandle) throws(DiskError) {

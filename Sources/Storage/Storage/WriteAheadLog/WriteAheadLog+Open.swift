@@ -43,6 +43,7 @@ extension WriteAheadLog {
 
     /// Removes the spare segment of a log that is not open, because startup may need the space.
     package static func removeSpare(in directory: String, _ disk: inout D) throws(WALError) {
+        HardStateCopies.removeFormerSpare(in: directory, on: &disk)
         try onDisk { () throws(DiskError) in
             guard try disk.list(directory: directory).contains(SpareSegment.fileName) else {
                 return
@@ -69,18 +70,24 @@ extension WriteAheadLog {
             try recovery.findSegments(after: old?.last, into: &found)
             var scan = LogScan(oldest: found[0].header)
             let newest = try recovery.scan(found, into: &scan)
-            try scan.requireReaching(committed)
+            var copy = HardStateCopies.newest(in: directory, of: identity, on: &recovery.disk)
+            // A planted bug, which only the simulator can switch on.
+            plant(.termLostWithLog) { copy?.hardState = scan.metadata.hardState }
+            try scan.requireReaching(committed, copy)
             // Files may be skipped only if the shards' files have the changes of all their entries.
             if let old, scan.metadata.base.index > old.durable {
                 throw .damaged(found[0].header.number, offset: 0, .previousSegmentMissing)
             }
-            let fileEnd = try recovery.makeDurable(newest, of: &scan)
-            let marks = try recovery.marks()
+            let marks = try recovery.marks(of: scan, copy)
+            let fileEnd = try recovery.makeDurable(newest, of: &scan, marks)
             var log = WriteAheadLog(
                 disk: recovery.disk, directory: directory, identity: identity, options: options,
                 metadata: scan.metadata, segments: scan.segments, lastChecksum: scan.lastChecksum,
                 fileEnd: fileEnd)
+            defer { recovery.disk = log.disk }
             var restored = try log.restored(committed: committed)
+            try log.openCopies(adopting: scan.metadata.newerHardState(in: copy))
+            restored.hardState = log.metadata.hardState
             restored.marks = marks
             return (log, restored)
         } catch {

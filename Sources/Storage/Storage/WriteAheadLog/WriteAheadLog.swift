@@ -55,6 +55,9 @@ package struct WriteAheadLog<D: Disk> {
     /// Raft's notes on whether this log may have lost entries. They are files (`DoubtFiles.swift`),
     /// and unrelated to mark records. They are stored once the buffered records are synced.
     private var pendingDoubtMarks: DoubtMarks?
+    var copies = HardStateCopies()
+    /// Whether the log has a term, a vote or a truncation that the copies lack.
+    private var areCopiesBehind = false
     private var failure: DiskError?
 
     /// A log whose last segment is durable up to its end, in a file of `fileEnd` bytes.
@@ -99,7 +102,7 @@ package struct WriteAheadLog<D: Disk> {
     }
 
     /// Writes everything that was appended and makes it durable. That takes one write and one sync,
-    /// unless a segment ends. After `refused`, call it again until it succeeds.
+    /// unless a segment or a term ends. After `refused`, call it again until it succeeds.
     package mutating func sync() throws(WALError) -> DurabilityReport {
         try stoppingOnFailure { (log) throws(WALError) in
             // A segment grows this large only while the disk refuses the next one. It must not grow
@@ -111,9 +114,24 @@ package struct WriteAheadLog<D: Disk> {
             for write in log.pending { try log.encode(write) }
             log.pending.removeAll(keepingCapacity: true)
             try log.flush()
+            if log.areCopiesBehind {
+                try log.copies.store(log.metadata, of: log.identity, on: &log.disk)
+                log.areCopiesBehind = false
+            }
             try log.storeDoubtMarks()
         }
         return DurabilityReport(syncedUpTo: lastWrite)
+    }
+
+    /// The last step of a startup, after which the log and both copies agree.
+    /// - Parameter lost: the term and vote that only a copy has.
+    mutating func openCopies(adopting lost: HardState?) throws(WALError) {
+        if let lost {
+            try encode(lost)
+            try flush()
+        }
+        try copies.open(metadata, of: identity, in: directory, on: &disk)
+        areCopiesBehind = false
     }
 
     /// Appends and syncs a record that states that everything before it is synced, unless the
@@ -133,6 +151,7 @@ package struct WriteAheadLog<D: Disk> {
     package consuming func close() {
         for segment in segments { disk.close(segment.file) }
         if let file = spare.file { disk.close(file) }
+        copies.close(on: &disk)
     }
 
     /// Runs a step that writes to the disk, and stops the log for good if the disk fails.
@@ -219,6 +238,7 @@ package struct WriteAheadLog<D: Disk> {
             metadata.precedes(state), "INV-21: \(state) after \(metadata.hardState) in one log")
         try encode(.hardState, bodyBytes: 10) { LogRecord.encodeBody(of: state, into: &$0) }
         metadata.hardState = state
+        areCopiesBehind = true
     }
 
     private mutating func encodeTruncation(from index: LogIndex) throws(WALError) {
@@ -228,6 +248,7 @@ package struct WriteAheadLog<D: Disk> {
             LogRecord.encodeBody(ofTruncationFrom: index, into: &$0)
         }
         metadata.terms.truncate(from: index)
+        areCopiesBehind = true
         for segment in segments.indices { segments[segment].truncate(from: index) }
     }
 
@@ -287,6 +308,11 @@ struct LogMetadata: Hashable {
             return hardState.vote == nil || hardState.vote == state.vote
         }
         return state.term > hardState.term
+    }
+
+    /// The copy's term and vote, if this log has lost them.
+    func newerHardState(in copy: HardStateCopy?) -> HardState? {
+        copy.flatMap { $0.hardState != hardState && precedes($0.hardState) ? $0.hardState : nil }
     }
 }
 

@@ -32,6 +32,7 @@ package enum SharedSetting: String, CaseIterable, Sendable {
     case corsOrigins = "cors_origins"
     case sendsMail = "sends_mail"
     case groups
+    case doubtWaitSeconds = "doubt_wait_seconds"
 
     /// Whether its digest is an HMAC under the cluster's secret.
     package var isSecret: Bool { [.clusterSecret, .apiKeys, .buyerTokens].contains(self) }
@@ -64,12 +65,22 @@ extension Finding {
         let silent = members.filter { !isHeard($0, within: silenceMin) }
         let isInMinority = 2 * silent.count >= members.count
         // `dropFirst` skips `clusterSecret`, which is never reported.
-        return silent.map {
-            silence(of: $0, seenBy: own, isInMinority: isInMinority, leader: leaderStatus)
-        }
+        return members.filter(\.isAwaited).map { wait(of: own, for: $0.id) }
+            + silent.filter { !$0.isAwaited }.map {
+                silence(of: $0, seenBy: own, isInMinority: isInMinority, leader: leaderStatus)
+            }
             + SharedSetting.allCases.enumerated().dropFirst().compactMap {
                 difference(in: $1, at: $0, among: present)
             }
+    }
+
+    /// Describes a node in doubt that waits for a member.
+    private static func wait(of own: NodeID, for member: NodeID) -> Finding {
+        Finding(
+            code: HealthCode.memberDown.rawValue,
+            detail: "Node \(own) may have lost its last entries, and waits for node \(member), "
+                + "which may have the only copy. Start node \(member) with its data, or see \"A "
+                + "node in doubt\" in the runbook.", gracePeriod: silenceMin)
     }
 
     /// Describes a silent member. The cause may be this node's own network. So the text blames the

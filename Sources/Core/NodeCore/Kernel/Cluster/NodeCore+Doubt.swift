@@ -29,6 +29,8 @@ struct DoubtState: Sendable {
     fileprivate var announcedElection: ForcedElection?
     /// The first of the entries with holds that this node is giving up.
     fileprivate var droppedFrom: LogIndex?
+    /// This node's standing at the last tick, as far as a node in doubt waits for it.
+    fileprivate var standing = (term: Term.zero, hasLed: false)
     /// The ticks since this node could last campaign.
     fileprivate var unfitTicks = 0
 }
@@ -41,12 +43,8 @@ extension NodeCore {
     private static let unfitTicksMax = 500
 
     var logReport: LogReport {
-        let standing = LogClaim.Standing(
-            term: raft.term, hasLed: raft.hasLedThisTerm,
-            canCampaign: doubt.unfitTicks < Self.unfitTicksMax)
-        return LogReport(
-            LogClaim(
-                last: raft.lastPositionForVoting, isInDoubt: raft.isInDoubt, standing: standing),
+        LogReport(
+            raft.claim(canCampaign: doubt.unfitTicks < Self.unfitTicksMax),
             forcedElections: raft.forcedElections)
     }
 
@@ -152,16 +150,6 @@ extension NodeCore {
         return doubt.reports[member]??.claim.last.term ?? .zero
     }
 
-    /// Whether the others may be unable to elect anybody but this node. A voter in doubt votes for
-    /// no older log. And if only this node knows of a change of members, the others may need its
-    /// vote, which their older logs can't get.
-    var isLogAwaited: Bool {
-        let claims = heardVoters.compactMap { doubt.reports[$0]??.claim }
-        if claims.contains(where: \.isInDoubt) { return true }
-        return raft.membershipIndex > raft.commitIndex && !claims.isEmpty
-            && claims.allSatisfy { $0.last < raft.lastPosition }
-    }
-
     private var heardVoters: [NodeID] {
         raft.otherVoters.filter { voter in
             clocks.peers.silence(of: voter, at: now.monotonic).map { $0 < Self.silenceMax } ?? false
@@ -185,8 +173,8 @@ extension NodeCore {
     /// doubt stands, and ends the doubt once the node has caught up. Called with each tick.
     /// - Parameter ticks: the time since the last call, including ticks that Raft has missed.
     mutating func watchDoubt(for ticks: Int, _ effects: inout Effects) {
-        let canCampaign = raft.eligibility == .full && raft.isVoter
-        doubt.unfitTicks = canCampaign ? 0 : doubt.unfitTicks + ticks
+        doubt.unfitTicks = isFitToLead && raft.isVoter ? 0 : doubt.unfitTicks + ticks
+        gossipIfAwaited()
         if !raft.forcedElections.isEmpty {
             raft.remember(raft.forcedElections.filter(concernsAnyVoter), effects: &raftEffects)
         }
@@ -194,18 +182,29 @@ extension NodeCore {
             doubt.droppedFrom = nil
         }
         guard raft.isInDoubt else { return }
-        let term = raft.term
-        raft.wait(ticks: ticks, hearing: heardVoters, effects: &raftEffects)
-        if raft.term != term { gossipSoon() }
+        raft.wait(ticks: ticks, hearing: heardVoters)
         if raft.awaitsAllLogs != doubt.wasWaiting {
             doubt.wasWaiting.toggle()
             effects.events.append(.logInDoubt(doubt.wasWaiting ? .waiting : .waitingEnded))
         }
         // `freshAsOf` is set once this node has applied a commit index that a leader has confirmed
         // since startup. The log then has every committed entry that it may have lost.
-        guard reads.freshAsOf != nil else { return }
+        var hasCaughtUp = reads.freshAsOf != nil
+        plant(.doubtEndsEarly) { hasCaughtUp = raft.leader != nil }
+        guard hasCaughtUp else { return }
         raft.endDoubt(effects: &raftEffects)
         effects.events.append(.logInDoubt(.resolved))
+    }
+
+    /// Sales may wait until a node in doubt hears of this node's new standing.
+    private mutating func gossipIfAwaited() {
+        guard let standing = raft.claim(canCampaign: true).standing,
+            (standing.term, standing.hasLed) != doubt.standing
+        else { return }
+        doubt.standing = (standing.term, standing.hasLed)
+        if raft.isInDoubt || doubt.reports.values.contains(where: { $0?.claim.isInDoubt == true }) {
+            gossipSoon()
+        }
     }
 }
 

@@ -163,6 +163,9 @@ extension NodeCore {
         if let list = gossip.memberList {
             clocks.peers.received(list, with: clock, from: peer.node, at: now.monotonic)
             checkOwnMembership(in: list)
+            if raft.isInDoubt, !list.members.isEmpty {
+                raft.record(members: list.members.map(\.instance), asOf: list.index)
+            }
         }
         raft.recordIncarnation(peer)
         receive(gossip.log, from: peer)
