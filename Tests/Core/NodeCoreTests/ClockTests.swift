@@ -14,7 +14,7 @@ import Testing
         cluster[id].events.contains(where: isMeant)
     }
 
-    @Test func aNodeWhoseClockIsWrongNeverLeads() {
+    @Test func nodeWhoseClockIsWrongLeavesTheElectionToTheOthers() {
         for seed in 1...5 as ClosedRange<UInt64> {
             var cluster = NodeCluster(nodes: 3, seed: seed)
             cluster[NodeID(2)].skew = .seconds(10)
@@ -145,6 +145,24 @@ import Testing
             #expect(checkout.cluster.core(id).impairments.contains(.clockDiffers))
         }
         #expect(checkout.cluster.safety.violations == [])
+    }
+
+    @Test func onlyNodeThatCanWinLeadsDespiteItsClockAndReadmitsAnEmptyNode() throws {
+        var cluster = NodeCluster(nodes: 3)
+        let sale = cluster.openSale()
+        let newest = try #require(cluster.leader)
+        let others = cluster.ids.filter { $0 != newest }
+        cluster.crash(others[0])
+        #expect(cluster.answer(to: sale.hold([0], key: "a", number: 1)).summary == "held")
+        cluster.run(for: .seconds(1))
+        for id in cluster.ids { cluster.crash(id, .killed) }
+        cluster.wipe(others[1])
+        cluster[newest].skew = .seconds(2)
+        for id in cluster.ids { cluster.start(id) }
+        #expect(cluster.elect() == newest)
+        cluster.run(for: .seconds(5))
+        #expect(cluster.core(others[1]).raft.isVoter)
+        #expect(cluster.safety.violations == [])
     }
 
     @Test func logThatFollowedASlowClockCatchesUpWithTheMajority() throws {

@@ -19,6 +19,7 @@ package struct RaftCluster: Sendable {
         package fileprivate(set) var reads: [ReadOutcome] = []
         /// A stalled disk syncs only when told to.
         package var isDiskStalled = false
+        fileprivate var doubtTerm: Term?
         fileprivate var starts: UInt64 = 0
         fileprivate var effects = RaftEffects()
     }
@@ -181,6 +182,19 @@ extension RaftCluster {
         safety.crashed(id, disk: nodes[slot].disk)
     }
 
+    /// Takes the last entries from a node that is down. It starts in doubt from then on.
+    package mutating func tear(_ id: NodeID, keeping count: Int) {
+        let slot = slot(id)
+        let hardState = nodes[slot].disk.hardState
+        let kept = Array(nodes[slot].disk.entries.prefix(count))
+        nodes[slot].disk.forget(
+            beyond: RestoredLog(
+                hardState: hardState, terms: LogTerms(base: .zero, entries: kept), tail: kept,
+                committed: .zero))
+        nodes[slot].doubtTerm = hardState.term
+        safety.crashed(id, disk: nodes[slot].disk)
+    }
+
     /// Empties the disk of a node that is down and initialises it again, either with the first
     /// members' bootstrap or, to join, with nothing.
     package mutating func wipe(_ id: NodeID, bootstrap: ClusterMembership) {
@@ -226,11 +240,10 @@ extension RaftCluster {
         nodes[slot].starts += 1
         nodes[slot].applied = committed
         let stream = mix64(seed) &+ UInt64(id.rawValue) << 32 &+ nodes[slot].starts
+        var log = nodes[slot].disk.restored(committed: committed, tailEntriesMax: tailEntriesMax)
+        log.marks.doubtTerm = nodes[slot].doubtTerm
         nodes[slot].raft = Raft(
-            nodes[slot].configuration,
-            restored: nodes[slot].disk.restored(
-                committed: committed, tailEntriesMax: tailEntriesMax),
-            random: PRNG(seed: stream))
+            nodes[slot].configuration, restored: log, random: PRNG(seed: stream))
         introduce(slot)
         step(id) { raft, effects in raft.start(effects: &effects) }
     }

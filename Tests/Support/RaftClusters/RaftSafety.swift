@@ -142,7 +142,7 @@ package struct RaftSafety: Sendable {
     ) {
         expect(raft.role == .leader, "\(raft.id) was the first to commit, and doesn't lead")
         expect(entry.term == raft.term, "figure 8: \(entry.position) committed in \(raft.term)")
-        let holders = disks.filter { $0.1.holds(entry.position) }.map(\.0)
+        let holders = disks.filter { $0.1.hasStored(entry.position) }.map(\.0)
         let membership = log(raft.id).last { $0.kind == .configuration }
         let voterSets =
             membership.flatMap { ClusterMembership(decoding: $0.data)?.voterSets } ?? bootstrap

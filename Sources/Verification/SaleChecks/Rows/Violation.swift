@@ -20,6 +20,9 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case newestLogWins = "no election passes over a newer log that is heard"
         case lateNodeRejoins = "a late node rejoins if the cluster has lost only holds"
         case salesResume = "sales resume once a majority knows that it has every entry"
+        case termSurvives = "a node's term and vote never go back"
+        case doubtLasts = "a node is in doubt until it has its lost entries again"
+        case alarmRaised = "a broken assumption raises its alarm"
         case equalDigests = "all nodes have equal digests"
         case stampsRise = "time stamps never go back"
         /// An entry is never applied by older rules than the entries before it.

@@ -58,7 +58,7 @@ package struct AnswerCheck {
     private var level = FeatureLevel.v1
     /// Answers that were compared with the log's states.
     package private(set) var checkedCount = 0
-    private var holdsByIdempotencyKey: [String: HoldID] = [:]
+    private var holdsByIdempotencyKey: [String: HoldView] = [:]
     /// The request behind each hold that was granted.
     private var bodies: [HoldID: NewHold] = [:]
     /// Amendments that had an idempotency key, and the entries that applied them.
@@ -87,7 +87,7 @@ package struct AnswerCheck {
     ///   - unreadByLeader: see `FinalityCheck`.
     package init(
         _ history: NodeHistory, log: [Entry], shardCount: Int, paymentDeadline: Milliseconds,
-        stalenessMax: Milliseconds = .seconds(5), unreadByLeader: [Term: LogIndex]? = nil
+        stalenessMax: Milliseconds, replayWindow: Milliseconds, unreadByLeader: [Term: LogIndex]?
     ) {
         inventory = Inventory(shardCount: shardCount)
         finality = FinalityCheck(
@@ -95,7 +95,7 @@ package struct AnswerCheck {
         var questions: [OpenCall] = []
         for call in history.calls {
             guard let answer = call.answer else { continue }
-            recordKey(of: call.operation, answer)
+            recordKey(of: call.operation, answer, replayWindow)
             if answer.promisesNothingWasDone, let bits = call.operation.ownBits {
                 idsNeverAppended.insert(bits)
             }
@@ -103,9 +103,12 @@ package struct AnswerCheck {
                 continue
             }
             var from = call.from
-            if case .read(_, .local) = call.operation {
+            // A local read may be as stale as it says, within the node's limit. Beyond that, it
+            // must have asked the leader, and is judged like a linearizable one.
+            if case .read(_, .local) = call.operation, let staleness = call.staleness,
+                staleness <= stalenessMax
+            {
                 from = call.freshThrough
-                checkStaleness(of: call, max: stalenessMax)
             }
             questions.append(OpenCall(call: call, question: question, from: from))
         }
@@ -118,8 +121,11 @@ package struct AnswerCheck {
     }
 
     /// Records a granted hold, and checks that a repeated request with its idempotency key gets the
-    /// same hold.
-    private mutating func recordKey(of operation: Operation, _ answer: Answer) {
+    /// same hold. After the replay window, the key may be free again. `ShardAudit` checks that the
+    /// whole window has passed since the first hold's end, which no answer may have shown.
+    private mutating func recordKey(
+        of operation: Operation, _ answer: Answer, _ replayWindow: Milliseconds
+    ) {
         guard case .write(.hold(let hold)) = operation,
             case .outcome(.hold(let view, _)) = answer
         else { return }
@@ -133,19 +139,13 @@ package struct AnswerCheck {
                 Violation(.oneOutcomeAKey, "\(hold) is fingerprint of \(view.id.text) for \(body)"))
         }
         let key = "\(hold.event.bits) \(hold.user) \(hold.key)"
-        if let other = holdsByIdempotencyKey.updateValue(view.id, forKey: key), other != view.id {
-            violations.append(
-                Violation(.oneOutcomeAKey, "\(key) holds \(other.text) and \(view.id.text)"))
-        }
-    }
-
-    /// A local read may be stale, and reports its age. That age must be within the node's limit.
-    private mutating func checkStaleness(of call: NodeHistory.Call, max: Milliseconds) {
-        // A node that finds nothing asks the leader, and its state ages meanwhile. It measures that
-        // with its own clock, which may run twice as fast as it should.
-        let wait = Milliseconds(Int64(2 * (call.endedAt - call.calledAt) / 1_000_000))
-        if let staleness = call.staleness, staleness <= max + wait { return }
-        violate("\(call.operation) was answered from a state \(call.staleness as Any) old")
+        guard let other = holdsByIdempotencyKey.updateValue(view, forKey: key), other.id != view.id
+        else { return }
+        let gap = max(view.createdAt, other.createdAt) - min(view.createdAt, other.createdAt)
+        guard gap < replayWindow else { return }
+        violations.append(
+            Violation(
+                .oneOutcomeAKey, "\(key) holds \(other.id.text) and \(view.id.text), \(gap) apart"))
     }
 
     /// Checks that the log has kept what a call relies on: a webhook that was acknowledged, or the

@@ -2,14 +2,16 @@ import NodeCore
 import Primitives
 import Raft
 
-/// Checks that the log's clock follows a majority of the machines' wall clocks.
+/// Checks the log's clock against the true time.
 ///
-/// If two of three clocks have ever been an hour ahead, the log may be an hour ahead. If only one
-/// has, the log must be within a second of the true time.
+/// If two of three clocks have been an hour ahead at the same time, the log may be an hour ahead.
+/// Otherwise it must be within a second of the true time, whatever the other clocks have shown.
 struct ClockCheck {
-    /// The furthest that each node's wall clock has been ahead of true time. The log's clock never
-    /// goes back, so it may keep a lead that it gained then.
-    private var leads: [NodeID: Milliseconds] = [:]
+    /// How far each node's wall clock was ahead of the true time, whenever it was compared.
+    private var leads: [NodeID: [(at: UInt64, lead: Milliseconds)]] = [:]
+    /// Two clocks are ahead at the same time if no more than this lies between, because a frame may
+    /// wait so long for a paused process.
+    private var overlapNanoseconds: UInt64 = 10_000_000_000
     /// The furthest that each wall clock has been behind.
     private var lags: [NodeID: Milliseconds] = [:]
     /// How far ahead the log's clock is already allowed to be. A lead that an earlier membership
@@ -37,11 +39,21 @@ struct ClockCheck {
     mutating func record(_ machines: [NodeMachine], at time: UInt64) {
         for machine in machines {
             let lead = machine.clock.instant(at: time).wall - Self.trueTime(at: time)
-            leads[machine.id] = max(leads[machine.id] ?? lead, lead)
+            // A clock that is behind still counts as fast by what it gains through drift.
+            let gain = max(lead, lead - machine.skew)
+            if gain > .zero { leads[machine.id, default: []].append((time, gain)) }
             let lag = Milliseconds(-lead.rawValue)
             lags[machine.id] = max(lags[machine.id] ?? lag, lag)
             if lag > Self.skewMax { hasLaggingClock = true }
         }
+    }
+
+    /// The others can't tell a node whose frames are late from one whose clock is behind.
+    mutating func allowFrames(of id: NodeID, lateBy delay: Milliseconds) {
+        guard delay > .zero else { return }
+        lags[id] = max(lags[id] ?? delay, delay)
+        hasLaggingClock = true
+        overlapNanoseconds = max(overlapNanoseconds, UInt64(delay.rawValue + 10_000) * 1_000_000)
     }
 
     /// Records the clock that a node has learned from an input.
@@ -68,7 +80,7 @@ struct ClockCheck {
 
     /// Whether no wall clock has ever been further from the true time than agreeing clocks may be.
     var hadRightClocks: Bool {
-        (Array(leads.values) + lags.values).allSatisfy { $0 <= Self.skewMax }
+        (leads.values.joined().map(\.lead) + lags.values).allSatisfy { $0 <= Self.skewMax }
     }
 
     /// Stops excusing the log by earlier wrong clocks, unless it is still ahead because of them.
@@ -89,15 +101,14 @@ struct ClockCheck {
         let lead = stamp - Self.trueTime(at: time)
         guard lead > leadKept + Self.leadMax else { return nil }
         record(machines, at: time)
-        func hasLed(_ member: NodeID) -> Bool {
-            leads[member].map { lead <= $0 + Self.leadMax } ?? false
+        let moments = leads.mapValues { $0.filter { lead <= $0.lead + Self.leadMax }.map(\.at) }
+        let wasMajorityAhead = moments.values.joined().contains { first in
+            voterSets.hasQuorum { member in
+                moments[member]?.contains { first <= $0 && $0 <= first + overlapNanoseconds }
+                    == true
+            }
         }
-        // If most clocks are wrong, any of them may be followed.
-        let areMostWrong = voterSets.hasQuorum { member in
-            max(leads[member] ?? .zero, lags[member] ?? .zero) > Self.skewMax
-        }
-        guard voterSets.hasQuorum(hasLed) || areMostWrong && leads.keys.contains(where: hasLed)
-        else { return "the log is \(lead) ahead of the true time" }
+        guard wasMajorityAhead else { return "the log is \(lead) ahead of the true time" }
         leadKept = lead
         return nil
     }
@@ -127,7 +138,7 @@ struct ClockCheck {
         return "the log is \(lag) behind the true time"
     }
 
-    private static func trueTime(at time: UInt64) -> WallTime {
+    static func trueTime(at time: UInt64) -> WallTime {
         NodeCluster.epoch + Milliseconds(Int64(time / 1_000_000))
     }
 }

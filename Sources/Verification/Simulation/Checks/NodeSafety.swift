@@ -21,25 +21,20 @@ package struct NodeSafety {
     private var votes: [VoteKey: NodeID] = [:]
     /// For each log index, every entry that any node has written there, with the preceding term.
     private var written: [[Written]] = []
-    private var lastStamp = WallTime.zero
+    private(set) var lastStamp = WallTime.zero
     private var storedLevel = FeatureLevel.v1
     private var members: ClusterMembership?
     var clocks = ClockCheck()
-    /// If set, a new leader may lack the entries that were committed after this.
-    var fallback: Commitment?
-    /// The committed entries that a leader has lacked with the permission of `fallback`.
+    var doubts = DoubtCheck()
+    /// Whether the next leader may lack committed entries.
+    var mayLoseEntries = false
+    /// `sale` before the first entry.
+    private var emptySale: CommittedSale?
+    /// The committed entries that a leader has lacked while `mayLoseEntries` was set.
     private(set) var lostEntries: [Entry] = []
     /// For each leader's term, the last entry that its log no longer had when its process started.
     private(set) var unreadByLeader: [Term: LogIndex] = [:]
     private var now: UInt64 = 0
-
-    /// The committed log at one moment, and what follows from it.
-    struct Commitment {
-        fileprivate var entries: [Entry]
-        fileprivate var sale: CommittedSale
-        fileprivate var lastStamp: WallTime
-        fileprivate var storedLevel: FeatureLevel
-    }
 
     private struct VoteKey: Hashable {
         var term: Term
@@ -63,10 +58,6 @@ package struct NodeSafety {
     /// The index of the last entry that any node knows to be committed.
     package var commitIndex: LogIndex { LogIndex(UInt64(committed.count)) }
 
-    var commitment: Commitment {
-        Commitment(entries: committed, sale: sale, lastStamp: lastStamp, storedLevel: storedLevel)
-    }
-
     func leader(of term: Term) -> NodeID? { leaders[term] }
 
     /// Whether no wall clock has ever been further from the true time than agreeing clocks may be.
@@ -81,8 +72,9 @@ package struct NodeSafety {
     /// Checks that everything a starting process considers committed really is.
     mutating func started(_ machine: NodeMachine, _ process: NodeProcess, _ log: RestoredLog) {
         if !lostEntries.contains(where: { machine.log.durable.holds($0.position) }) {
-            if commitIndex < log.committed {
-                violate(.commitment, "node \(machine.id) starts at \(log.committed)")
+            let entry = committed.prefix(Int(log.committed.rawValue)).last?.position ?? .zero
+            if entry.index < log.committed || log.terms.term(at: entry.index) != entry.term {
+                violate(.commitment, "node \(machine.id) starts at another \(log.committed)")
             }
             checkDigest(machine.id, process.summary.applied, process.digest)
         }
@@ -101,6 +93,7 @@ package struct NodeSafety {
         let id = machine.id
         let before = process.summary
         let summary = process.present
+        if let flaw = doubts.check(machine, process, committed) { violate(.doubtLasts, flaw) }
         guard summary != before else { return }
         process.summary = summary
         if summary.term < before.term || summary.commit < before.commit {
@@ -142,16 +135,20 @@ package struct NodeSafety {
         guard let last = committed.last, last.term <= term,
             process.term(at: last.index) != last.term
         else { return }
-        guard let fallback = fallback.take() else {
+        guard mayLoseEntries, let emptySale else {
             return violate(
                 .leaderCompleteness, "node \(id) leads \(term.rawValue) without \(last.position)")
         }
-        lostEntries = committed.reversed().prefix { process.term(at: $0.index) != $0.term }
-        let kept = committed.dropLast(lostEntries.count).dropFirst(fallback.entries.count)
-        committed = fallback.entries
-        sale = fallback.sale
-        lastStamp = fallback.lastStamp
-        storedLevel = fallback.storedLevel
+        mayLoseEntries = false
+        lostEntries = committed.reversed().prefix {
+            $0.index > process.present.commit && process.term(at: $0.index) != $0.term
+        }
+        let kept = committed.dropLast(lostEntries.count)
+        committed = []
+        sale = emptySale
+        lastStamp = .zero
+        storedLevel = .v1
+        members = nil
         for entry in kept { recordCommitted(entry) }
     }
 
@@ -203,8 +200,8 @@ package struct NodeSafety {
             // that number, its acknowledgements came from the log that it has lost.
             let voter = machines[Int(member.rawValue) - 1]
             return machine.membership.hasMember(NodeInstance(member, voter.incarnation))
-                ? voter.log.durable.holds(last.position)
-                : voter.lostLog?.holds(last.position) ?? false
+                ? voter.log.durable.hasStored(last.position)
+                : voter.lostLog?.hasStored(last.position) ?? false
         }
         if !isDurable { violate(.commitment, "\(last.position) is not on a majority's disks") }
     }
@@ -212,6 +209,7 @@ package struct NodeSafety {
     /// Adds a newly committed entry to `committed`, and checks it. The first node to commit an
     /// index defines its entry.
     private mutating func recordCommitted(_ entry: Entry) {
+        if committed.isEmpty { emptySale = sale }
         committed.append(entry)
         checkMembers(entry)
         if entry.kind == .commands {
@@ -260,7 +258,10 @@ package struct NodeSafety {
     }
 
     /// Forgets the votes of a node that has lost its disk, because they no longer bind it.
-    mutating func wiped(_ id: NodeID) { votes = votes.filter { $0.key.voter != id } }
+    mutating func wiped(_ id: NodeID) {
+        votes = votes.filter { $0.key.voter != id }
+        doubts.excuse(id)
+    }
 
     // MARK: effects
 

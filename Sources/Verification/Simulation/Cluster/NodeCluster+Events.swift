@@ -278,7 +278,9 @@ extension NodeCluster {
             copy.frame = frames.copy(frame)
             schedule(.delivery(copy), after: draw(timings.linkMicroseconds))
         }
-        schedule(.delivery(envelope), after: draw(timings.linkMicroseconds))
+        let delay = machines[slot(from)].frameDelayNanoseconds
+        if delay > 0 { framesLateUntil = max(framesLateUntil, time + delay) }
+        schedule(.delivery(envelope), after: delay + draw(timings.linkMicroseconds))
     }
 
     /// Delivers a call to the payment provider, unless the call or its answer is lost.

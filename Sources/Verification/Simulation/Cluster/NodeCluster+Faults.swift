@@ -24,6 +24,9 @@ extension NodeCluster {
         }
         machine.boot += 1
         machine.halted = nil
+        let (before, wasTorn) = (
+            machine.log.durable, machine.log.isTorn && machine.arrivedSnapshot == nil
+        )
         if let snapshot = machine.arrivedSnapshot {
             do { try install(snapshot, machine) } catch { return failStart(machine, error) }
         }
@@ -56,6 +59,9 @@ extension NodeCluster {
         machine.logError = nil
         machine.membership = process.core.raft.membership
         safety.started(machine, process, log)
+        if let flaw = safety.doubts.started(machine, process, before: before, wasTorn: wasTorn) {
+            safety.violate(.termSurvives, flaw)
+        }
         trace.recordStart(machine.id, process, at: time)
         schedule(
             .tick(slot: slot, boot: machine.boot),
@@ -129,6 +135,21 @@ extension NodeCluster {
         trace.recordEnd(machine.id, process, because: reason() ?? "\(ending)", at: time)
         loseProcess(machine, ending)
         if ending == .killed { for other in ids { reportDisconnection(from: id, to: other) } }
+    }
+
+    /// Ends a process, and damages the newest file of its log.
+    /// - Parameter start: if this is in that file, the damage begins soon after it.
+    mutating func tear(
+        _ id: NodeID, _ ending: NodeLog.Ending, after start: NodeLog.Place? = nil,
+        _ random: inout PRNG
+    ) {
+        guard let end = self[id].log.nextWrite else { return }
+        crash(id, ending)
+        var depths = 1...[60, 300, 1_000, 4_096, 1 << 18].pick(&random)
+        if let start, start.path == end.path, start.offset < end.offset {
+            depths = (end.offset - start.offset) / [1, 3].pick(&random)...end.offset - start.offset
+        }
+        self[id].log.damage(from: random.next(in: depths), before: end, &random)
     }
 
     private mutating func reportDisconnection(from: NodeID, to: NodeID) {

@@ -40,6 +40,8 @@ package struct NodeCluster {
     let shardFiles: ShardRowsMaker
     /// Whether any node has been wiped.
     var hasWipedNodes = false
+    /// When the last frame of a node with a `frameDelayNanoseconds` is due.
+    var framesLateUntil: UInt64 = 0
     var lastRequest: UInt64 = 0
     /// Membership changes that await an answer.
     var changes: [RequestID: MembershipChange] = [:]

@@ -15,6 +15,8 @@ package struct NodeLog {
         case powerLost
     }
 
+    typealias Place = (path: String, offset: Int)
+
     /// Everything that a sync has reported, and that must therefore be on the disk.
     package private(set) var durable = RaftDisk()
     /// The disk, which outlives the process.
@@ -31,7 +33,7 @@ package struct NodeLog {
     /// like an unfinished write, and is silently cut off.
     private var knownSyncedBytes = 0
     /// Whether the end of the log was damaged, so that a start may find less than was synced.
-    private var isTorn = false
+    private(set) var isTorn = false
     private static let directory = "wal"
 
     /// Makes the log's directory and an empty log in it.
@@ -212,35 +214,86 @@ package struct NodeLog {
         return true
     }
 
-    /// The last batch's bytes in the newest segment. No later record declares them synced. Nil if
-    /// there is no such batch.
-    var lastBatch: (path: String, bytes: Range<Int>)? {
-        guard let log, let (number, end) = log.segmentBytes.last, knownSyncedBytes > 0 else {
-            return nil
+    /// Damages a closed log's file from `depth` bytes before its end: a suffix, a block or a bit.
+    /// Zeros begin inside a record, because a start can't notice them otherwise. One copy of the
+    /// term and vote may be hit, too.
+    mutating func damage(from depth: Int, before end: Place, _ random: inout PRNG) {
+        guard let bytes = disk.medium.disk.contents(of: end.path) else { return }
+        let start = max(SimulatedDisk.sectorBytes, min(end.offset, bytes.count) - depth) / 8 * 8
+        guard start < bytes.count else { return }
+        func overwrite(_ path: String, at offset: Int, count: Int) {
+            let noise = (0..<count).map { _ in UInt8(random.next(in: 1...255)) }
+            disk.medium.disk.misdirect(noise, to: path, at: offset)
         }
-        let start = end - (log.bytes - knownSyncedBytes)
-        guard start >= SimulatedDisk.sectorBytes, start < end else { return nil }
-        return ("\(Self.directory)/\(number.fileName)", start..<end)
-    }
-
-    /// Cuts the last batch off a closed log's file, or flips one of its bits.
-    mutating func tear(_ batch: (path: String, bytes: Range<Int>), _ random: inout PRNG) {
-        if random.next(below: 2) == 0 {
-            disk.medium.disk.truncate(batch.path, to: batch.bytes.lowerBound)
-        } else {
-            let bit = random.next(in: batch.bytes.lowerBound * 8...batch.bytes.upperBound * 8 - 1)
-            disk.medium.disk.flip(bit: bit, of: batch.path)
+        switch random.next(below: 12) {
+        case 0: overwrite(end.path, at: start / 4_096 * 4_096, count: 4_096)
+        case 1: disk.medium.disk.flip(bit: start * 8 + random.next(in: 0...7), of: end.path)
+        case 2...4: overwrite(end.path, at: start, count: end.offset - start)
+        case 5...9: disk.medium.disk.truncate(end.path, to: start)
+        default:
+            let word = stride(from: start, to: bytes.count, by: 8).first { bytes[$0] != 0 }
+            zero(end.path, from: (word ?? bytes.count) + 1)
+        }
+        let copies = sideFiles.filter { !$0.hasSuffix("spare") }
+        if copies.count == 2, random.next(below: 3) == 0 {
+            overwrite(copies.pick(&random), at: 0, count: 64)
         }
         isTorn = true
     }
 
+    /// Replaces the rest of a closed log's file with zeros.
+    private func zero(_ path: String, from offset: Int) {
+        let count = (disk.medium.disk.contents(of: path)?.count ?? 0) - offset
+        guard count > 0 else { return }
+        disk.medium.disk.misdirect(Array(repeating: 0, count: count), to: path, at: offset)
+    }
+
+    /// Replaces whole records with zeros, and makes the model forget them too. A start can't notice
+    /// that, so nothing may be expected of it.
+    mutating func zeroUnnoticeably(from end: Place, _ earlier: RaftDisk) {
+        zero(end.path, from: end.offset)
+        durable = earlier
+    }
+
+    /// Leaves only the files that an earlier version writes.
+    func removeSideFiles() {
+        for path in sideFiles { try? disk.medium.disk.remove(path) }
+    }
+
+    /// The files beside the segments that have any contents.
+    private var sideFiles: [String] {
+        ((try? disk.medium.disk.list(directory: Self.directory)) ?? [])
+            .map { "\(Self.directory)/\($0)" }
+            .filter { !$0.hasSuffix(".wal") && disk.medium.disk.contents(of: $0)?.isEmpty == false }
+    }
+
+    /// Undoes all damage to a closed log, by writing it again from the model.
+    mutating func mend() {
+        durable.crash(surviving: 0)
+        disk.medium.disk = SimulatedDisk()
+        var medium = disk
+        do {
+            try WriteAheadLog.create(disk: &medium, directory: Self.directory, identity: identity)
+            var (log, _) = try WriteAheadLog.open(
+                disk: &medium, directory: Self.directory, identity: identity, options: options,
+                committed: .zero)
+            log.append(
+                LogWrite(
+                    id: .zero.next, hardState: durable.hardState, truncateFrom: nil,
+                    entries: durable.entries))
+            _ = try log.sync()
+        } catch {
+            invariantFailure("no log on a sound disk: \(error)")
+        }
+    }
+
     /// The place where the next write begins. Nil while the process is down.
-    var nextWrite: (path: String, offset: Int)? {
+    var nextWrite: Place? {
         log?.segmentBytes.last.map { ("\(Self.directory)/\($0.0.fileName)", $0.1) }
     }
 
     /// Leaves the remains of an unfinished write in a closed log, where `nextWrite` was.
-    mutating func tearWrite(at end: (path: String, offset: Int)) {
+    mutating func tearWrite(at end: Place) {
         guard let size = disk.medium.disk.contents(of: end.path)?.count, end.offset < size else {
             return
         }

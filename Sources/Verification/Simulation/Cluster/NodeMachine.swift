@@ -44,6 +44,8 @@ package final class NodeMachine {
     package var hasUnreadableColdOrders = false
     /// Extra time for each sync, on top of the timings.
     var syncDelayNanoseconds: UInt64 = 0
+    /// Extra time for each frame that it sends.
+    package var frameDelayNanoseconds: UInt64 = 0
     /// Events that arrived while it was paused, in order.
     var missed: [ScheduledEvent] = []
     /// How often the process has started.

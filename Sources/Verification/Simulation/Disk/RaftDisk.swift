@@ -11,6 +11,9 @@ package struct RaftDisk: Sendable {
     /// Writes that were requested but not yet synced, in order.
     package private(set) var pending: [LogWrite] = []
 
+    /// Entries that were durable when the log was damaged.
+    private var beforeDamage: Set<LogPosition> = []
+
     package init() {}
 
     package mutating func enqueue(_ write: LogWrite) { pending.append(write) }
@@ -41,10 +44,14 @@ package struct RaftDisk: Sendable {
         pending = []
     }
 
-    /// Drops what a damaged log has lost at its end.
-    mutating func forget(beyond restored: RestoredLog) {
+    /// Returns to the earlier state that a damaged log has. That may bring truncated entries back.
+    package mutating func forget(beyond restored: RestoredLog) {
+        beforeDamage.formUnion(entries.map(\.position))
         hardState = restored.hardState
-        entries = Array(entries.prefix(Int(restored.last.index.rawValue)))
+        entries =
+            entries.prefix(Int(restored.last.index.rawValue) - restored.tail.count)
+            + restored.tail
+        pending = []
     }
 
     /// Replaces the entries with those that a snapshot covers. The snapshot may be from a term that
@@ -108,6 +115,11 @@ package struct RaftDisk: Sendable {
     func entry(at index: LogIndex) -> Entry? {
         let slot = Int(index.rawValue) - 1
         return entries.indices.contains(slot) ? entries[slot] : nil
+    }
+
+    /// Whether it has this entry, or had it until the log was damaged.
+    package func hasStored(_ position: LogPosition) -> Bool {
+        holds(position) || beforeDamage.contains(position)
     }
 
     /// Whether it has this entry.

@@ -33,6 +33,8 @@ package enum Fault: Hashable, Sendable {
     case repetition(permille: Int)
     /// Delays each message by up to this much, so that later ones can overtake it.
     case delay(Milliseconds)
+    /// The node's frames arrive this much later. Those in flight still do when the fault has ended.
+    case lateFrames(FaultTarget, Milliseconds)
     /// Each sync of the log takes this much longer.
     case slowDisk(FaultTarget, Milliseconds)
     /// Syncs of the log block until the fault ends.
@@ -48,6 +50,8 @@ package enum Fault: Hashable, Sendable {
     case rot(NodeID)
     /// A write meant for elsewhere lands on the log's older bytes.
     case misdirectedWrite(NodeID)
+    /// The machine loses power until the fault ends, and any block or suffix of its log.
+    case tear(NodeID)
     /// If the others can spare it, the node loses its disk and is reinitialised, as a new member
     /// that replaces the old one.
     case wipe(NodeID)
@@ -98,11 +102,11 @@ package struct FaultPlan: Hashable, Sendable {
         var nodes: Set<NodeID> = []
         for planned in faults {
             switch planned.fault {
-            case .rot(let node), .misdirectedWrite(let node): nodes.insert(node)
+            case .rot(let node), .misdirectedWrite(let node), .tear(let node): nodes.insert(node)
             case .kill, .powerLoss, .powerLossDuring, .pause, .split, .flap, .oneWay, .loss,
                 .repetition, .delay, .slowDisk, .stalledDisk, .fullDisk, .failedOperation,
                 .failedSync, .wipe, .absence, .stalledStore, .clockJump, .clockDrift, .transfer,
-                .providerDown, .providerLoss, .monotonicJump:
+                .providerDown, .providerLoss, .monotonicJump, .lateFrames:
                 break
             }
         }

@@ -29,9 +29,7 @@ extension FaultPlan {
         let all = (1...count).map { NodeID(UInt16($0)) }
         // If a full minority is damaged already, wipes one of those nodes.
         let node = damaged.count < (count - 1) / 2 ? all.pick(&random) : damaged.pick(&random)
-        let at = Milliseconds(Int64(random.next(in: 0...Int(span.rawValue))))
-        let length = Milliseconds(Int64(random.next(in: 100...4_000)))
-        self = FaultPlan(faults + [PlannedFault(at: at, fault: .wipe(node), span: length)])
+        add(.wipe(node), for: 100...4_000, within: span, &random)
     }
 
     /// Adds members that leave and return. Use it only if the plan damages no disk, because the
@@ -78,6 +76,72 @@ extension FaultPlan {
         }
         self = FaultPlan(faults + added)
     }
+
+    /// Adds times in which one node's frames are late, by up to three minutes.
+    mutating func addLateFrames(nodes count: Int, within span: Milliseconds, _ random: inout PRNG) {
+        for _ in 0..<random.next(in: 2...6) {
+            let target = [.leader, FaultTarget.node(NodeID(UInt16(random.next(in: 1...count))))]
+            let delay = Milliseconds([400, 1_500, 1_500, 12_000, 12_000, 180_000].pick(&random))
+            add(.lateFrames(target.pick(&random), delay), for: 200...15_000, within: span, &random)
+        }
+    }
+
+    /// Makes a minority of the clocks fast for the whole run. Meanwhile the others fall behind, run
+    /// at other rates, are heard late, or aren't heard at all.
+    mutating func addMixedClocks(
+        nodes count: Int, within span: Milliseconds, _ random: inout PRNG
+    ) {
+        let all = (1...count).map { NodeID(UInt16($0)) }.shuffled(&random)
+        let fast = all.prefix((count - 1) / 2)
+        let lead = Milliseconds([700, 20_000, 3_600_000].pick(&random))
+        for node in fast {
+            let faults = [
+                Fault.clockJump(.node(node), lead), .clockDrift(.node(node), ppm: 900_000),
+            ]
+            self.faults.insert(
+                PlannedFault(at: .zero, fault: faults.pick(&random), span: span), at: 0)
+        }
+        for _ in 0..<span.rawValue / 3_000 {
+            let node = FaultTarget.node(all[fast.count...].pick(&random))
+            let lag = Milliseconds([-700, -15_000, -3_600_000, -700_000_000_000].pick(&random))
+            let faults: [Fault] = [
+                .clockJump(node, lag), .clockJump(node, lag), .kill(node),
+                .clockDrift(node, ppm: [-500_000, 83_000].pick(&random)),
+                .lateFrames(node, .seconds(12)), .delay(.seconds(2)),
+            ]
+            add(faults.pick(&random), for: 1_000...15_000, within: span, &random)
+        }
+    }
+
+    /// Adds torn logs. Torn, wiped and damaged nodes together stay a minority, so that a copy of
+    /// every committed entry is left.
+    mutating func addTears(nodes count: Int, within span: Milliseconds, _ random: inout PRNG) {
+        var victims = damagedNodes
+        for planned in faults {
+            if case .absence = planned.fault { return }
+            if case .wipe(let node) = planned.fault { victims.insert(node) }
+        }
+        while victims.count < (count - 1) / 2 {
+            victims.insert(NodeID(UInt16(random.next(in: 1...count))))
+        }
+        for node in victims.sorted() {
+            for _ in 0..<span.rawValue / 3_000 {
+                add(.tear(node), for: 20...1_500, within: span, &random)
+            }
+        }
+    }
+
+    /// Adds a fault at a random time, and for a random number of milliseconds.
+    private mutating func add(
+        _ fault: Fault, for lengths: ClosedRange<Int>, within span: Milliseconds,
+        _ random: inout PRNG
+    ) {
+        let at = Milliseconds(Int64(random.next(in: 0...Int(span.rawValue))))
+        let length = Milliseconds(Int64(random.next(in: lengths)))
+        self = FaultPlan(faults + [PlannedFault(at: at, fault: fault, span: length)])
+    }
+
+    var tearsLogs: Bool { faults.contains { if case .tear = $0.fault { true } else { false } } }
 
     /// Whether any node loses its disk.
     var losesDisks: Bool {
@@ -159,7 +223,7 @@ private struct FaultDraw {
         case .kill, .powerLoss, .powerLossDuring, .pause, .split, .flap, .oneWay, .loss,
             .repetition, .delay, .slowDisk, .stalledDisk, .fullDisk, .failedOperation,
             .failedSync, .wipe, .absence, .stalledStore, .clockJump, .clockDrift, .providerDown,
-            .providerLoss:
+            .providerLoss, .lateFrames, .tear:
             return PlannedFault(at: at, fault: fault, span: span)
         }
     }

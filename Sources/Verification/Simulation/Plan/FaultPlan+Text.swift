@@ -61,6 +61,7 @@ extension Fault: CustomStringConvertible {
         case .loss(let permille): "loss \(permille)"
         case .repetition(let permille): "repeat \(permille)"
         case .delay(let span): "delay \(span.rawValue)"
+        case .lateFrames(let target, let span): "late \(target) \(span.rawValue)"
         case .slowDisk(let target, let span): "slowdisk \(target) \(span.rawValue)"
         case .stalledDisk(let target): "stalldisk \(target)"
         case .fullDisk(let target, let bytes): "fulldisk \(target) \(bytes)"
@@ -68,6 +69,7 @@ extension Fault: CustomStringConvertible {
         case .failedSync(let target): "failsync \(target)"
         case .rot(let node): "rot \(node)"
         case .misdirectedWrite(let node): "misdirect \(node)"
+        case .tear(let node): "tear \(node)"
         case .wipe(let node): "wipe \(node)"
         case .absence(let node, let other):
             "remove \(node)" + (other.map { " replacing \($0)" } ?? "")
@@ -101,6 +103,7 @@ extension Fault: CustomStringConvertible {
         case ("jump", 3): Int64(tokens[2]).map { .clockJump(target, Milliseconds($0)) }
         case ("leap", 3):
             UInt32(tokens[2]).map { .monotonicJump(target, Milliseconds(Int64($0))) }
+        case ("late", 3): UInt32(tokens[2]).map { .lateFrames(target, Milliseconds(Int64($0))) }
         case ("drift", 3): Int(tokens[2]).map { .clockDrift(target, ppm: $0) }
         case ("remove", 2), ("remove", 4): absence(of: target, tokens[2...])
         case (_, _): nil
@@ -143,9 +146,10 @@ extension Fault: CustomStringConvertible {
         case ("faildisk", 2): return .failedOperation(target)
         case ("failsync", 2): return .failedSync(target)
         case ("stallstore", 2): return .stalledStore(target)
-        case ("rot", 2), ("misdirect", 2), ("wipe", 2):
+        case ("rot", 2), ("misdirect", 2), ("wipe", 2), ("tear", 2):
             guard case .node(let node) = target else { return nil }
             if tokens[0] == "wipe" { return .wipe(node) }
+            if tokens[0] == "tear" { return .tear(node) }
             return tokens[0] == "rot" ? .rot(node) : .misdirectedWrite(node)
         case (_, _): return nil
         }

@@ -83,8 +83,13 @@ package struct Scenario: Sendable {
     /// How far the log's clock may be from the true time.
     package var clockTolerance: Milliseconds {
         plan.faults.reduce(Milliseconds(3_000)) { tolerance, planned in
-            guard case .clockJump(_, let span) = planned.fault else { return tolerance }
-            return tolerance + Milliseconds(Int64(span.rawValue.magnitude))
+            var error: Int64 = 0
+            if case .clockJump(_, let span) = planned.fault { error = span.rawValue }
+            if case .lateFrames(_, let span) = planned.fault { error = span.rawValue }
+            if case .clockDrift(_, let ppm) = planned.fault, planned.span > .seconds(2) {
+                error = planned.span.rawValue * Int64(ppm) / 1_000_000
+            }
+            return tolerance + Milliseconds(abs(error))
         }
     }
 

@@ -22,7 +22,8 @@ package enum Variant: String, CaseIterable, Sendable {
     case upgradeFromLevel11, lostPaymentProgram, providerWindow, restoredCluster
     case wishes, wishesWithBoxOffice, wishesWithCrowds, wishesBeyondQuota, ownCheckout
     case hostedCheckout, seatPrices
-    case tornLog, monotonicJumps, unevenBoots, calls, disconnections, contractOnly
+    case tornLog, monotonicJumps, unevenBoots, lateFrames, mixedClocks, tearsDuringSale
+    case calls, disconnections, contractOnly
     case troubledProvider, immediateConfirmation, bank
 
     /// The conditions that a seed must all meet to have this variant.
@@ -55,6 +56,9 @@ package enum Variant: String, CaseIterable, Sendable {
         case .tornLog: [Remainders([1], modulo: 16)]
         case .monotonicJumps: [Remainders([2], modulo: 32)]
         case .unevenBoots: [Remainders([12], modulo: 16)]
+        case .lateFrames: [Remainders([16, 43, 57], modulo: 64)]
+        case .mixedClocks: [Remainders([8], modulo: 16)]
+        case .tearsDuringSale: [Remainders([16, 25], modulo: 32)]
         case .calls: [Remainders(384...511, modulo: 512)]
         case .disconnections: [Remainders([7, 15, 23, 24, 31], modulo: 32)]
         case .contractOnly: [Remainders([0], modulo: 4)]
@@ -148,6 +152,9 @@ extension Scenario {
             hasWrongClockAtLosses = nodes > 1
             plan.addMonotonicJumps(nodes: nodes, within: span, &random)
         case .unevenBoots: hasUnevenBoots = true
+        case .lateFrames: plan.addLateFrames(nodes: nodes, within: span, &random)
+        case .mixedClocks: plan.addMixedClocks(nodes: nodes, within: span, &random)
+        case .tearsDuringSale: plan.addTears(nodes: nodes, within: span, &random)
         case .calls: clientLoad.playsCalls = true
         case .disconnections: timings.reportsDisconnections = true
         case .contractOnly: restrictToCheckableRules()

@@ -95,13 +95,13 @@ struct FaultRun {
             .pause(let target), .slowDisk(let target, _), .stalledDisk(let target),
             .fullDisk(let target, _), .failedOperation(let target), .failedSync(let target),
             .stalledStore(let target), .clockJump(let target, _), .clockDrift(let target, _),
-            .monotonicJump(let target, _):
+            .monotonicJump(let target, _), .lateFrames(let target, _):
             switch target {
             case .node(let node): node
             case .leader:
                 cluster.leader ?? cluster.machines.first { $0.isUp }?.id ?? NodeID(1)
             }
-        case .rot(let node), .misdirectedWrite(let node), .wipe(let node),
+        case .rot(let node), .misdirectedWrite(let node), .wipe(let node), .tear(let node),
             .absence(let node, _):
             node
         case .split, .flap, .oneWay, .loss, .repetition, .delay, .transfer, .providerDown,
@@ -125,6 +125,7 @@ struct FaultRun {
             let canSpareDisk = cluster.canSpare(node)
             cluster.crash(node, .powerLost)
             if canSpareDisk { cluster.wipe(node) }
+        case .tear: cluster.tear(node, .powerLost, &random)
         case .powerLossDuring(_, let operation):
             machine.log.disk.medium.disk.faults.losesPowerAt =
                 machine.log.disk.medium.disk.operations + operation
@@ -143,7 +144,7 @@ struct FaultRun {
         case .monotonicJump(_, let span): machine.clock.advanceMonotonic(by: span)
         case .clockDrift(_, let ppm): machine.clock.drift(ppm: Int64(ppm), from: cluster.time)
         case .pause, .split, .flap, .oneWay, .loss, .repetition, .delay, .slowDisk, .stalledDisk,
-            .stalledStore, .transfer, .providerDown, .providerLoss:
+            .stalledStore, .transfer, .providerDown, .providerLoss, .lateFrames:
             break
         }
     }
@@ -164,7 +165,7 @@ struct FaultRun {
         case .clockDrift: machine.clock.correct(at: cluster.time)
         case .kill, .powerLoss, .pause, .split, .flap, .oneWay, .loss, .repetition, .delay,
             .slowDisk, .stalledDisk, .rot, .misdirectedWrite, .wipe, .stalledStore,
-            .transfer, .providerDown, .providerLoss, .monotonicJump:
+            .transfer, .providerDown, .providerLoss, .monotonicJump, .lateFrames, .tear:
             break
         }
     }
@@ -199,7 +200,8 @@ struct FaultRun {
                 timings.answersLostPermille += permille
             case .kill, .powerLoss, .powerLossDuring, .pause, .slowDisk, .stalledDisk, .fullDisk,
                 .failedOperation, .failedSync, .rot, .misdirectedWrite, .wipe, .absence,
-                .stalledStore, .clockJump, .clockDrift, .transfer, .monotonicJump:
+                .stalledStore, .clockJump, .clockDrift, .transfer, .monotonicJump, .lateFrames,
+                .tear:
                 break
             }
         }
@@ -213,13 +215,15 @@ struct FaultRun {
         var isDiskStalled = false
         var isStoreStalled = false
         var syncDelay = Milliseconds.zero
+        var frameDelay = Milliseconds.zero
         for case let fault? in active where fault.node == id {
             switch fault.fault {
-            case .kill, .powerLoss, .wipe: isDown = true
+            case .kill, .powerLoss, .wipe, .tear: isDown = true
             case .pause: isPaused = true
             case .stalledDisk: isDiskStalled = true
             case .stalledStore: isStoreStalled = true
             case .slowDisk(_, let span): syncDelay = syncDelay + span
+            case .lateFrames(_, let span): frameDelay = max(frameDelay, span)
             // These don't keep the node down, and may strike while it starts.
             case .powerLossDuring, .failedOperation, .failedSync: break
             case .split, .flap, .oneWay, .loss, .repetition, .delay, .fullDisk, .rot,
@@ -230,6 +234,8 @@ struct FaultRun {
         }
         if !machine.isUp, !isDown, !awaitingRestart.contains(id) { start(id, &cluster) }
         machine.syncDelayNanoseconds = UInt64(syncDelay.rawValue) * 1_000_000
+        machine.frameDelayNanoseconds = UInt64(frameDelay.rawValue) * 1_000_000
+        cluster.safety.clocks.allowFrames(of: id, lateBy: frameDelay)
         machine.isStoreStalled = isStoreStalled
         if isDiskStalled {
             machine.logSyncing = .manual
@@ -242,6 +248,8 @@ struct FaultRun {
 
     /// Restarts a node, and checks that its log is readable unless the plan has damaged it.
     private func start(_ id: NodeID, _ cluster: inout NodeCluster) {
+        // A real node replaces its damaged files by itself.
+        if plan.tearsLogs, cluster[id].isLogDamaged, cluster.canSpare(id) { cluster.wipe(id) }
         cluster.start(id)
         guard !cluster[id].isUp, let failure = cluster[id].logError,
             !plan.damagedNodes.contains(id)

@@ -28,6 +28,25 @@ extension NodeCluster {
         makeEntries(forSeconds: 2)
         for _ in 0..<20 where !hasWorkingLeader { makeEntries(forSeconds: 1) }
         if canElect, !hasWorkingLeader { safety.violate(.service, disagreement) }
+        checkClockAlarms()
+    }
+
+    /// Checks that the operator hears of a wrong clock among right ones, and of a log that is far
+    /// ahead. Call it once the clocks have been as they are for some seconds.
+    mutating func checkClockAlarms() {
+        guard hasWorkingLeader, let leader else { return }
+        let now = ClockCheck.trueTime(at: time)
+        let running = core(leader).raft.voterSets.voters.filter { self[$0].isUp }
+        let errors = running.map { abs((wall($0) - now).rawValue) }
+        func expect(_ alarm: Impairment) {
+            if running.contains(where: { core($0).impairments.contains(alarm) }) { return }
+            safety.violate(.alarmRaised, "no node reports \(alarm)")
+        }
+        if errors.allSatisfy({ $0 < 100 }) {
+            if safety.lastStamp - now > .seconds(11) { expect(.logClockAhead) }
+        } else if errors.contains(where: { $0 < 100 }), errors.contains(where: { $0 > 1_000 }) {
+            expect(.clockDiffers)
+        }
     }
 
     private mutating func makeEntries(forSeconds seconds: Int) {

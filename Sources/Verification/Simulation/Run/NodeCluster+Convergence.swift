@@ -49,7 +49,7 @@ extension NodeCluster {
     var hasConverged: Bool {
         guard let leader, let core = self[leader].process?.core, core.raft.hasCommittedInTerm,
             core.inventory.openPayments().isEmpty, core.inventory.dueRefunds().isEmpty,
-            callers.busyUntil < time
+            callers.busyUntil < time, framesLateUntil < time
         else { return false }
         return machines.allSatisfy { machine in
             guard let node = machine.process?.core else { return machine.isLogDamaged }

@@ -1,5 +1,5 @@
-// The last fault of runs with the variant `tornLog`: all machines lose power, some with a torn
-// write, and they come back one after the other.
+// The last fault of runs with the variant `tornLog`: all machines lose power, some with a damaged
+// log, and they come back one after the other.
 //
 // For example, A and B confirm a sale while C is down, and B's copy is damaged. B and C are back
 // after 3 s, and A after 85 s. The cluster may lose that sale, because it has waited a minute. A
@@ -24,26 +24,28 @@ struct Outage {
         case election
         /// The same, and the new leader has confirmed a sale.
         case saleOfSuccessor
+        /// The leader freezes instead, and still believes that it leads when it returns.
+        case frozenLeader
     }
 
     private var random: PRNG
+    /// The nodes' `doubt_wait_seconds`. An hour is as good as "forever".
+    private let doubtTime: Milliseconds
     /// The nodes that the others don't hear yet, in the order of their return.
     private var absent: [NodeID] = []
     /// The nodes that came back before anybody could stop waiting for them.
     private var punctual: [NodeID] = []
+    /// Where each log ended before the story. Most damage hits the records after that.
+    private var storyStarts: [NodeID: NodeLog.Place] = [:]
     /// The leader of the highest term, if it has kept its power.
     private var survivor: NodeID?
     /// For how long a majority has been present without a leader.
     private var waited = Milliseconds.zero
-    /// The value of `waited` when the newest log came back in doubt. No election may pass over that
-    /// log, and its node waits a minute of its own.
-    private var newestCameAt = Milliseconds.zero
     /// For how long that majority could know that it has every entry.
     private var knew = Milliseconds.zero
     private var hasHadLeader = false
 
     private static let step = Milliseconds(250)
-    private static let doubtTime = Milliseconds.seconds(60)
     /// Slow disks and split votes may cost several rounds.
     private static let electionTimeMax = Milliseconds.seconds(20)
 
@@ -56,17 +58,27 @@ struct Outage {
         }
     }
 
-    private init(random: PRNG) { self.random = random }
+    private init(random: PRNG) {
+        self.random = random
+        doubtTime = .seconds([60, 60, 60, 15, 3_600].pick(&self.random))
+    }
 
     private mutating func play(_ cluster: inout NodeCluster) {
         guard cluster.ids.count > 2, cluster.machines.allSatisfy(\.isUp),
             let leader = cluster.leader,
             cluster.core(leader).raft.voterSets.voters.count == cluster.ids.count
         else { return }
-        // All nodes get the entries so far, so only later ones can be lost.
-        let shared = cluster.safety.commitment
         cluster.run(for: .seconds(1))
-        guard begin(Story.allCases.pick(&random), under: leader, &cluster) else {
+        // Rows that are written from now on would reveal most losses as damage.
+        for machine in cluster.machines {
+            machine.isStoreStalled = machine.id != leader
+            storyStarts[machine.id] = machine.log.nextWrite
+            machine.configuration.raft.doubtTicks = Int(doubtTime.rawValue / 10)
+        }
+        let hasBegun = begin(Story.allCases.pick(&random), under: leader, &cluster)
+        for machine in cluster.machines { machine.isStoreStalled = false }
+        guard hasBegun else {
+            cluster.resume(leader)
             return cluster.healNetwork()
         }
         while let next = absent.first, cluster.safety.violations.isEmpty {
@@ -74,13 +86,13 @@ struct Outage {
             let hasMajority = present(cluster).count * 2 > cluster.ids.count
             let delays: [Int64] = hasMajority ? [0, 3, 25, 85, 85, 85] : [0, 0, 3, 70]
             let delay = Milliseconds.seconds(delays.pick(&random))
-            guard !absent.isEmpty, awaitLeader(for: delay, losingBackTo: shared, &cluster),
+            guard !absent.isEmpty, awaitLeader(for: delay, &cluster),
                 random.next(below: 2) == 0
             else { continue }
             tearAgain(&cluster)
-            awaitLeader(for: .seconds(85), losingBackTo: shared, &cluster)
+            awaitLeader(for: .seconds(85), &cluster)
         }
-        guard awaitLeader(for: .seconds(85), losingBackTo: shared, &cluster) else { return }
+        guard awaitLeader(for: .seconds(85), &cluster) else { return }
         awaitLateNodes(&cluster)
         if cluster.safety.violations.isEmpty { checkLateNodes(&cluster) }
     }
@@ -96,14 +108,15 @@ struct Outage {
         case .sale, .hold, .unsentHold:
             for id in others.prefix(others.count / 2) { cluster.crash(id, .killed) }
             cluster.run(for: .seconds(1))
-        case .election, .saleOfSuccessor:
+        case .election, .saleOfSuccessor, .frozenLeader:
+            if story == .frozenLeader { cluster.pause(first) }
             cluster.isolate(first)
             cluster.run(atMost: Self.electionTimeMax) { ($0.leader ?? first) != first }
         }
         guard let leader = cluster.leader else { return false }
         let name = "before the outage at \(cluster.milliseconds)"
         let sale = NodeSale(shardCount: cluster.shardCount, key: name)
-        if story != .election {
+        if story != .election, story != .frozenLeader {
             _ = cluster.answer(to: NodeSale.newEvent(sale.event, ttlSeconds: 600))
         }
         if story == .hold || story == .unsentHold {
@@ -126,6 +139,11 @@ struct Outage {
         cluster.run(atMost: .seconds(1)) { $0[leader].log.pending.isEmpty }
         for id in [first, leader] where random.next(below: 2) == 0 { cluster.crash(id, .killed) }
         survivor = cluster[leader].isUp && isLatest(leader, cluster) ? leader : nil
+        // A log of an earlier version can't prove which leader was the latest.
+        if let old = torn.first, random.next(below: 8) == 0 {
+            cluster[old].log.removeSideFiles()
+            survivor = nil
+        }
         // Usually the last to return is the leader, or a node that was down before.
         let last = [leader, leader, others[0], others[0], nil].pick(&random)
         absent = cluster.ids.shuffled(&random).sorted { $0 != last && $1 == last }
@@ -140,17 +158,15 @@ struct Outage {
     }
 
     /// Ends a node in the middle of a write.
-    /// - Parameter isDamaged: whether its last finished write is lost instead, if it is idle.
+    /// - Parameter isDamaged: whether finished writes are lost instead.
     private mutating func tear(_ id: NodeID, isDamaged: Bool, _ cluster: inout NodeCluster) {
-        let machine = cluster[id]
-        let end = machine.log.nextWrite
-        let batch = machine.log.pending.isEmpty ? machine.log.lastBatch : nil
-        cluster.crash(id, .killed)
-        if isDamaged, let batch {
-            machine.log.tear(batch, &random)
-        } else if let end {
-            machine.log.tearWrite(at: end)
+        guard !isDamaged else {
+            let start = random.next(below: 5) > 0 ? storyStarts[id] : nil
+            return cluster.tear(id, .killed, after: start, &random)
         }
+        let end = cluster[id].log.nextWrite
+        cluster.crash(id, .killed)
+        if let end { cluster[id].log.tearWrite(at: end) }
     }
 
     /// Whether the node has led the highest term that any node has stored.
@@ -177,12 +193,12 @@ struct Outage {
 
     private mutating func admit(_ id: NodeID, _ cluster: inout NodeCluster) {
         absent.removeAll { $0 == id }
-        if !hasHadLeader, waited + .seconds(5) < Self.doubtTime { punctual.append(id) }
+        if !hasHadLeader, waited + .seconds(5) < doubtTime { punctual.append(id) }
         connect(&cluster)
         if !cluster[id].isUp { boot(id, &cluster) }
-        guard let node = cluster[id].process, node.isInDoubt else { return }
-        let others = present(cluster).filter { $0 != id }.compactMap { cluster[$0].process }
-        if others.allSatisfy({ $0.present.last < node.present.last }) { newestCameAt = waited }
+        guard cluster[id].isPaused else { return }
+        cluster.resume(id)
+        cluster.submitEvent(Int(cluster.milliseconds), to: id)
     }
 
     private mutating func boot(_ id: NodeID, _ cluster: inout NodeCluster) {
@@ -214,21 +230,18 @@ struct Outage {
     }
 
     /// Runs until there is a leader, and checks that this takes no longer than it must.
-    /// - Parameter shared: the log that is left at worst, if the cluster may give up entries.
     /// - Returns: whether there is a leader.
     @discardableResult
-    private mutating func awaitLeader(
-        for span: Milliseconds, losingBackTo shared: NodeSafety.Commitment,
-        _ cluster: inout NodeCluster
-    ) -> Bool {
+    private mutating func awaitLeader(for span: Milliseconds, _ cluster: inout NodeCluster) -> Bool
+    {
         for _ in 0..<span.rawValue / Self.step.rawValue where cluster.safety.violations.isEmpty {
             run(for: Self.step, &cluster)
             if cluster.hasWorkingLeader {
                 waited = .zero
                 knew = .zero
-                newestCameAt = .zero
                 hasHadLeader = true
-                cluster.safety.fallback = nil
+                cluster.safety.mayLoseEntries = false
+                checkAlarm(&cluster)
                 return true
             }
             let present = present(cluster)
@@ -237,15 +250,15 @@ struct Outage {
             if canKnow(present, cluster) { knew = knew + Self.step }
             if knew > Self.electionTimeMax {
                 cluster.safety.violate(.salesResume, cluster.disagreement)
-            } else if waited > newestCameAt + Self.doubtTime + Self.electionTimeMax {
+            } else if waited > doubtTime + Self.electionTimeMax {
                 cluster.safety.violate(.service, cluster.disagreement)
             }
             let last = cluster.safety.committed.last?.position ?? .zero
             let isLastAtHand = present.contains {
                 punctual.contains($0) && cluster[$0].log.durable.holds(last)
             }
-            let mayLose = !hasHadLeader && !isLastAtHand && waited + .seconds(1) >= Self.doubtTime
-            cluster.safety.fallback = mayLose ? shared : nil
+            cluster.safety.mayLoseEntries =
+                !hasHadLeader && !isLastAtHand && waited + .seconds(1) >= doubtTime
         }
         return false
     }
@@ -254,8 +267,19 @@ struct Outage {
     private func canKnow(_ present: [NodeID], _ cluster: NodeCluster) -> Bool {
         let certain = present.count { cluster[$0].process?.isInDoubt == false }
         let hasSurvivor = survivor.map(present.contains) ?? false
-        return present.count == cluster.ids.count
-            || (certain + (hasSurvivor ? 1 : 0)) * 2 > cluster.ids.count
+        return present.count == cluster.ids.count || certain * 2 > cluster.ids.count || hasSurvivor
+    }
+
+    /// If entries were lost, the leader must warn of every absent node that has them.
+    private func checkAlarm(_ cluster: inout NodeCluster) {
+        guard let lost = cluster.safety.lostEntries.last, let leader = cluster.leader else {
+            return
+        }
+        for member in cluster.core(leader).memberNews
+        where absent.contains(member.id) && cluster[member.id].log.durable.holds(lost.position) {
+            if member.mayHaveOnlyCopy { continue }
+            cluster.safety.violate(.alarmRaised, "node \(member.id) has \(lost.position) alone")
+        }
     }
 
     // MARK: late nodes

@@ -18,29 +18,50 @@ extension SimulationRun {
     private static let timeout = Milliseconds(900)
 
     mutating func end() {
+        faults.endAll(&cluster)
+        if scenario.plan.tearsLogs { awaitEndOfDoubt() }
         if cluster.safety.violations.isEmpty { loseMachines() }
         if cluster.safety.violations.isEmpty { replaceLeader() }
         if cluster.safety.violations.isEmpty { heal() }
-        guard !hasLostMostDisks else { return }
         if cluster.safety.violations.isEmpty { awaitBackgroundWork() }
         if cluster.safety.violations.isEmpty { runFinalChecks() }
         guard cluster.safety.violations.isEmpty else { return }
         if scenario.hasUnevenBoots { cluster.bootWithWrongClocks(&random) }
-        if scenario.tearsLog { Outage.play(&cluster, &random) }
+        guard scenario.tearsLog else { return }
+        if random.next(below: 4) == 0 { cluster.loseRecordsOfOneNode(&random) }
+        Outage.play(&cluster, &random)
     }
 
     /// Plans destroy only a minority of the disks. But the operator also wipes a late node, and a
-    /// damaged log may show before that node has rejoined. Only a restore helps such a cluster.
-    private var hasLostMostDisks: Bool {
+    /// damaged log may show before that node has rejoined. Such a cluster needn't recover by
+    /// itself. It gets its damaged logs back, so that all other promises are still checked.
+    private mutating func mendLogsIfMostDisksAreLost() {
         let lost = cluster.machines.filter { $0.isLogDamaged || $0.lostLog != nil }
-        return lost.count * 2 > scenario.nodes && lost.contains(where: \.isLogDamaged)
-            && hasWipedLateNode && !scenario.plan.damagedNodes.isEmpty && !cluster.canElect
+        guard lost.count * 2 > scenario.nodes, hasWipedLateNode, !cluster.canElect else { return }
+        for machine in lost where machine.isLogDamaged {
+            machine.log.mend()
+            cluster.start(machine.id)
+        }
+    }
+
+    /// Every doubt must end before machines are lost, because those may have the only copies.
+    private mutating func awaitEndOfDoubt() {
+        var deadline = convergenceDeadline
+        while cluster.safety.violations.isEmpty,
+            cluster.machines.contains(where: { $0.process?.isInDoubt == true })
+        {
+            guard cluster.time < deadline.end else {
+                return cluster.safety.violate(.salesResume, cluster.disagreement)
+            }
+            deadline.followCatchUp(in: cluster)
+            mendLogsIfMostDisksAreLost()
+            runWithoutClients(for: Milliseconds(100))
+        }
     }
 
     /// Injects one last fault: machines are lost for good, possibly during a membership change or
     /// after a total power cut. If the others can elect a leader, they must.
     private mutating func loseMachines() {
-        faults.endAll(&cluster)
         for _ in 0..<scenario.losses where cluster.safety.violations.isEmpty {
             runWithoutClients(for: Milliseconds(300))
             // Cuts the leader off from one node or from all, so that some nodes may miss the
@@ -65,6 +86,7 @@ extension SimulationRun {
                 runWithoutClients(for: .seconds(5))
                 cluster.submitEvent(Int(cluster.milliseconds), to: cluster.leader ?? NodeID(1))
                 runWithoutClients(for: Milliseconds(300))
+                cluster.checkClockAlarms()
                 faults.end(wrongClock, &cluster)
             }
             for loss in losses { faults.end(loss, &cluster) }
@@ -112,7 +134,7 @@ extension SimulationRun {
 
     private var convergenceDeadline: Deadline {
         let mayWait =
-            cluster.machines.contains { !$0.isUp }
+            cluster.machines.contains { !$0.isUp || $0.lostLog != nil }
             && cluster.machines.contains { $0.core?.raft.isInDoubt == true }
         return Deadline(after: Self.convergenceMax + (mayWait ? Self.doubtMax : .zero), in: cluster)
     }
@@ -200,6 +222,7 @@ extension SimulationRun {
             deadline.followCatchUp(in: cluster)
             if cluster.time >= readmitsAt {
                 cluster.readmitAbsent()
+                mendLogsIfMostDisksAreLost()
                 readmitsAt = cluster.time + 1_000_000_000
             }
             runWithoutClients(for: Milliseconds(50))
@@ -213,7 +236,7 @@ extension SimulationRun {
                 break
             }
         }
-        guard cluster.safety.violations.isEmpty, !hasLostMostDisks else { return }
+        guard cluster.safety.violations.isEmpty else { return }
         guard cluster.hasConverged else {
             if let refund = cluster.safety.sale.bouncedRefunds.first {
                 return cluster.safety.violate(.debtsListed, "\(refund.text) counts as done")
@@ -224,6 +247,7 @@ extension SimulationRun {
         guard case .outcome(.event)? = answer else {
             return cluster.safety.violate(.service, "an event was answered \(answer as Any)")
         }
+        cluster.checkClockAlarms()
     }
 
     /// Requests a new event, and retries with the same key if the outcome is unknown. A slow sync
@@ -268,6 +292,7 @@ extension SimulationRun {
             cluster.history, log: cluster.safety.committed, shardCount: cluster.shardCount,
             paymentDeadline: scenario.limits.paymentDeadline,
             stalenessMax: scenario.limits.stalenessMax,
+            replayWindow: .seconds(Int64(scenario.limits.replayWindowSeconds)),
             unreadByLeader: scenario.limits.recentCallBytesMax < CallMemory.bytesMaxDefault
                 ? nil : cluster.safety.unreadByLeader)
         let books = cluster.safety.sale.books
@@ -287,14 +312,15 @@ extension SimulationRun {
 /// The time by which a cluster must have recovered.
 ///
 /// An empty node may get only three entries a second, with a slow disk and tiny messages. So each
-/// entry that the last node copies adds a second, if it was committed when the wait began.
+/// entry that the last node copies adds a second, if it was committed when the wait began. Late
+/// frames count as a fault until they have arrived.
 private struct Deadline {
     private(set) var end: UInt64
     private let backlog: Int
     private var copied: Int
 
     init(after span: Milliseconds, in cluster: NodeCluster) {
-        end = cluster.time + UInt64(span.rawValue) * 1_000_000
+        end = max(cluster.time, cluster.framesLateUntil) + UInt64(span.rawValue) * 1_000_000
         backlog = cluster.safety.committed.count
         copied = Self.shortestLog(in: cluster)
     }

@@ -14,6 +14,7 @@ struct ScriptedRafts: ScriptedCluster {
     var delays: [MessagePattern] = []
     var lines: [String] = []
     var lastRead: UInt64 = 0
+    var lateClaims: [NodeID: LogClaim] = [:]
 
     /// A run with more deliveries than this is stuck in a loop.
     static let deliveriesMax = 5_000
@@ -63,6 +64,9 @@ struct ScriptedRafts: ScriptedCluster {
         case "disk": try disk(&command)
         case "crash": try crash(&command)
         case "restart": try restart(&command)
+        case "tear": try tear(&command)
+        case "claim": try claim(&command)
+        case "gossip": try gossip(&command)
         case "status": lines = cluster.statusTable
         case "members": lines = cluster.membersTable
         case "log": lines = cluster.logTable
