@@ -182,6 +182,7 @@ inline checkLeaderCompleteness() {
 
 // If a majority can tear, every copy of an entry can be destroyed. No rule can save such an entry,
 // so it no longer counts as committed. If only a minority can tear, nothing is excused.
+// With three of five nodes torn, the rules can also lose an entry that still has a copy.
 #define hasCopy(id, part) (startsWith(node[id].log, part) || startsWith(node[id].syncedLog, part))
 
 inline excuseDestroyedEntries() {
