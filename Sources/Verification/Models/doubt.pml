@@ -24,6 +24,7 @@ mtype = {
     everyVoterMustClaim,          // The claims of all voters but one aren't enough.
     onlyLaterClaimsCount,         // A claim of `doubt.term` itself doesn't count.
     claimsCarrySyncedTerm,
+    claimsCarryDoubtTerm,         // Claims must also be later than each other's `doubt.term`.
     formerLeaderIsRecent,         // It has led `doubt.term` or a later term.
     formerLeaderHasSteppedDown,
     formerLeaderHasNotRestarted,
@@ -98,7 +99,8 @@ typedef NodeState {
     bool wasTorn;
     // For each term, what the node has acknowledged to its leader. A tear doesn't take that back.
     byte matchIndex[TERMS_MAX];
-    // For each term, the oldest `last` that the node has claimed in that term or a later one.
+    // For each term, the oldest `last` that the node has claimed in that term or a later one,
+    // unless the claim's `doubt.term` was that late too.
     byte oldestClaim[TERMS_MAX + 1] = NO_CLAIM;
     // For each term, the oldest `last` of that term or a later one that it has sent with `hasLed`.
     byte oldestLeaderClaim[TERMS_MAX] = NO_CLAIM
@@ -119,11 +121,11 @@ hidden byte name[5] = { 'A', 'B', 'C', 'D', 'E' };
 #define when(condition, action) if :: condition -> action :: else fi
 #define lower(variable, value) when(value < variable, variable = value)
 
-// The number of nodes for which `test(id, x)` is true.
+// The number of nodes for which `test(id, x...)` is true.
 #if NODES == 3
-#define count(test, x) (test(0, x) + test(1, x) + test(2, x))
+#define count(test, x...) (test(0, x) + test(1, x) + test(2, x))
 #else
-#define count(test, x) (test(0, x) + test(1, x) + test(2, x) + test(3, x) + test(4, x))
+#define count(test, x...) (test(0, x) + test(1, x) + test(2, x) + test(3, x) + test(4, x))
 #endif
 
 // ---- Claims and doubt ----
@@ -133,21 +135,26 @@ hidden byte name[5] = { 'A', 'B', 'C', 'D', 'E' };
 // more votes, so the model keeps only the oldest, and lets every node use it. That includes a node
 // that has restarted, and one that hasn't adopted the claim's term.
 #define claimedTerm(one) (holds(claimsCarrySyncedTerm) -> one.syncedTerm : one.term)
+#define termAfterDoubt(one) (one.isInDoubt && holds(claimsCarryDoubtTerm) -> one.doubtTerm + 1 : 0)
 #define hasLed(one) (one.ledTerm > 0 && one.ledTerm == lastTerm(one.log) \
     && (!one.isLeader || !holds(formerLeaderHasSteppedDown)))
 
 inline gossip(sender) {
     position = last(sender.log);
-    for (eachTerm : 0 .. claimedTerm(sender)) { lower(sender.oldestClaim[eachTerm], position) }
+    for (eachTerm : termAfterDoubt(sender) .. claimedTerm(sender)) {
+        lower(sender.oldestClaim[eachTerm], position)
+    }
     for (eachTerm : 0 .. sender.ledTerm) {
         when(hasLed(sender), lower(sender.oldestLeaderClaim[eachTerm], position))
     }
 }
 
 #define firstTermThatCounts (holds(onlyLaterClaimsCount) -> me.doubtTerm + 1 : me.doubtTerm)
-#define mayBeNewer(id, end) (id != self && node[id].oldestClaim[firstTermThatCounts] > end)
+#define mayBeNewer(id, from, end) (id != self && node[id].oldestClaim[from] > end)
+#define allClaimFrom(from, end) (from >= firstTermThatCounts \
+    && count(mayBeNewer, from, end) <= (holds(everyVoterMustClaim) -> 0 : 1))
 #define isAtLeastAsNewAsAllVoters(end) \
-    (count(mayBeNewer, end) <= (holds(everyVoterMustClaim) -> 0 : 1))
+    (allClaimFrom(1, end) || allClaimFrom(2, end) || allClaimFrom(3, end) || allClaimFrom(4, end))
 
 #define firstRecentTerm (holds(formerLeaderIsRecent) -> me.doubtTerm : 0)
 #define hasLedUpTo(id, end) (id != self && node[id].oldestLeaderClaim[firstRecentTerm] <= end)
@@ -182,7 +189,6 @@ inline checkLeaderCompleteness() {
 
 // If a majority can tear, every copy of an entry can be destroyed. No rule can save such an entry,
 // so it no longer counts as committed. If only a minority can tear, nothing is excused.
-// With three of five nodes torn, the rules can also lose an entry that still has a copy.
 #define hasCopy(id, part) (startsWith(node[id].log, part) || startsWith(node[id].syncedLog, part))
 
 inline excuseDestroyedEntries() {
@@ -242,13 +248,8 @@ inline becomeLeader(winner, winnerName) {
     checkElectionSafety(winner.term);
     leaderLog[winner.term] = entries;
     winner.votes = 0;
-    if
-    :: winner.term < finalTerm ->
-        winner.isLeader = true;
-        winner.ledTerm = winner.term;
-        winner.log = entries
-    :: else
-    fi
+    when(winner.term < finalTerm,
+        winner.isLeader = true; winner.ledTerm = winner.term; winner.log = entries)
 }
 
 // `Raft.start`, with what the disk has.
@@ -257,11 +258,8 @@ inline start() {
     when(holds(formerLeaderHasNotRestarted), me.ledTerm = 0);
     me.term = me.syncedTerm;
     me.log = me.syncedLog;
-    if
-    :: me.isInDoubt && me.term <= me.doubtTerm && holds(startMovesToNextTerm) ->
-        me.term = me.doubtTerm + 1
-    :: else
-    fi;
+    when(me.isInDoubt && me.term <= me.doubtTerm && holds(startMovesToNextTerm),
+        me.term = me.doubtTerm + 1);
     printf("  it starts in term %d with log %d", me.term, me.log);
     when(me.isInDoubt, printf(", and doubt.term is %d", me.doubtTerm));
     printf("\n")
@@ -315,8 +313,12 @@ inline hearOfTerm(newTerm) {
     printf("%c hears of term %d\n", name[self], newTerm)
 }
 
+// This rule's counterexample has five nodes. It is found in time only without proposals, and with
+// tears that lose something after the first commit. Any counterexample that remains is still real.
+#define isNarrowSearch (sought == claimsCarryDoubtTerm)
+
 inline propose() {
-    onlyIf(me.isLeader && length(me.log) < entriesMax);
+    onlyIf(me.isLeader && !isNarrowSearch && length(me.log) < entriesMax);
     me.log = 10 * me.log + me.term;
     leaderLog[me.term] = me.log;
     printf("%c proposes an entry, and its log is %d\n", name[self], me.log)
@@ -395,7 +397,8 @@ inline restart() {
 // four terms to truncate a log twice.
 inline tear(earlierLog, kept) {
     onlyIf(mayTear(me) && me.syncedTerm < finalTerm && kept <= length(earlierLog)
-        && lastTerm(earlierLog) <= me.syncedTerm);
+        && lastTerm(earlierLog) <= me.syncedTerm
+        && (!isNarrowSearch || commitIndex[1] > 0 && prefix(earlierLog, kept) != me.syncedLog));
     printf("%c crashes, and its log is torn\n", name[self]);
     tears++;
     when(!me.wasTorn, me.wasTorn = true; tornNodes++);
@@ -408,7 +411,7 @@ inline tear(earlierLog, kept) {
 
 // ---- Merging states that have the same future ----
 
-#define mayDoubt(id, someTerm) (node[id].isInDoubt && node[id].doubtTerm == someTerm \
+#define mayDoubt(id, someTerm) (node[id].isInDoubt && node[id].doubtTerm <= someTerm \
     || mayTear(node[id]) && node[id].syncedTerm <= someTerm)
 
 // Forgets what no step will read: acknowledgements of committed entries, claims for a `doubt.term`
