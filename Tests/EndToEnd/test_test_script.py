@@ -14,7 +14,7 @@ echo "${0##*/} $*" >>.build-test/calls
 case "${0##*/} $*" in *"${DURING:-never}"*) eval "$ACTION" ;; esac
 """
 STOOD_IN_FOR = """bin/swift bin/swiftc scripts/package scripts/parts/release-program chaos/run-all
-    Tests/EndToEnd/run .build-test/release/holdfast-sim
+    Tests/EndToEnd/run scripts/model .build-test/release/holdfast-sim
     .build-test/release/holdfastPackageTests.xctest"""
 
 
