@@ -313,9 +313,9 @@ inline hearOfTerm(newTerm) {
     printf("%c hears of term %d\n", name[self], newTerm)
 }
 
-// This rule's counterexample has five nodes. It is found in time only without proposals, and with
-// tears that lose something after the first commit. Any counterexample that remains is still real.
-#define isNarrowSearch (sought == claimsCarryDoubtTerm)
+// A search with three torn logs of five ends in time only without proposals, and with tears that
+// lose something after the first commit. That is enough to need `claimsCarryDoubtTerm`.
+#define isNarrowSearch (NODES == 5 && tornMax >= MAJORITY)
 
 inline propose() {
     onlyIf(me.isLeader && !isNarrowSearch && length(me.log) < entriesMax);

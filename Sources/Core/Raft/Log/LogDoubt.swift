@@ -9,7 +9,7 @@
 // acknowledged in T or before. It moves on to T + 1 at once, and votes only for a log that has all
 // those entries. It can know that in two ways, and neither takes longer than an election:
 //
-// - It has heard every member in a term after T, and the log is as new as all of theirs.
+// - It has heard every member in a later term, and the log is as new as all of theirs.
 // - The log is as new as that of a former leader of T or a later term, which has kept running.
 //
 // A may never return, so B stops waiting after `doubtTicks`. If B then votes for a log that may not
