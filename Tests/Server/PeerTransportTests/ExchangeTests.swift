@@ -38,7 +38,7 @@ struct ExchangeTests {
 
     @Test func nodesOfTwoVersionsReachEachOther() throws {
         let nodes = try connectedNodes(3, first: .checksummed)
-        #expect(nodes.map { Set($0.sessions.map(\.version)) } == [[4], [4, 10], [4, 10]])
+        #expect(nodes.map { Set($0.sessions.map(\.version)) } == [[4], [4, 11], [4, 11]])
         #expect(nodes[0].send(append(1, bytes: 9_000), to: two) == .queued)
         #expect(nodes[1].send(append(2, bytes: 9_000), to: one) == .queued)
         #expect(nodes[1].send(append(3, bytes: 9_000), to: three) == .queued)

@@ -65,28 +65,32 @@ package struct ChargeAudit {
             }
         }
         for order in kept.keys.sorted() where !unchecked.contains(order) {
-            guard let view = orders[order] else { continue }
-            // If a seller took the money directly, the provider has none.
-            let isPaidToSeller = view.payments.contains {
-                $0.provider == PaymentRow.external && $0.status == .succeeded && !$0.isSurplus
-            }
-            // `paidElsewhere` is money that an exchange has left in other orders' payments.
-            let rebate = view.terms?.rebates.price(of: view.seats) ?? 0
-            let price = view.status == .confirmed ? view.amount - rebate : 0
-            let due = isPaidToSeller ? 0 : price - view.paidElsewhere
-            // A lost dispute has already paid the buyer, so up to its amount may stay unrefunded.
-            let lost = view.payments.flatMap(\.disputes).filter { $0.status == .lost }
-            // The view of a purged order is from before the purge. Money that it had moved to
-            // another event may have been refunded since.
-            let refunds = view.payments.flatMap { log.inventory.refunds(ofPayment: $0.id) }
-            let later = refunds.reduce(-view.refunded) { $0 + $1.amount }
-            let moved = log.inventory.order(order) == nil ? min(later, -view.paidElsewhere) : 0
-            let allowed = due - max(0, moved)...lost.reduce(due) { $0 + $1.amount }
-            if !allowed.contains(kept[order] ?? 0) {
-                violate(
-                    "order \(order.text) is \(view.status): \(kept[order] ?? 0) kept of \(due), "
-                        + "with \(view.payments) and \(refunds)")
-            }
+            if let view = orders[order] { check(view, keeps: kept[order] ?? 0, log) }
+        }
+    }
+
+    /// Compares the money that the provider has kept for an order with its price.
+    private mutating func check(_ view: OrderView, keeps kept: Int64, _ log: AnswerCheck) {
+        // If a seller took the money directly, the provider has none.
+        let isPaidToSeller = view.payments.contains {
+            $0.provider == PaymentRow.external && $0.status == .succeeded && !$0.isSurplus
+        }
+        // `paidElsewhere` is money that an exchange has left in other orders' payments.
+        let rebate = view.terms?.rebates.price(of: view.seats) ?? 0
+        let price = view.status == .confirmed ? view.amount - rebate : 0
+        let due = isPaidToSeller ? 0 : price - view.paidElsewhere
+        // A lost dispute has already paid the buyer, so up to its amount may stay unrefunded.
+        let lost = view.payments.flatMap(\.disputes).filter { $0.status == .lost }
+        // The view of a purged order is from before the purge. Money that it had moved to
+        // another event may have been refunded since.
+        let refunds = view.payments.flatMap { log.inventory.refunds(ofPayment: $0.id) }
+        let later = refunds.reduce(-view.refunded) { $0 + $1.amount }
+        let moved = log.inventory.order(view.id) == nil ? min(later, -view.paidElsewhere) : 0
+        let allowed = due - max(0, moved)...lost.reduce(due) { $0 + $1.amount }
+        if !allowed.contains(kept) {
+            violate(
+                "order \(view.id.text) is \(view.status): \(kept) kept of \(due), "
+                    + "with \(view.payments) and \(refunds)")
         }
     }
 
