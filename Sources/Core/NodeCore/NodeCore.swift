@@ -301,7 +301,7 @@ extension NodeCore {
             : lastTickAt + Milliseconds(ticks * NodeCoreConfiguration.tick.rawValue)
         // Whether this node may lead must be known before Raft's timers make it campaign or keep
         // leading.
-        clocks.compare(at: now, &effects)
+        clocks.compare(logTime: inventory.clock, at: now, &effects)
         clocks.watchLead(ofLog: inventory.clock, at: now, &effects)
         if isLeading { raft.skewedMembers = clocks.skewedMembers(at: now) }
         watchLog(&effects)

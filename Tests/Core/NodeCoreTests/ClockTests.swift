@@ -179,6 +179,21 @@ import Testing
         #expect(hold.expiresAt - cluster.wall(NodeID(2)) > .seconds(29))
     }
 
+    @Test func tokensAreCheckedByTheRightClockWhileAFlatBatteryHoldsTheLogBack() throws {
+        var cluster = NodeCluster(nodes: 3)
+        _ = cluster.openSale()
+        for id in cluster.ids { cluster.crash(id, .killed) }
+        cluster.run(for: .seconds(600))
+        cluster[NodeID(1)].skew = .seconds(-86_400)
+        for id in cluster.ids.prefix(2) { cluster.start(id) }
+        try #require(cluster.elect() != nil)
+        cluster.run(for: .seconds(1))
+        for id in cluster.ids.prefix(2) {
+            let time = cluster.wall(id) + cluster.core(id).clockCorrection
+            #expect((time - cluster.wall(NodeID(2))).rawValue.magnitude < 1_000)
+        }
+    }
+
     @Test func twoWrongClocksOfFiveEndNoHoldIfTheyBootFirst() throws {
         var cluster = NodeCluster(nodes: 5)
         let sale = cluster.openSale()

@@ -22,7 +22,8 @@ struct Clocks: Sendable {
     private var isConfirmed = false
     /// How far the log's clock was ahead of the quorum's at the last tick, or zero.
     private(set) var logLead = Milliseconds.zero
-    /// What to add to this machine's wall clock to get the cluster's time. Zero while they agree.
+    /// What to add to this machine's wall clock to check keys, tokens and signatures. Zero while a
+    /// majority agrees with it.
     private(set) var correction = Milliseconds.zero
     /// When the agreement last became `undecided`.
     private var undecidedSince = MonotonicTime.zero
@@ -69,7 +70,8 @@ struct Clocks: Sendable {
     }
 
     /// Compares this node's clock with its peers', and adjusts the other clocks to the quorum's.
-    mutating func compare(at now: Instant, _ effects: inout Effects) {
+    /// - Parameter logTime: the stamp of the last applied entry.
+    mutating func compare(logTime: WallTime, at now: Instant, _ effects: inout Effects) {
         let before = agreement
         agreement = settledAgreement(at: now)
         switch (before, agreement) {
@@ -91,7 +93,12 @@ struct Clocks: Sendable {
             retirement.follow(now.wall + offset, at: now.monotonic)
             feed.follow(now.wall + offset, at: now.monotonic)
         case .disagreed(let offset): correction = offset
-        case .undecided: correction = clock.stamp(at: now.monotonic) - now.wall
+        case .undecided(let median, let all):
+            // The log may be held back by a clock that is far behind it. The senders of tokens and
+            // payment notices know nothing of that, so take the earliest clock that can be right.
+            let stamp = max(logTime, clock.stamp(at: now.monotonic)) - now.wall
+            let offsets = [all.lowerBound, median, all.upperBound]
+            correction = max(stamp, offsets.first { $0 + LogClock.leadMax >= stamp } ?? stamp)
         case .unknown: break
         }
     }

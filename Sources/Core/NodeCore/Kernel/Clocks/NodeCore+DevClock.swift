@@ -20,7 +20,7 @@ extension NodeCore {
     /// - Returns: whether the log's clock has reached `time`, and nothing is due any more.
     package mutating func catchUp(to time: WallTime, _ effects: inout Effects) -> Bool {
         guard isReadyToLead, halted == nil else { return false }
-        clocks.compare(at: now, &effects)
+        clocks.compare(logTime: inventory.clock, at: now, &effects)
         let commands = dueCommands(by: time)
         // Propose more only when the last commands are applied and the node has nothing else to do.
         // `catchUpIndex` is the end of the log before they were proposed, so their entry is after
