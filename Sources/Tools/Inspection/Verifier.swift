@@ -169,8 +169,8 @@ private struct Verifier {
         let torn =
             log.tornBytes == 0
             ? ""
-            : "; \(log.tornBytes) bytes of an incomplete write at the end, which was never "
-                + "acknowledged and which the next start removes"
+            : "; \(log.tornBytes) bytes of an incomplete write at the end, which the next "
+                + "start removes"
         return "\(entries), files \(log.segmentCount)\(torn)"
     }
 

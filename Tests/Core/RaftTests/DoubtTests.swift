@@ -118,6 +118,40 @@ struct DoubtTests {
         #expect(askForVote(&bench, for: at(1, 3)))
     }
 
+    /// Node 3 has been replaced by node 4, and node 2 is dead.
+    @Test func timeOfDoubtRunsWhileAMajorityOfTheNewerMembersIsHeard() throws {
+        var bench = try bench()
+        let members = [1, 2, 4].map { NodeInstance(NodeID($0)) }
+        bench.perform { raft, _ in raft.record(members: members, asOf: LogIndex(3)) }
+        bench.hear([4: claim(at(1, 4))], ticks: 100)
+        #expect(!bench.raft.awaitsAllLogs)
+    }
+
+    @Test func forcedElectionDoesNotPassOverAVoterThatTheLostEntriesHaveAdded() throws {
+        var bench = try bench()
+        let members = [1, 2, 3, 4].map { NodeInstance(NodeID($0)) }
+        bench.perform { raft, _ in raft.record(members: members, asOf: LogIndex(3)) }
+        bench.hear([2: claim(at(1, 2)), 4: claim(at(1, 4))], ticks: 100)
+        #expect(!askForVote(&bench, for: at(1, 2)))
+        #expect(askForVote(&bench, for: at(1, 4)))
+    }
+
+    @Test func nodeInDoubtNamesAFormerLeaderThatHasFallenSilent() throws {
+        var bench = try bench()
+        bench.hear([2: claim(at(1, 3), hasLed: true)])
+        #expect(bench.raft.awaitedMembers == [])
+        bench.hear([3: claim(at(1, 2))])
+        #expect(bench.raft.awaitedMembers == [NodeID(2)])
+    }
+
+    @Test func learnerTakesTheTermOfANodeInDoubtThatItDoesNotKnowYet() throws {
+        var bench = try Bench(voters: [2], learners: [1], terms: [1])
+        var doubting = claim(at(1, 2), waitedTicks: 0)
+        doubting.isInDoubt = true
+        bench.hear([3: doubting])
+        #expect(bench.raft.term == Term(2))
+    }
+
     /// Its disk may only be unmounted.
     @Test func emptyNodeDoesNotSpeakForTheMemberThatItReplaces() throws {
         var bench = try bench()

@@ -73,7 +73,7 @@ struct LogDoubt: Sendable {
     fileprivate var ticksWithLeader = 0
     /// Each member's latest claim.
     fileprivate var claims: [NodeID: LogClaim] = [:]
-    /// The other voters that are heard at the moment.
+    /// The other members that are heard at the moment.
     fileprivate var heard: [NodeID] = []
     /// The end of a former leader's log, which has everything that this node has lost.
     fileprivate var formerLeadersEnd: LogPosition?
@@ -107,10 +107,14 @@ extension Raft {
         doubt.map { $0.waitedTicks < configuration.doubtTicks } ?? false
     }
 
-    /// The members without whose claims this node may not vote.
+    /// The members that may have this node's lost entries, if no log that it hears is known to.
     package var awaitedMembers: [NodeID] {
-        guard let doubt, awaitsAllLogs, doubt.formerLeadersEnd == nil else { return [] }
-        return otherMembers(doubt).filter { lastAfterDoubtTerm(of: $0, doubt) == nil }
+        guard let doubt, awaitsAllLogs, leader == nil else { return [] }
+        let heardLogs = [lastPositionForVoting] + doubt.heard.compactMap { doubt.claims[$0]?.last }
+        guard !heardLogs.contains(where: hasAllLostEntries) else { return [] }
+        return otherMembers(doubt).filter {
+            !doubt.heard.contains($0) || lastAfterDoubtTerm(of: $0, doubt) == nil
+        }
     }
 
     /// What this node tells the others about its log.
@@ -156,10 +160,11 @@ extension Raft {
                 self.doubt?.formerLeadersEnd = claim.last
             }
         }
-        // A member in doubt needs this node's claim from its own new term.
-        guard claim.isInDoubt, membership.hasMember(member), let standing = claim.standing else {
-            return
-        }
+        // A member in doubt needs this node's claim from its own new term. A learner that is still
+        // receiving its first snapshot knows no members.
+        guard claim.isInDoubt, membership.hasMember(member) || !isVoter,
+            let standing = claim.standing
+        else { return }
         if standing.term > term {
             follow(term: standing.term, effects: &effects)
             issueWrite(&effects)
@@ -171,11 +176,11 @@ extension Raft {
     }
 
     /// Lets time pass for a node in doubt.
-    /// - Parameter heard: the other voters from which frames are arriving.
+    /// - Parameter heard: the nodes whose claims are arriving.
     package mutating func wait(ticks: Int, hearing heard: [NodeID]) {
         guard var doubt else { return }
         defer { self.doubt = doubt }
-        doubt.heard = heard.filter { doubt.claims[$0] != nil }
+        doubt.heard = otherMembers(doubt).filter { heard.contains($0) && doubt.claims[$0] != nil }
         guard leader == nil else {
             doubt.ticksWithLeader += ticks
             if doubt.ticksWithLeader >= LogDoubt.lastingLeaderTicks { doubt.waitedTicks = 0 }
@@ -183,6 +188,10 @@ extension Raft {
         }
         doubt.ticksWithLeader = 0
         var hearsMajority = voterSets.hasMajority { $0 == id || doubt.heard.contains($0) }
+        // A peer's list doesn't say which of the newer members vote, so half of them must do.
+        if let newer = doubt.newerMembers, 2 * (doubt.heard.count + 1) >= newer.instances.count {
+            hearsMajority = true
+        }
         plant(.minuteRunsAlone) { hearsMajority = true }
         guard hearsMajority else { return }
         // A node that comes late joins the others' wait, or the outage would last for both.
@@ -195,9 +204,9 @@ extension Raft {
     func doubtAllowsVote(for last: LogPosition) -> Bool {
         if Mutant.doubtIgnored.isPlanted { return true }
         guard let doubt, !hasAllLostEntries(last) else { return true }
-        var passesOverNewerLog = doubt.heard.contains { voter in
-            guard voterSets.isVoter(voter), let claim = doubt.claims[voter] else { return false }
-            return claim.last > last && claim.standing?.canCampaign != false
+        var passesOverNewerLog = doubt.heard.contains { member in
+            guard let claim = doubt.claims[member], claim.last > last else { return false }
+            return claim.standing?.canCampaign ?? voterSets.isVoter(member)
         }
         plant(.newerLogPassedOver) { passesOverNewerLog = false }
         return !awaitsAllLogs && !passesOverNewerLog

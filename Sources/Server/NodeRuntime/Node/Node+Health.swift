@@ -62,7 +62,8 @@ extension Node {
         let findings =
             findingsOfNode()
             + Finding.ofMembers(
-                core.memberNews, seenBy: core.raft.id, leader: core.raft.leader, at: now.monotonic)
+                core.memberNews, awaited: core.raft.awaitedMembers, seenBy: core.raft.id,
+                leader: core.raft.leader, at: now.monotonic)
             + findingsOfRefunds() + findingsOfEventsInPast()
         let own = HealthReport(
             from: .init(program: "node", name: "\(core.raft.id)"),

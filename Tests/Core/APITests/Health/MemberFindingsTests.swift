@@ -32,7 +32,8 @@ import Wire
                 return status
             }
             incidents = times.incidents(
-                among: Finding.ofMembers(members, seenBy: NodeID(1), leader: NodeID(2), at: now),
+                among: Finding.ofMembers(
+                    members, awaited: [], seenBy: NodeID(1), leader: NodeID(2), at: now),
                 at: Instant(monotonic: now, wall: .zero))
         }
         return incidents.map { "\($0.code): \($0.detail)" }

@@ -54,8 +54,10 @@ extension Finding {
 
     /// Returns the silent nodes, and the settings that differ. Nodes that see the same thing
     /// produce the same text, so that the list of incidents has it only once.
+    /// - Parameter awaited: the members for which this node waits, because it is in doubt.
     package static func ofMembers(
-        _ members: [MemberNews], seenBy own: NodeID, leader: NodeID?, at now: MonotonicTime
+        _ members: [MemberNews], awaited: [NodeID], seenBy own: NodeID, leader: NodeID?,
+        at now: MonotonicTime
     ) -> [Finding] {
         func isHeard(_ member: MemberNews, within span: Milliseconds) -> Bool {
             member.heardAt.map { now < $0 + span } ?? false
@@ -65,8 +67,8 @@ extension Finding {
         let silent = members.filter { !isHeard($0, within: silenceMin) }
         let isInMinority = 2 * silent.count >= members.count
         // `dropFirst` skips `clusterSecret`, which is never reported.
-        return members.filter(\.isAwaited).map { wait(of: own, for: $0.id) }
-            + silent.filter { !$0.isAwaited }.map {
+        return awaited.map { wait(of: own, for: $0) }
+            + silent.filter { !awaited.contains($0.id) }.map {
                 silence(of: $0, seenBy: own, isInMinority: isInMinority, leader: leaderStatus)
             }
             + SharedSetting.allCases.enumerated().dropFirst().compactMap {

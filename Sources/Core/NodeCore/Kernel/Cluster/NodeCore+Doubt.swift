@@ -22,8 +22,10 @@ struct DoubtState: Sendable {
     /// The latest report of every node that was heard since this node started. The value is nil for
     /// a node of an earlier version, whose gossip has no report.
     fileprivate var reports: [NodeID: LogReport?] = [:]
-    /// Whether the node was in doubt and waited for the others at the last tick.
-    fileprivate var wasWaiting = false
+    /// When those reports arrived. This node's own log may not know their senders as members.
+    fileprivate var heardAt: [NodeID: MonotonicTime] = [:]
+    /// Whether the node waited for the others at the last tick. Nil before its first tick in doubt.
+    fileprivate var wasWaiting: Bool?
     /// The latest message that waits for its sender's gossip.
     fileprivate var withheld: (message: Message, sender: NodeInstance)?
     fileprivate var announcedElection: ForcedElection?
@@ -36,7 +38,7 @@ struct DoubtState: Sendable {
 }
 
 extension NodeCore {
-    /// A member counts as heard for this long after each frame.
+    /// A member counts as heard for this long after each report.
     private static let silenceMax = Milliseconds.seconds(2)
     /// A node can't campaign for a moment after each start or pause. It tells the others only after
     /// 5 s, because a node in doubt may then pass over its log.
@@ -63,6 +65,7 @@ extension NodeCore {
     /// - Parameter report: nil from an earlier version. Nobody waits for such a member's log.
     mutating func receive(_ report: LogReport?, from peer: NodeInstance) {
         doubt.reports.updateValue(report, forKey: peer.node)
+        doubt.heardAt[peer.node] = now.monotonic
         raft.record(report?.claim ?? LogClaim(last: .zero), of: peer, effects: &raftEffects)
         guard let news = report?.forcedElections.filter(concernsAnyVoter), !news.isEmpty else {
             return
@@ -150,10 +153,8 @@ extension NodeCore {
         return doubt.reports[member]??.claim.last.term ?? .zero
     }
 
-    private var heardVoters: [NodeID] {
-        raft.otherVoters.filter { voter in
-            clocks.peers.silence(of: voter, at: now.monotonic).map { $0 < Self.silenceMax } ?? false
-        }
+    private var heardNodes: [NodeID] {
+        doubt.heardAt.filter { now.monotonic < $0.value + Self.silenceMax }.keys.sorted()
     }
 
     /// Reports a new forced election to the operator and the peers. Call this before Raft's writes
@@ -182,10 +183,11 @@ extension NodeCore {
             doubt.droppedFrom = nil
         }
         guard raft.isInDoubt else { return }
-        raft.wait(ticks: ticks, hearing: heardVoters)
-        if raft.awaitsAllLogs != doubt.wasWaiting {
-            doubt.wasWaiting.toggle()
-            effects.events.append(.logInDoubt(doubt.wasWaiting ? .waiting : .waitingEnded))
+        raft.wait(ticks: ticks, hearing: heardNodes)
+        let isWaiting = raft.awaitsAllLogs || doubt.wasWaiting == nil
+        if isWaiting != doubt.wasWaiting {
+            doubt.wasWaiting = isWaiting
+            effects.events.append(.logInDoubt(isWaiting ? .waiting : .waitingEnded))
         }
         // `freshAsOf` is set once this node has applied a commit index that a leader has confirmed
         // since startup. The log then has every committed entry that it may have lost.

@@ -20,8 +20,6 @@ package struct MemberNews: Hashable, Sendable {
     /// Whether a leader was elected without the member, although the member may have committed
     /// entries that no other has (`LogDoubt.swift`).
     package var mayHaveOnlyCopy = false
-    /// Whether this node is in doubt, has no leader, and doesn't vote until it hears the member.
-    package var isAwaited = false
     /// How long ago any other member last heard from this member. Nil if none is known to have.
     package var silenceAtOthers: Milliseconds?
 
@@ -42,7 +40,6 @@ extension NodeCore {
             }
             var news = members.reports.report(of: member.id)
             news.mayHaveOnlyCopy = mayHaveOnlyCopy(member.id)
-            news.isAwaited = raft.leader == nil && raft.awaitedMembers.contains(member.id)
             news.silenceAtOthers = members.reports.silence(of: member.id, at: now.monotonic)
             return news
         }
