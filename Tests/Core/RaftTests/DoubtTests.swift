@@ -127,6 +127,22 @@ struct DoubtTests {
         #expect(!bench.raft.awaitsAllLogs)
     }
 
+    @Test func timeOfDoubtDoesNotRunWhileOnlyHalfOfTheMembersAreHeard() throws {
+        var bench = try bench(voters: [1, 2, 3, 4])
+        let members = [1, 2, 3, 4].map { NodeInstance(NodeID($0)) }
+        bench.perform { raft, _ in raft.record(members: members, asOf: LogIndex(3)) }
+        bench.hear([2: claim(at(1, 2))], ticks: 100)
+        #expect(bench.raft.awaitsAllLogs)
+    }
+
+    @Test func wipedMemberDoesNotKeepTheClaimOfItsFormerDiskAlive() throws {
+        var bench = try bench()
+        bench.hear([2: claim(at(1, 2)), 3: claim(at(1, 3))], ticks: 100)
+        let heard = [NodeInstance(NodeID(2)), NodeInstance(NodeID(3), Incarnation(7))]
+        bench.perform { raft, _ in raft.wait(ticks: 1, hearing: heard) }
+        #expect(askForVote(&bench, for: at(1, 2)))
+    }
+
     @Test func forcedElectionDoesNotPassOverAVoterThatTheLostEntriesHaveAdded() throws {
         var bench = try bench()
         let members = [1, 2, 3, 4].map { NodeInstance(NodeID($0)) }
@@ -185,6 +201,6 @@ extension Bench {
         for (node, claim) in claims {
             perform { $0.record(claim, of: NodeInstance(NodeID(node)), effects: &$1) }
         }
-        raft.wait(ticks: ticks, hearing: claims.map { NodeID($0.key) })
+        raft.wait(ticks: ticks, hearing: claims.map { NodeInstance(NodeID($0.key)) })
     }
 }

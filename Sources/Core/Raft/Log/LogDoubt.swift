@@ -177,10 +177,11 @@ extension Raft {
 
     /// Lets time pass for a node in doubt.
     /// - Parameter heard: the nodes whose claims are arriving.
-    package mutating func wait(ticks: Int, hearing heard: [NodeID]) {
+    package mutating func wait(ticks: Int, hearing heard: [NodeInstance]) {
         guard var doubt else { return }
         defer { self.doubt = doubt }
-        doubt.heard = otherMembers(doubt).filter { heard.contains($0) && doubt.claims[$0] != nil }
+        let members = heard.filter { isCurrent($0, doubt) }.map(\.node)
+        doubt.heard = members.filter { doubt.claims[$0] != nil }.sorted()
         guard leader == nil else {
             doubt.ticksWithLeader += ticks
             if doubt.ticksWithLeader >= LogDoubt.lastingLeaderTicks { doubt.waitedTicks = 0 }
@@ -188,8 +189,8 @@ extension Raft {
         }
         doubt.ticksWithLeader = 0
         var hearsMajority = voterSets.hasMajority { $0 == id || doubt.heard.contains($0) }
-        // A peer's list doesn't say which of the newer members vote, so half of them must do.
-        if let newer = doubt.newerMembers, 2 * (doubt.heard.count + 1) >= newer.instances.count {
+        // A peer's list doesn't say which of the newer members vote, so all of them count.
+        if let newer = doubt.newerMembers, 2 * (doubt.heard.count + 1) > newer.instances.count {
             hearsMajority = true
         }
         plant(.minuteRunsAlone) { hearsMajority = true }

@@ -23,7 +23,7 @@ struct DoubtState: Sendable {
     /// a node of an earlier version, whose gossip has no report.
     fileprivate var reports: [NodeID: LogReport?] = [:]
     /// When those reports arrived. This node's own log may not know their senders as members.
-    fileprivate var heardAt: [NodeID: MonotonicTime] = [:]
+    fileprivate var heardAt: [NodeInstance: MonotonicTime] = [:]
     /// Whether the node waited for the others at the last tick. Nil before its first tick in doubt.
     fileprivate var wasWaiting: Bool?
     /// The latest message that waits for its sender's gossip.
@@ -65,7 +65,7 @@ extension NodeCore {
     /// - Parameter report: nil from an earlier version. Nobody waits for such a member's log.
     mutating func receive(_ report: LogReport?, from peer: NodeInstance) {
         doubt.reports.updateValue(report, forKey: peer.node)
-        doubt.heardAt[peer.node] = now.monotonic
+        if raft.isInDoubt { doubt.heardAt[peer] = now.monotonic }
         raft.record(report?.claim ?? LogClaim(last: .zero), of: peer, effects: &raftEffects)
         guard let news = report?.forcedElections.filter(concernsAnyVoter), !news.isEmpty else {
             return
@@ -153,8 +153,8 @@ extension NodeCore {
         return doubt.reports[member]??.claim.last.term ?? .zero
     }
 
-    private var heardNodes: [NodeID] {
-        doubt.heardAt.filter { now.monotonic < $0.value + Self.silenceMax }.keys.sorted()
+    private var heardNodes: [NodeInstance] {
+        doubt.heardAt.filter { now.monotonic < $0.value + Self.silenceMax }.map(\.key)
     }
 
     /// Reports a new forced election to the operator and the peers. Call this before Raft's writes
