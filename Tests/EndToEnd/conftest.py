@@ -8,9 +8,10 @@ from cluster import Cluster
 LOG_LINES_SHOWN = 30
 # These parts start first, so that no worker is left alone with a long one at the end.
 LONGEST_FIRST = [
-    "package", "test_health.py", "test_repairs.py", "test_restore.py", "test_backup_folder.py",
-    "test_mail.py", "test_past.py", "test_statements.py", "test_chaos.py", "edge", "offsite",
-    "openapi", "pages"]
+    "package/", "operations/test_health.py", "restore/test_repairs.py", "restore/test_restore.py",
+    "restore/test_backup_folder.py", "mail/test_mail.py", "api/test_past.py",
+    "payments/test_statements.py", "scripts/test_chaos.py", "edge/", "offsite/", "openapi/",
+    "pages/"]
 
 
 def pytest_addoption(parser):
@@ -37,9 +38,7 @@ def pytest_collection_modifyitems(config, items):
     # If you ask for a single case, pytest doesn't collect the others.
     if unknown and "[" not in "".join(config.args):
         raise pytest.UsageError(f"slow_except names cases that don't exist: {unknown}")
-    places = {part: place for place, part in enumerate(LONGEST_FIRST)}
-    items.sort(
-        key=lambda item: places.get(item.nodeid.split("::")[0].split("/")[0], len(places)))
+    items.sort(key=lambda item: [not item.nodeid.startswith(part) for part in LONGEST_FIRST])
 
 
 def pytest_terminal_summary(terminalreporter):

@@ -1,6 +1,6 @@
 """What `holdfast order import` makes of other systems' tables.
 
-Each case in `imports/*.txt` is a table between marked lines:
+Each case in `tables/*.txt` is a table between marked lines:
 
     # its name, and @ with its hall unless that is the usual one
     ! a part of the refusal. If orders follow, the refusal's advice must give them
@@ -33,7 +33,7 @@ HALLS = {
 CASES = [
     pytest.param(case, id=f"{file.stem}-{case.split()[1]}",
                  marks=pytest.mark.slow if file.stem == "variations" else [])
-    for file in sorted((Path(__file__).parent / "imports").glob("*.txt"))
+    for file in sorted((Path(__file__).parent / "tables").glob("*.txt"))
     for case in file.read_text().split("\n\n")]
 
 

@@ -3,7 +3,7 @@
 Each line of `seat_ids.txt` has a table and its ids. To add a table, append a line without ids, and
 let the released program fill them in:
 
-    python3 Tests/EndToEnd/test_seat_ids.py RELEASED_PROGRAM
+    python3 Tests/EndToEnd/imports/test_seat_ids.py RELEASED_PROGRAM
 """
 
 import json
