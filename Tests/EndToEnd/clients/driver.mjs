@@ -1,5 +1,5 @@
 // Makes the calls that arrive on standard input with the compiled holdfast.ts, whose folder is the
-// argument. remote.py has the protocol.
+// argument. support/remote.py has the protocol.
 /* global globalThis */
 import { createInterface } from "node:readline";
 

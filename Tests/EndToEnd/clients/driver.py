@@ -1,4 +1,6 @@
-"""Makes the calls that arrive on standard input with holdfast.py. remote.py has the protocol."""
+"""Makes the calls that arrive on standard input with holdfast.py.
+
+support/remote.py has the protocol."""
 
 import inspect
 import itertools

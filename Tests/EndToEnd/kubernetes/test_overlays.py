@@ -10,7 +10,7 @@ import pytest
 from cluster import ROOT
 from commands import PROGRAMS, attempt, run
 from desk import BLOCKS, lines
-from images import HERE
+from images import SUITE
 
 OVERLAYS = ["production", "blue-green", "two-groups/group-0", "two-groups/group-1"]
 NODES = ROOT / "cluster-configs/kubernetes/base/nodes"
@@ -136,7 +136,8 @@ def test_offsite_joins_the_backups_pod_and_is_watched(tmp_path):
 
 
 def test_every_block_of_commands_in_the_manual_has_a_test():
-    source = (HERE / "test_manual_on_kubernetes.py").read_text() + (HERE / "desk.py").read_text()
+    source = (SUITE / "test_manual_on_kubernetes.py").read_text()
+    source += (SUITE / "support/desk.py").read_text()
     named = re.findall(r"""\blines\(("[^"]+")\)""", source)
     assert {lines(ast.literal_eval(words)) for words in named} == set(BLOCKS)
 

@@ -1,9 +1,10 @@
 """<holdfast-seats> behind nginx and HAProxy, with two groups and many shops."""
 
-import importlib
 import json
 import re
 
+import client
+import edges
 import pytest
 from cluster import ROOT
 from commands import require
@@ -34,8 +35,7 @@ def groups(start_cluster, site):
 @pytest.fixture(params=["nginx", "haproxy"])
 def port(request, groups, tmp_path, monkeypatch):
     """An edge that publishes the buyer's pages as the manual says."""
-    monkeypatch.syspath_prepend(ROOT / "Tests/EndToEnd/edge")
-    edges, folder = importlib.import_module("edges"), groups[0].folder / "edge"
+    folder = groups[0].folder / "edge"
     if request.param == "nginx":
         edge = edges.nginx(tmp_path, (folder / "holdfast-groups.conf").read_text(),
                            groups[0].url.removeprefix("http://"))
@@ -52,7 +52,7 @@ def port(request, groups, tmp_path, monkeypatch):
 
 def test_a_page_shows_live_maps_of_two_groups(browser, groups, site, port):
     events = [group.make_event("Lear", HALL, {"*": 4500}) for group in groups]
-    url, client = f"http://127.0.0.1:{port}", importlib.import_module("client")
+    url = f"http://127.0.0.1:{port}"
 
     def strangers_status(path):
         return client.Client(port, client.STRANGER, tls=False).call("GET", path)[0]

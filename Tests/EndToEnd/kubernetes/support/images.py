@@ -9,7 +9,7 @@ import pytest
 from cluster import ROOT
 from commands import PROGRAMS, attempt, require, run
 
-HERE = Path(__file__).parent
+SUITE = Path(__file__).parents[1]
 RELEASE = "b56d5e1f"
 NGINX = re.search(
     "image: nginx:(.*)", (ROOT / "cluster-configs/kubernetes/base/edge/edge.yaml").read_text()
@@ -30,13 +30,13 @@ class Images:
             r'"runtimeResourcePath": "(.*)/lib/swift"', run("swift", "-print-target-info")
         )
         self.environment = os.environ | {"IMAGES": str(folder), "SWIFT": runtime[1]}
-        self.environment["PATH"] = f"{HERE}:{os.environ['PATH']}"
+        self.environment["PATH"] = f"{SUITE}:{os.environ['PATH']}"
 
     def docker(self, *words):
         return run("docker", *words, env=self.environment, cwd=self.folder)
 
     def build(self, stage, *options):
-        self.docker("build", "-f", HERE / "Containerfile", "--target", stage, *options, "context")
+        self.docker("build", "-f", SUITE / "Containerfile", "--target", stage, *options, "context")
 
     def prepare(self):
         """Installs Kubernetes, and makes the Dockerfile's two base images."""

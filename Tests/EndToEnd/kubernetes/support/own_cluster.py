@@ -9,7 +9,7 @@ import pytest
 from cluster import wait_until
 from commands import attempt, run, running
 
-PARTS = Path(__file__).parent / "machines"
+PARTS = Path(__file__).parents[1] / "machines"
 
 
 class OwnCluster(contextlib.ExitStack):

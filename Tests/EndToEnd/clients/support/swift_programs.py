@@ -17,7 +17,7 @@ let package = Package(
 
 
 def build(folder, release, package, *options):
-    shutil.copytree(Path(__file__).parent / "swift", folder / "Sources")
+    shutil.copytree(Path(__file__).parents[1] / "swift", folder / "Sources")
     shutil.copytree(release / BUYER, folder / "Sources/buyer")
     (folder / "Package.swift").write_text(MANIFEST.format(package))
     run("swift", "build", *options, cwd=folder)

@@ -11,7 +11,7 @@ import pytest
 from cluster import wait_until
 from commands import attempt, require, run, running
 
-PARTS = Path(__file__).parent
+PARTS = Path(__file__).parents[1]
 # All processes and mounts in there end with the first process.
 ENCLOSED = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"]
 # Runs a program in the control group that follows these words.

@@ -11,7 +11,7 @@ import time
 
 from cluster import ROOT
 from commands import PROGRAMS, run, running
-from images import HERE
+from images import SUITE
 
 PAGE = (ROOT / "Sources/Documentation/Operations/Kubernetes.md").read_text()
 BLOCKS = [text for _, text in re.findall(r"^( *)```sh\n(.*?)^\1```", PAGE, re.M | re.S)]
@@ -37,7 +37,7 @@ class Desk:
         self.folder, self.machines, self.url = folder, machines, "https://holdfast-edge.holdfast"
         self.environment = {name: images.environment[name] for name in ("IMAGES", "SWIFT")}
         self.environment |= {
-            "PATH": f"{HERE}:{PROGRAMS}:{images.tools}/bin:{images.environment['PATH']}",
+            "PATH": f"{SUITE}:{PROGRAMS}:{images.tools}/bin:{images.environment['PATH']}",
             "HOME": str(folder),
             "KUBECONFIG": str(folder / "kubeconfig"),
         }
@@ -86,7 +86,7 @@ class Desk:
         self.edit("base/payments/payments.yaml", "=12", stand_in)
 
     def start_outside(self):
-        shutil.copytree(HERE / "outside", self.folder / "files", dirs_exist_ok=True)
+        shutil.copytree(SUITE / "outside", self.folder / "files", dirs_exist_ok=True)
         shutil.copy(ROOT / "Sources/Clients/python/holdfast.py", self.folder / "files")
         self.run(f"""
             echo sk_test_1 >stripe-key
