@@ -1,9 +1,15 @@
 """The fixtures that all parts of the suite share."""
 
 import contextlib
+import sys
+from pathlib import Path
 
 import pytest
 from cluster import Cluster
+
+# pytest shows the values in a failed `assert` only for the modules that it rewrites on import.
+HELPERS = {file.stem for file in Path(__file__).parent.glob("**/support/*.py")}
+pytest.register_assert_rewrite(*HELPERS - set(sys.modules))
 
 LOG_LINES_SHOWN = 30
 # These parts start first, so that no worker is left alone with a long one at the end.
@@ -11,7 +17,7 @@ LONGEST_FIRST = [
     "package/", "operations/test_health.py", "restore/test_repairs.py", "restore/test_restore.py",
     "restore/test_backup_folder.py", "mail/test_mail.py", "api/test_past.py",
     "payments/test_statements.py", "scripts/test_chaos.py", "edge/", "offsite/", "openapi/",
-    "pages/"]
+    "pages/", "clients/", "sales/", "season/"]
 
 
 def pytest_addoption(parser):

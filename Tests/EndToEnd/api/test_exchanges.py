@@ -1,84 +1,11 @@
 """Each scenario is played within one event and between two. Both must end the same way."""
 
-import csv
-import io
 import uuid
-from urllib.request import Request, urlopen
 
 import pytest
+from box_office import HALL, TYPES, Office, fares, ids, status
 from cluster import wait_until
 from commands import PROGRAMS, run
-from holdfast import Problem
-
-HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 9}}]}]
-TYPES = [{"id": "adult", "name": "Adult"}, {"id": "child", "name": "Child", "prices": {"S": 1500}}]
-
-
-class Office:
-    """A box office with an old show and a new one, which may be the same."""
-
-    def __init__(self, cluster, is_move):
-        self.cluster, self.ask = cluster, cluster.ask
-        self.old, other = (
-            cluster.make_event(uuid.uuid4().hex, HALL, {"S": 4000}, ticket_types=TYPES)
-            for _ in range(2))
-        self.new = other if is_move else self.old
-
-    def hold(self, event, seats, **fields):
-        body = {"client_reservation_id": uuid.uuid4().hex, "user_id": "ann", "seat_ids": ids(seats)}
-        return self.ask("POST", f"/events/{event}/reservations", body | fields)
-
-    def commit(self, hold, **payment):
-        body = {"idempotency_key": hold["hold_id"]} | (payment or {"payment_token": "tok_visa"})
-        return self.ask("POST", f"/reservations/{hold['hold_id']}/commit", body)
-
-    def buy(self, seats, **fields):
-        return self.commit(self.hold(self.old, seats, **fields))
-
-    def offer(self, order, old, new, **fields):
-        exchange = {"order_id": order["order_id"], "seat_ids": ids(old)}
-        return self.hold(self.new, new, exchange=exchange, **fields)
-
-    def act(self, order, verb, **body):
-        return self.ask("POST", f"/orders/{order['order_id']}/{verb}", body)
-
-    def read(self, order):
-        return self.ask("GET", f"/orders/{order['order_id']}")
-
-    def read_as_buyer(self, order):
-        key = self.ask("POST", "/keys", {"name": uuid.uuid4().hex, "role": "buyer"})["key"]
-        return self.cluster.client(key).call("GET", f"/orders/{order['order_id']}").json
-
-    def rows(self, name):
-        tables = []
-        for event in {self.old, self.new}:
-            headers = {"Authorization": f"Bearer {self.cluster.key}", "Accept": "text/csv"}
-            request = Request(f"{self.cluster.url}/events/{event}/{name}", headers=headers)
-            with urlopen(request, timeout=120) as answer:
-                tables += csv.DictReader(io.StringIO(answer.read().decode()))
-        return tables
-
-    def refunds(self):
-        return sorted(int(row["amount"]) for row in self.rows("payments") if row["refund_id"])
-
-    def scan(self, code):
-        return status(lambda: self.ask("POST", f"/events/{self.old}/admissions", {"code": code}))
-
-
-def ids(seats):
-    return [f"S-A-{seat}" for seat in seats]
-
-
-def status(call):
-    try:
-        call()
-    except Problem as problem:
-        return problem.status
-    return 200
-
-
-def fares(document):
-    return [(seat["ticket_type"], seat["amount"]) for seat in document["seats"]]
 
 
 def cancelled_show_owes_the_refund(office):

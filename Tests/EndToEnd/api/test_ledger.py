@@ -5,13 +5,12 @@ import io
 from urllib.request import Request, urlopen
 
 import pytest
+from box_office import CASH, Office, ids, status
 from calls import rows
 from cluster import wait_until
 from commands import PROGRAMS, run
 from holdfast import Problem
-from test_exchanges import Office, ids, status
 
-CASH = {"method": "cash", "reference": "R", "amount": 4000, "currency": "EUR"}
 TWINS = pytest.mark.parametrize("is_move", [False, True], ids=["within", "between"])
 
 

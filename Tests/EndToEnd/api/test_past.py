@@ -3,22 +3,16 @@
 import contextlib
 import itertools
 import sqlite3
-from urllib.request import Request, urlopen
 
 import pytest
+from backups import await_backup, following, restore_cluster
 from calls import rows
+from cash_sales import HALL
 from cluster import Cluster, wait_until
 from holdfast import HoldfastError
-from test_restore import HALL, await_backup, following, restore_cluster
+from metrics import gauge
 
 USERS = ["ann", "bob", "cat"]
-
-
-def gauge(shop, node, name):
-    request = Request(f"{node}/metrics", headers={"Authorization": f"Bearer {shop.key}"})
-    with urlopen(request, timeout=120) as answer:
-        lines = answer.read().decode().splitlines()
-    return next(int(line.split()[1]) for line in lines if line.startswith(f"holdfast_{name} "))
 
 
 def await_eviction(shop):

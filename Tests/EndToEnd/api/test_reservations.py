@@ -3,9 +3,9 @@
 import uuid
 
 import pytest
+from buyer_tokens import call
 from calls import in_days, read, refused, rows
 from cluster import wait_until
-from test_tokens import call
 
 HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 120}}]}]
 TYPES = [{"id": "adult", "name": "Adult"},

@@ -1,5 +1,6 @@
 """Each test runs once with the client in Python, and once with the client in TypeScript."""
 
+import contextlib
 import os
 import sys
 from pathlib import Path
@@ -9,6 +10,7 @@ from cluster import ROOT
 from commands import attempt, make_certificate, require, run
 from ports import free_port
 from remote import Driver
+from scripted_nodes import Stage
 from swift_programs import build
 from till import Shop
 from two_groups import TwoGroups
@@ -116,3 +118,9 @@ def shop(till_driver, site):
             till_driver.restart()
     for connection in shop.abandoned:
         connection.close()
+
+
+@pytest.fixture(scope="module")
+def stage(driver, proxy_port, tls):
+    with contextlib.ExitStack() as stack:
+        yield Stage(stack, driver, proxy_port, tls)

@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from cluster import PATIENCE_SECONDS
 from remote import STUCK_SECONDS, Client, expect
-from test_retries import problem
+from scripted_nodes import problem
 from two_groups import PRICE, SELLER_KEY
 from wire import Server, answer
 

@@ -5,7 +5,7 @@ from urllib.parse import parse_qsl
 
 import pytest
 from remote import Client, expect
-from test_retries import problem
+from scripted_nodes import problem
 from wire import Server, answer
 
 PAGE_SIZE = 2

@@ -6,9 +6,9 @@ import sys
 from pathlib import Path
 
 import pytest
-import test_sales
 from cluster import ROOT
 from commands import require, run
+from relayed_sales import make_every_call, sell_refund_and_exchange, sell_while_the_leader_dies
 from remote import Driver
 
 PROGRAMS = Path(__file__).parent / "released"
@@ -48,11 +48,10 @@ def test_released_programs_construct_and_subclass_the_types(copies):
 
 
 def test_released_programs_make_every_call(driver, cluster):
-    test_sales.test_every_call_works_when_its_first_answer_is_lost(driver, cluster)
+    make_every_call(driver, cluster)
 
 
 @pytest.mark.slow
 def test_released_programs_exchange_seats_and_outlive_the_leader(driver, cluster):
-    test_sales.test_ticket_types_names_and_partial_refunds_arrive(driver, cluster)
-    test_sales.test_each_buyer_has_one_order_and_one_charge_when_the_leader_dies(
-        driver, cluster, "commit")
+    sell_refund_and_exchange(driver, cluster)
+    sell_while_the_leader_dies(driver, cluster, "commit")

@@ -2,10 +2,9 @@
 
 import pytest
 from remote import expect
-from test_retries import API_KEY, BOOKED, BUYING, DROP, HELD, NO_LEADER, WAIT, problem, stage
+from scripted_nodes import API_KEY, BOOKED, BUYING, DROP, HELD, NO_LEADER, WAIT, problem
 from wire import answer
 
-__all__ = ["stage"]
 LIMITED = problem(429, "rate_limited", Retry_After=3, RateLimit_Policy='"holds-by-user";q=20;w=60')
 
 

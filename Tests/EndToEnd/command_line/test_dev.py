@@ -17,8 +17,8 @@ from email.utils import parsedate_to_datetime
 
 import pytest
 from cluster import ROOT, wait_until
-from commands import attempt, run, running
-from dev import DAY, HALL, HOLDFAST, HOUR, dev_node
+from commands import HOLDFAST, attempt, run, running
+from dev import DAY, HALL, HOUR, dev_node
 from holdfast import Client, Problem, sign_token
 from ports import free_port
 from receiver import Receiver

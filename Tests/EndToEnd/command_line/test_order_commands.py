@@ -1,50 +1,15 @@
 """What `holdfast order` tells support about money that a shop has taken itself."""
 
-import re
-import uuid
 from typing import Any
 
 import pytest
+from box_office import Sale
 from cluster import Cluster
-from commands import PROGRAMS, attempt
-from test_exchanges import Office
 
 
 @pytest.fixture(scope="module")
 def cluster(start_cluster: Any) -> Cluster:
     return start_cluster(node_count=1)
-
-
-class Sale:
-    """An order of 80.00 EUR, which was paid at the shop's own provider."""
-
-    def __init__(self, cluster: Cluster, **fields: object) -> None:
-        self.cluster, self.office = cluster, Office(cluster, False)
-        self.order = self.office.commit(
-            self.office.hold(self.office.old, [1, 2], **fields), paying={})
-        self.id, self.payment = self.order["order_id"], self.order["payment"]["payment_id"]
-        self.charge = self.report_charge()
-
-    def report_charge(self, key: str | None = None) -> str:
-        charge = f"pi_{uuid.uuid4().hex}"
-        self.cluster.client(key).call("POST", f"/payments/{self.payment}", {
-            "status": "succeeded", "reference": charge, "refund_if_unused": True})
-        return charge
-
-    def report_charge_with_another_key(self) -> str:
-        return self.report_charge(
-            self.cluster.ask("POST", "/keys", {"name": "desk", "role": "organizer"})["key"])
-
-    def report_payout(self, reference: str, status: str) -> None:
-        refund = self.cluster.ask("GET", f"/orders/{self.id}?expand=history")["refunds"][0]
-        self.cluster.ask("POST", f"/payments/{refund['refund_id']}/payout",
-                         {"reference": reference, "status": status})
-
-    def type(self, *words: str, code: int = 0) -> str:
-        done = attempt(PROGRAMS / "holdfast", "order", *words, "--url", self.cluster.url,
-                       "--key-file", self.cluster.folder / "admin-key", input="")
-        assert done.returncode == code, done.stdout
-        return re.sub(" +", " ", done.stdout)
 
 
 def test_commands_say_refunded_only_while_the_buyer_has_the_money(cluster: Cluster) -> None:

@@ -7,25 +7,14 @@ from pathlib import Path
 
 import pytest
 from cluster import ROOT
-from commands import attempt, require, run
+from commands import attempt
+from live_site import issue
 
 STEPS = """set -euo pipefail
     link=$PWD/link domain=tickets.example.org certificate=${1:+$PWD/$1} certificate_key=$PWD/key.pem
     fail() { echo "error: $*"; exit 1; }
     note_flaw() { fail "$@"; }
     . "$0"; check_certificate; link_certificate"""
-
-
-def issue(folder: Path, age: str = "+0", name: str = "tickets.example.org", key: str = "") -> str:
-    """Overwrites certificate.pem and key.pem. Returns the certificate, which lasts 30 days."""
-    require("nginx", "nginx")
-    kind = [key] if key else ["ec", "-pkeyopt", "ec_paramgen_curve:prime256v1"]
-    run(
-        *(require("faketime", "faketime"), "-f", age, "openssl", "req", "-x509", "-nodes"),
-        *("-newkey", *kind, "-subj", f"/CN=own{age[1:]}", "-addext", f"subjectAltName=DNS:{name}"),
-        *("-keyout", folder / "key.pem", "-out", folder / "certificate.pem"),
-    )
-    return (folder / "certificate.pem").read_text()
 
 
 def install(folder: Path, certificate: str = "certificate.pem") -> subprocess.CompletedProcess[str]:

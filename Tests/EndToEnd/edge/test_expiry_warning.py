@@ -6,10 +6,8 @@ from pathlib import Path
 
 import pytest
 from cluster import wait_until
-from commands import attempt, trusting
-from test_certificates import issue
-from test_go_live import HOLDFAST, Site
-from test_go_live import site as site
+from commands import HOLDFAST, attempt, trusting
+from live_site import Site, issue
 
 pytestmark = pytest.mark.slow
 

@@ -1,9 +1,9 @@
 """A shop with a login: `open_reads` without `open_sales`, behind nginx."""
 
 import pytest
+from buyer_tokens import accept_tokens, buy, call, make_event, token
 from client import STRANGER, Client
 from edges import nginx
-from test_tokens import accept_tokens, buy, call, make_event, token
 
 
 @pytest.fixture(scope="module")

@@ -11,11 +11,10 @@ from typing import Any
 
 import pytest
 from cluster import wait_until
-from commands import attempt, require, run, running, trusting
+from commands import HOLDFAST, attempt, require, run, running, trusting
+from live_site import Site, issue
 from ports import free_port, reserve_base_port
-from test_certificates import issue
-from test_go_live import HOLDFAST, Site
-from test_monitoring import Prometheus, await_status, local
+from prometheus_server import Prometheus, await_status, local
 
 pytestmark = pytest.mark.slow
 

@@ -14,9 +14,9 @@ import threading
 
 from calls import in_days
 from cluster import ROOT, wait_until
-from commands import PROGRAMS, attempt, require, run
+from commands import HOLDFAST, PROGRAMS, attempt, require, run
+from live_site import Site, log_length
 from ports import reserve_base_port
-from test_go_live import HOLDFAST, Site, log_length
 
 RUNBOOK = (ROOT / "Sources/Documentation/Operations/Runbook/Maintenance.md").read_text()
 UNIT = (ROOT / "cluster-configs/systemd/holdfast.service").read_text()

@@ -13,8 +13,8 @@ import holdfast
 import pytest
 from client import Client
 from cluster import ROOT, wait_until
-from commands import attempt, require, run
-from new_cluster import HOLDFAST, NewCluster
+from commands import HOLDFAST, attempt, require, run
+from new_cluster import NewCluster
 from shop_files import TRIAL, Shop
 from wire import Server, answer
 

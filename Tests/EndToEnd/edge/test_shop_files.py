@@ -9,8 +9,8 @@ import os
 import pytest
 from client import Client
 from cluster import ROOT, wait_until
-from commands import attempt, run, running
-from shop_files import HOLDFAST, SHOP, STRIPE, TRIAL, Shop, arguments
+from commands import HOLDFAST, attempt, run, running
+from shop_files import SHOP, STRIPE, TRIAL, Shop, arguments
 
 
 @pytest.fixture(scope="module")

@@ -16,9 +16,10 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+from calls import Json
 from cluster import Cluster
 from commands import attempt
-from test_import import Json, Show
+from imported_shows import Show
 
 
 def section(name: str, rows: str) -> Json:

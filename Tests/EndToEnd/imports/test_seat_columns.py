@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 from commands import PROGRAMS
-from test_seat_ids import seat_ids
+from seat_tables import seat_ids
 
 
 def flags(columns: str) -> list[str]:

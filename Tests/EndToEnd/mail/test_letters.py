@@ -19,9 +19,8 @@ from letters import (
     person,
     text_of,
 )
-from paid_shop import open_shop
-from test_past import gauge
-from test_statements import await_wait, end_dispute
+from metrics import gauge
+from paid_shop import await_wait, end_dispute, open_shop
 
 SLOW_REFUND = "tok_refund_slow_600000"
 

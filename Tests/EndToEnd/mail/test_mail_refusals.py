@@ -6,7 +6,6 @@ import pytest
 from cluster import ROOT, wait_until
 from commands import PROGRAMS, attempt, require, run
 from problems import await_problems
-from test_mail import post  # noqa: F401
 
 SENDGRID = "550 The from address does not match a verified Sender Identity."
 AMAZON = "554 Message rejected: Email address is not verified."

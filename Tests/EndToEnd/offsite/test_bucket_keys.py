@@ -8,12 +8,13 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from backups import add_file
+from cash_sales import shop as shop
 from cluster import Cluster
 from commands import require, run
 from offsite_site import MANUAL, Site, contents
 from ports import free_port
 from s3_server import Gate, from_conda_forge, gate_before, s3_remote, s3_server, weed  # noqa: F401
-from test_backup_folder import add_file, shop  # noqa: F401
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 
@@ -42,7 +43,7 @@ def gate(port: int) -> Iterator[Gate]:
 
 
 @pytest.fixture
-def site(shop: Cluster, gate: Gate, programs: Path, tmp_path: Path) -> Site:  # noqa: F811
+def site(shop: Cluster, gate: Gate, programs: Path, tmp_path: Path) -> Site:
     site = Site(tmp_path, s3_remote(gate.server_port), bucket=uuid.uuid4().hex)
     (tmp_path / "bin").mkdir()
     (tmp_path / "bin/rclone").symlink_to(programs / "rclone")

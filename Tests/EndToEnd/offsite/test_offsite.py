@@ -8,12 +8,12 @@ import time
 
 import pytest
 from b2_stand_in import b2_bucket
+from backups import add_file, restore_cluster
+from cash_sales import shop as shop
 from cluster import wait_until
 from commands import running
 from offsite_site import Site, contents
 from problems import await_problems
-from test_backup_folder import add_file, shop  # noqa: F401
-from test_restore import restore_cluster
 
 
 @pytest.fixture
@@ -23,7 +23,7 @@ def bucket():
 
 
 @pytest.fixture
-def site(shop, bucket, tmp_path):  # noqa: F811
+def site(shop, bucket, tmp_path):
     site = Site(tmp_path, bucket.remote)
     site.shop = shop
     add_file(shop, site.folder)

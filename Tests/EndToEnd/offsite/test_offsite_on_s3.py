@@ -13,11 +13,11 @@ import threading
 import time
 
 import pytest
+from backups import add_file, restored_index, spans
+from cash_sales import shop as shop
 from commands import run, running
 from offsite_site import BRING_BACK, Site, contents
 from s3_server import s3_remote, s3_server, weed  # noqa: F401
-from test_backup_folder import add_file, restored_index, shop  # noqa: F401
-from test_restore import spans
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(7200)]
 

@@ -9,19 +9,20 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import pytest
+from backups import add_file, await_backup, restore, restore_cluster, restored_index, spans
+from cash_sales import HALL, buy
+from cash_sales import shop as shop
 from cluster import Cluster, wait_until
-from commands import attempt, run, running
-from offsite_site import BRING_ALL_BACK, HOLDFAST, Site, contents
+from commands import HOLDFAST, attempt, run, running
+from offsite_site import BRING_ALL_BACK, Site, contents
 from ports import free_port
 from problems import await_problems, health
-from test_backup_folder import add_file, restored_index, shop  # noqa: F401
-from test_restore import HALL, await_backup, buy, restore, restore_cluster, spans
 
 pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
-def site(shop: Cluster, tmp_path: Path) -> Site:  # noqa: F811
+def site(shop: Cluster, tmp_path: Path) -> Site:
     site = Site(tmp_path)
     site.shop = shop
     add_file(shop, site.folder)

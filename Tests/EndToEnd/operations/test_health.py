@@ -4,13 +4,15 @@ import itertools
 import re
 
 import pytest
+from backups import following
 from calls import refused
+from cash_sales import HALL, buy, hold
 from cluster import Cluster, wait_until
-from commands import PROGRAMS, attempt, require, run, running
+from commands import HOLDFAST, PROGRAMS, attempt, require, run, running
+from metrics import metric
 from paid_shop import open_shop
 from ports import free_port
 from problems import await_problems, health
-from test_restore import HALL, HOLDFAST, buy, following, hold, metric
 
 
 def issue(cluster, role, **fields):

@@ -9,12 +9,12 @@ import struct
 import time
 
 import pytest
+from cash_sales import HALL, buy, hold
 from cluster import ROOT, Cluster, wait_until
-from commands import PROGRAMS, attempt, require, run
+from commands import HOLDFAST, PROGRAMS, attempt, require, run
 from holdfast import Client, HoldfastError
 from ports import free_port
 from problems import await_problems, health
-from test_restore import HALL, HOLDFAST, buy, hold
 
 RUNBOOK = ROOT / "Sources/Documentation/Operations/Runbook"
 RECORD_HEAD_BYTES = 20

@@ -4,12 +4,13 @@ import contextlib
 import itertools
 
 import pytest
+from backups import spans
+from cash_sales import HALL, buy
 from cluster import Cluster, wait_until
-from commands import PROGRAMS, attempt, run, running
+from commands import HOLDFAST, PROGRAMS, attempt, run, running
 from ports import free_port
 from problems import await_problems
 from receiver import Receiver
-from test_restore import HALL, HOLDFAST, buy, spans
 
 SECRET = f"whsec_{'A' * 43}="
 

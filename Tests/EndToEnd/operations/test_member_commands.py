@@ -1,7 +1,6 @@
 """`holdfast new-node`, and what `holdfast cluster` does with nodes that start or can't join."""
 
 import contextlib
-import json
 import os
 import re
 import subprocess
@@ -9,21 +8,11 @@ import subprocess
 import holdfast
 import pytest
 from cluster import PATIENCE_SECONDS, wait_until
-from commands import PROGRAMS, attempt, released_program, run, running
+from commands import HOLDFAST, PATIENT, attempt, released_program, run, running
+from node_configs import TWO, change, read
 from ports import reserve_base_port
 
-HOLDFAST = PROGRAMS / "holdfast"
-PATIENT = ["--wait", PATIENCE_SECONDS]
 OWN_SETTINGS = {"node_id", "data_dir", "http_listen", "raft_listen", "http_url", "members"}
-
-
-def read(config):
-    text = re.sub(r"(?m)^\s*//.*", "", config.read_text())
-    return json.loads(re.sub(r",(\s*[]}])", r"\1", text))
-
-
-def change(config, **settings):
-    config.write_text(json.dumps(read(config) | settings))
 
 
 def shared(config):
@@ -37,9 +26,6 @@ def new_cluster(folder, *options):
 
 def new_node(model, folder, address="10.0.0.9", node=9):
     return attempt(HOLDFAST, "new-node", address, "--like", model, "--id", node, "--dir", folder)
-
-
-TWO = ["--node", "10.0.0.1", "--node", "10.0.0.2"]
 
 
 @pytest.mark.parametrize(

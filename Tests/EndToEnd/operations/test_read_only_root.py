@@ -7,11 +7,10 @@ import sqlite3
 
 import pytest
 from cluster import PATIENCE_SECONDS, ROOT, wait_until
-from commands import PROGRAMS, attempt, run, running
+from commands import HOLDFAST, PROGRAMS, attempt, run, running
 from holdfast import Client
 from ports import free_port
 
-HOLDFAST = PROGRAMS / "holdfast"
 # The feature levels of the last release whose files need a conversion, and of one whose conversion
 # indexes every row.
 LEVELS = {"8ba0282": 12, "15d7e71": 9}

@@ -7,9 +7,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from commands import attempt, run, running
+from commands import HOLDFAST, PATIENT, attempt, run, running
+from node_configs import TWO, change, read
 from ports import reserve_base_port
-from test_member_commands import HOLDFAST, PATIENT, TWO, change, read
 
 WEBHOOKS = ["--webhooks", "https://shop.example.org/hooks"]
 SHOP = ["--shop", "example.org", "--payments", "own", "--smtp", "localhost"]

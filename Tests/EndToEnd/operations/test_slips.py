@@ -7,11 +7,11 @@ import shutil
 import time
 
 import pytest
+from cash_sales import HALL, buy
 from cluster import Cluster, wait_until
-from commands import running
+from commands import HOLDFAST, running
 from holdfast import Problem
 from problems import await_problems, health
-from test_restore import HALL, HOLDFAST, buy
 
 
 def configure(cluster, number, settings):

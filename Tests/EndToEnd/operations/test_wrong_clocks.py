@@ -7,10 +7,10 @@ import signal
 import time
 
 import pytest
+from cash_sales import HALL, buy, hold
 from cluster import Cluster, wait_until
-from commands import require, run
+from commands import HOLDFAST, require, run
 from problems import health
-from test_restore import HALL, HOLDFAST, buy, hold
 
 
 @pytest.fixture

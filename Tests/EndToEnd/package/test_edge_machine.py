@@ -5,8 +5,7 @@ from collections.abc import Iterator
 
 import pytest
 from cluster import wait_until
-from debian_machine import Machine, boot, install_packages, make_debian
-from test_one_machine import find_package
+from debian_machine import Machine, boot, find_package, install_packages, make_debian
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
 

@@ -13,7 +13,7 @@ import pytest
 from cluster import wait_until
 from commands import attempt, running
 from debian_machine import Machine
-from test_three_machines import INSTALL, WRITE, Network
+from three_machines import INSTALL, WRITE, Network
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(2400)]
 

@@ -3,84 +3,35 @@
 HOLDFAST_PACKAGE names a package that is already built, or its folder. The certificate authority,
 the mail provider and Stripe are stand-ins in the machine's own network."""
 
-import contextlib
-import datetime
 import json
-import os
 import re
 import shlex
-import shutil
-import sys
-from pathlib import Path
 
 import pytest
-from cluster import ROOT, wait_until
-from commands import PROGRAMS, require, run, running
-from debian_machine import PARTS, boot, install_packages, make_debian
+from cluster import wait_until
+from commands import require, run
+from one_machine import (
+    APT,
+    BLOCKS,
+    DOMAIN,
+    INSTALL,
+    MAIL_PASSWORD,
+    NEW_CLUSTER,
+    OWN_CERTIFICATE,
+    URL,
+    WITH_STAND_IN,
+    call,
+    pay_by_card,
+    put_on_sale,
+    status,
+    switched_on,
+)
 from playwright.sync_api import sync_playwright
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
 
-GUIDE = (ROOT / "Sources/Documentation/Operations/OneMachine.md").read_text()
-BLOCKS = re.findall(r"```sh\n(.*?)```", GUIDE, re.DOTALL)
-*APT, NEW_CLUSTER, INSTALL = BLOCKS[0].replace("\\\n", "").splitlines()
-DOMAIN = "tickets.example.org"
-URL = f"https://{DOMAIN}"
-MAIL_PASSWORD = "a $ecret with \\ in it"
-OWN_CERTIFICATE = "--certificate certificate.pem --certificate-key key.pem"
 SIMULATED = re.sub(r"stripe --publishable-key \S+", "simulated", NEW_CLUSTER)
-WITH_STAND_IN = f"""{NEW_CLUSTER}
-    sed -i 's|"$| --provider-url http://127.0.0.1:8901"|' shop/etc/holdfast-payments/settings"""
 SERVICES = "holdfast holdfast-payments holdfast-mail holdfast-backup nginx"
-HALL = {
-    "name": "Globe",
-    "sections": [{"id": "S", "name": "S", "rows": [{"id": "A", "seats": {"from": 1, "to": 9}}]}],
-}
-
-
-def find_package():
-    given = Path(os.environ.get("HOLDFAST_PACKAGE") or ROOT / ".build-package")
-    if "HOLDFAST_PACKAGE" not in os.environ:
-        run(ROOT / "scripts/package")
-    return max(given.glob("holdfast_*.deb"), key=os.path.getmtime) if given.is_dir() else given
-
-
-@pytest.fixture(scope="module")
-def debian(tmp_path_factory):
-    """After the guide's commands for apt. Pebble is Let's Encrypt's authority for tests."""
-    root = tmp_path_factory.mktemp("debian")
-    make_debian(root)
-    shutil.copy(find_package(), root / "root")
-    install_packages(root, "\n".join([*APT, "apt install pebble rclone"]))
-    (root / "etc/hosts").write_text(f"127.0.0.1 localhost {DOMAIN} smtp.example.org\n")
-    return root
-
-
-@contextlib.contextmanager
-def switched_on(root):
-    """It trusts /root/certificate.pem, and its mail arrives in /root."""
-    with boot(root) as machine:
-        names = f"DNS:{DOMAIN},DNS:smtp.example.org,DNS:localhost"
-        machine.run(f"""[ ! -e key.pem ] || exit 0
-            openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=own -out certificate.pem \
-                -keyout key.pem -addext subjectAltName={names}
-            cat certificate.pem >>/etc/ssl/certs/ca-certificates.crt
-            systemctl start nginx""")
-        home = root / "root"
-        (home / "stripe-key").write_text("sk_live_1\n")
-        (home / "stripe-hook").write_text("whsec_1\n")
-        stripe = [PROGRAMS / "holdfast-stand-in", "stripe", "--listen", "127.0.0.1:8901"]
-        stripe += ["--dir", root.parent / "stripe", "--key-file", home / "stripe-key"]
-        stripe += ["--webhook-url", "http://127.0.0.1:10100/webhooks"]
-        stripe += ["--webhook-secret-file", home / "stripe-hook"]
-        mail = [sys.executable, PARTS / "mail_provider.py", home]
-        with (
-            running(*machine.network, *stripe),
-            running(*machine.network, *mail, "office@example.org", MAIL_PASSWORD),
-        ):
-            probe = ": </dev/tcp/127.0.0.1/587 </dev/tcp/127.0.0.1/8901"
-            wait_until(lambda: machine.attempt(probe).returncode == 0, "the providers")
-            yield machine
 
 
 @pytest.fixture
@@ -88,27 +39,6 @@ def machine(debian, tmp_path):
     run("cp", "-a", debian, tmp_path / "debian")
     with switched_on(tmp_path / "debian") as machine:
         yield machine
-
-
-def call(machine, path, body=None, as_admin=False, options="--fail-with-body"):
-    """Calls the shop's public address with curl, which checks the certificate."""
-    words = f"curl -sS {options} {URL}{path}"
-    if as_admin:
-        words += ' -H "Authorization: Bearer $(cat shop/admin-key)" -H "Idempotency-Key: first"'
-    if body:
-        words += f" --json {shlex.quote(json.dumps(body))}"
-    return json.loads(machine.run(words))
-
-
-def status(machine, path):
-    return int(machine.run(f"curl -sS -o /dev/null -w '%{{http_code}}' {URL}{path}"))
-
-
-def put_on_sale(ask):
-    starts = datetime.datetime.now(datetime.UTC) + datetime.timedelta(minutes=30)
-    show = {"name": "Tempest", "starts_at": f"{starts:%Y-%m-%dT%H:%M:%SZ}", "currency": "EUR"}
-    show |= {"venue_id": ask("/venues", HALL)["venue_id"], "prices": {"*": 2400}}
-    return ask("/events", show)["event_id"]
 
 
 @pytest.fixture
@@ -264,16 +194,6 @@ def start_authority(machine):
             https://localhost:15000/roots/0
         cat authority.pem >>/etc/ssl/certs/ca-certificates.crt""")
     return "--server https://localhost:14000/dir -n --agree-tos -m office@example.org"
-
-
-def pay_by_card(machine, event, seat):
-    """Returns the order's id."""
-    hold = {"client_reservation_id": str(seat), "user_id": "ada", "seat_ids": [f"S-A-{seat}"]}
-    hold["holder"] = {"email": f"buyer{seat}@example.org"}
-    path = f"/reservations/{call(machine, f'/events/{event}/reservations', hold)['hold_id']}/commit"
-    payment = {"payment_token": "pm_card_visa", "idempotency_key": str(seat)}
-    wait_until(lambda: call(machine, path, payment)["status"] == "confirmed", "the payment")
-    return call(machine, path, payment)["order_id"]
 
 
 def test_a_shop_with_certbot_and_stripe_takes_a_payment_and_renews_its_certificate(machine):

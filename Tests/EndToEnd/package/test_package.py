@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 from commands import attempt, run, run_script
+from debian_machine import find_package
 from holdfast import Client
 from ports import reserve_base_port
-from test_one_machine import find_package
-from test_restoring_a_site import Shop, undo_a_mistake
-from test_three_machines import INSTALL, WRITE, Network, running_on_shops_server
+from site_restores import Shop, undo_a_mistake
+from three_machines import INSTALL, WRITE, Network, running_on_shops_server
 
 pytestmark = pytest.mark.timeout(3600)
 

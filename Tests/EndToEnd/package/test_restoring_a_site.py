@@ -6,19 +6,23 @@ import contextlib
 import json
 import re
 import shutil
-import textwrap
 
 import pytest
-from cluster import ROOT, wait_until
+from cluster import wait_until
 from commands import require, run, running
-from test_three_machines import INSTALL, WRITE, Network, check, running_on_shops_server
+from site_restores import (
+    FROM_BACKUP,
+    FROM_OFF_SITE,
+    FROM_SURVIVOR,
+    Shop,
+    call,
+    repair,
+    undo_a_mistake,
+)
+from three_machines import INSTALL, WRITE, Network, check, running_on_shops_server
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(3600)]
 
-RUNBOOK = (ROOT / "Sources/Documentation/Operations/Runbook/Restore.md").read_text()
-FROM_SURVIVOR, FROM_OFF_SITE, FROM_BACKUP = (
-    textwrap.dedent(block).strip() for block in re.findall(r"(?s)```sh\n(.*?)```", RUNBOOK)[:3]
-)
 REMOTE = "[offsite]\ntype = webdav\nurl = http://10.0.0.9:8080\n"
 MAIL = """printf '#!/bin/sh\\ncat >>/var/lib/holdfast-mail/sent\\n' >/usr/local/bin/keep-mail
     chmod 755 /usr/local/bin/keep-mail
@@ -28,80 +32,10 @@ MAIL = """printf '#!/bin/sh\\ncat >>/var/lib/holdfast-mail/sent\\n' >/usr/local/
     systemctl enable --now holdfast-mail"""
 
 
-class Shop:
-    def __init__(self, process, folder):
-        self.process, self.folder = process, folder
-        # The rows of its payment provider's export.
-        self.charges = []
-
-    def ask(self, line=""):
-        print(line, file=self.process.stdin, flush=True)
-        answer = json.loads(self.process.stdout.readline())["answer"]
-        if line and answer.startswith("ord_"):
-            self.charges.append(f"ch_{line},45.00,EUR,")
-        return answer
-
-    def restores(self):
-        return {one["data"]["cursor"] for one in self.ask() if one["type"] == "cluster.restored"}
-
-    def announced(self):
-        """The seat of each order that a webhook has confirmed."""
-        orders = [one["data"]["order"] for one in self.ask() if one["type"] == "order.confirmed"]
-        return {order["order_id"]: order["seat_ids"] for order in orders}
-
-    def sell(self, seat):
-        order = self.ask(seat)
-        assert order.startswith("ord_"), order
-        wait_until(lambda: order in self.announced(), f"the webhook of seat {seat}")
-        return order
-
-    def take_keys(self, machine):
-        shutil.copytree(machine.root / "root/tickets", self.folder / "tickets", dirs_exist_ok=True)
-        self.ask()
-
-
-def call(machine, number, path, key="tickets/admin-key", options=""):
-    header = f'-H "Authorization: Bearer $(cat {key})"'
-    return json.loads(machine.run(f"curl -sS {header} {options} 10.0.0.{number}:8101{path}"))
-
-
 def old_nodes(machine, number):
     problems = call(machine, number, "/health")["problems"]
     details = [one["detail"] for one in problems if one["code"] == "old_node_running"]
     return sorted(re.search(r"10\.0\.0\.\d", detail)[0] for detail in details)
-
-
-def repair(machine, shop, output):
-    """The shop is kept out until the printed command has run."""
-    assert "not_ready" in shop.ask(99)
-    lines = [json.dumps(message) for message in shop.ask()]
-    (machine.root / "root/CHANGES").write_text("\n".join(lines))
-    export = ["reference,amount,currency,refund_of", *shop.charges]
-    (machine.root / "root/PAYMENTS").write_text("\n".join(export))
-    count = len(shop.restores())
-    machine.run(re.search(r"holdfast order compare --apply .*PAYMENTS.*", output)[0])
-    wait_until(lambda: len(shop.restores()) > count, "the webhook cluster.restored")
-    machine.run(re.search(r"holdfast reconcile .*", output)[0])
-
-
-def undo_a_mistake(first, shop):
-    kept = shop.sell(1)
-    moment = first.run("date -u +%FT%T.%3NZ").strip()
-    mistake = call(first, 1, "/keys", options="--json '" + '{"name":"slip","role":"seller"}' + "'")
-    assert mistake["key_id"]
-    keys = first.run("cat tickets/shop-key tickets/hook-secret")
-    for slip in (re.sub(r"\S+$", "last-week", FROM_BACKUP), "holdfast-install tickets --restore ."):
-        assert "Nothing was stopped" in first.attempt(slip).stdout
-    first.run("systemctl is-active holdfast")
-
-    output = first.run(re.sub(r"\S+$", moment, FROM_BACKUP))
-    print(output)
-    assert first.run("cat tickets/shop-key tickets/hook-secret") == keys
-    assert "compare --apply --honour " in output
-    repair(first, shop, output)
-    assert call(first, 2, f"/orders/{kept}")["status"] == "confirmed"
-    assert call(first, 2, "/keys")["data"] == []
-    shop.sell(2)
 
 
 def restore_from_survivor(network, shop):

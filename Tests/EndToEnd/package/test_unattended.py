@@ -6,7 +6,7 @@ import shutil
 import pytest
 from cluster import ROOT, wait_until
 from commands import run
-from test_one_machine import (
+from one_machine import (
     APT,
     BLOCKS,
     GUIDE,
@@ -15,7 +15,6 @@ from test_one_machine import (
     OWN_CERTIFICATE,
     WITH_STAND_IN,
     call,
-    debian,  # noqa: F401
     pay_by_card,
     put_on_sale,
     status,

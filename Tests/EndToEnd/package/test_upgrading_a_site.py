@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 from cluster import ROOT
 from commands import run
-from test_one_machine import find_package
-from test_three_machines import INSTALL, PURCHASE_SECONDS_MAX, WRITE, Network, check, open_shop
+from debian_machine import find_package
+from three_machines import INSTALL, PURCHASE_SECONDS_MAX, WRITE, Network, check, open_shop
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(4 * 3600)]
 

@@ -35,3 +35,9 @@ def browser(camera):
         browser = playwright.chromium.launch(executable_path=chromium, args=flags)
         yield browser
         browser.close()
+
+
+@pytest.fixture(scope="module")
+def demo(start_cluster):
+    environment = {"HOLDFAST_THEATRE": "yes", "HOLDFAST_MAIL": "yes"}
+    return start_cluster(node_count=1, environment=environment)

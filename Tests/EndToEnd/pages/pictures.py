@@ -3,15 +3,16 @@
 import io
 
 import pytest
+from buyers_page import NO_ROOM, open_event
 from cluster import ROOT, wait_until
+from controls import follow, press
+from editor_page import editor, enter, field
+from operators_page import REFUSALS, sold_on_the_map, start_crowd
+from organizers_page import sign_in
 from PIL import Image, ImageOps
-from try_buyer import NO_ROOM, open_event
-from try_demo import demo, nights  # noqa: F401 (`demo` is a fixture)
-from try_door import DETECTOR, decode_frame, film, scanner, see
-from try_editor import editor, enter, field
-from try_organizer import follow, press, sign_in
-from try_tickets import sell
-from try_trial import REFUSALS, sold_on_the_map, start_crowd
+from qr_codes import DETECTOR, decode_frame, film
+from scanner_page import scanner, see
+from shows import nights, sell
 from visit import visit
 
 # In the venue's time zone, the pages don't name a zone.
@@ -20,7 +21,7 @@ GAP = 24
 
 
 @pytest.fixture(scope="module")
-def theatre(demo):  # noqa: F811
+def theatre(demo):
     """The demo, after some parties have bought seats for The Tempest."""
     for number, show in enumerate(demo.ask("GET", "/events?q=tempest")["data"]):
         for party in range(14 - 2 * number):

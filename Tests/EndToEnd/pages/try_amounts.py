@@ -1,15 +1,16 @@
 """Buyers and tills pay the amount that the page has shown, or nothing."""
 
 import json
-import shutil
 
 import pytest
+from buyers_page import basket, choose, open_event, see_ticket
 from cluster import wait_until
-from commands import run
+from controls import enter, press, see
+from node_configs import found_at_level_11
+from organizers_page import sign_in
+from playhouse import TYPES, Theatre
 from playwright.sync_api import expect
-from try_box_office import TYPES, Theatre
-from try_buyer import HALL, basket, choose, open_event, see_ticket
-from try_organizer import enter, press, see, sign_in
+from shows import HALL
 from visit import check_accessibility, visit
 
 ADULT = {"tickets": {"STALLS-A-1": "adult"}}
@@ -135,20 +136,6 @@ def pass_to_old_leader(route):
     body = route.request.post_data.replace("expected_amount", "unknown_amount")
     answer = route.fetch(post_data=body)
     route.fulfill(response=answer, body=answer.text().replace("unknown_amount", "expected_amount"))
-
-
-def found_at_level_11(cluster):
-    """A cluster's level never falls, so the node starts again without its data."""
-    cluster.do("stop", "1")
-    config = cluster.folder / "node-1/config.json"
-    text = config.read_text().replace('"data_dir"', '"feature_level_max": 11, "data_dir"')
-    shutil.rmtree(config.parent)
-    config.parent.mkdir()
-    config.write_text(text)
-    run(cluster.folder / "holdfast", "init", "--config", config)
-    cluster.do("start", "1")
-    cluster.await_ready(1)
-    return cluster
 
 
 @pytest.mark.slow_except("old leader")

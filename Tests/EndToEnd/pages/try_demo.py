@@ -5,21 +5,16 @@ import re
 import shutil
 
 import pytest
+from buyers_page import NO_ROOM, open_event
+from controls import press
+from organizers_page import sign_in
 from playwright.sync_api import expect
-from try_buyer import NO_ROOM, open_event
-from try_door import scan
-from try_organizer import press, sign_in
+from scanner_page import scan
+from shows import nights
 from visit import visit
 
-TONIGHT = "Ghost Stories Till Dawn"
 NO_PICTURE = 404
 on_both = pytest.mark.parametrize("phone", [False, True], ids=["desktop", "phone"])
-
-
-@pytest.fixture(scope="module")
-def demo(start_cluster):
-    environment = {"HOLDFAST_THEATRE": "yes", "HOLDFAST_MAIL": "yes"}
-    return start_cluster(node_count=1, environment=environment)
 
 
 def replace_pictures(page, **response):
@@ -66,11 +61,6 @@ def test_a_picture_that_fails_to_load_leaves_no_gap(browser, demo, phone):
         left = page.locator("main").bounding_box()["x"]
         for text in ("#shop bdi", ".billing h1", ".billing .about"):
             assert page.locator(text).bounding_box()["x"] == left, text
-
-
-def nights(demo):
-    shows = demo.ask("GET", "/events?consistency=linearizable")["data"]
-    return [show for show in shows if show["name"] == TONIGHT]
 
 
 def choose_todays_show(page, demo):

@@ -3,14 +3,9 @@
 import re
 
 import pytest
-from cluster import wait_until
+from buyers_page import await_poll
 from shop_files import TRIAL, Shop
 from visit import check_accessibility, visit
-
-
-def await_poll(page, locator):
-    """Skips the page's pauses until it shows this."""
-    wait_until(lambda: page.clock.fast_forward(5_000) or locator.count(), str(locator))
 
 
 def hold(shop, event, count):

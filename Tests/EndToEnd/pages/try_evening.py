@@ -4,7 +4,9 @@ import datetime
 import re
 
 import pytest
-from try_organizer import enter, figure, follow, new_key, press, see, sign_in
+from controls import enter, follow, press, see
+from organizers_page import figure, sign_in
+from playhouse import new_key
 from visit import check_accessibility, visit
 
 # Chromium writes to the console that an event has no waiting room, and that a ticket was used.

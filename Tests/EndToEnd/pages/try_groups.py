@@ -6,11 +6,13 @@ import uuid
 from urllib.parse import parse_qsl, urlsplit
 
 import pytest
+from buyers_page import choose, see_ticket
+from controls import enter, follow, press, see
+from editor_page import name_and_save
 from holdfast import Client, group_of
+from organizers_page import sign_in
 from playwright.sync_api import expect
-from try_buyer import HALL, PRICES, choose, see_ticket
-from try_editor import name_and_save
-from try_organizer import enter, follow, press, see, sign_in
+from shows import HALL, PRICES
 from visit import check_accessibility, visit
 from wire import Server, answer
 

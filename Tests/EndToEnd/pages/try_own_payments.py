@@ -1,10 +1,12 @@
 """The pages of a cluster whose shop takes all money in its own checkout."""
 
 import pytest
+from buyers_page import basket, choose, open_event, see_ticket
+from controls import press, see
 from embedding import hold, seats
+from organizers_page import sign_in
 from playwright.sync_api import expect
-from try_buyer import HALL, basket, choose, open_event, see_ticket
-from try_organizer import press, see, sign_in
+from shows import HALL
 from visit import check_accessibility, visit
 
 NOT_SOLD = "These tickets aren’t sold on this page."

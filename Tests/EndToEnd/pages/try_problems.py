@@ -1,8 +1,10 @@
 """The organizer and the operator see the same list of problems."""
 
 import pytest
+from controls import see
+from organizers_page import sign_in
+from playhouse import new_key
 from playwright.sync_api import expect
-from try_organizer import new_key, see, sign_in
 from visit import check_accessibility, visit
 
 DETAIL = "Buyers get no mail. Check the <b>password</b>."

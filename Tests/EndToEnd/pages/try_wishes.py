@@ -1,43 +1,16 @@
 """Waiting lists and ballots, from the organizer's form to the buyer's ticket."""
 
-import datetime
 import re
 
 import pytest
+from buyers_page import NO_NETWORK, basket, check_looks, open_event, see_ticket
+from controls import enter, press, see
+from organizers_page import figure, look, sign_in
 from playwright.sync_api import expect
-from try_buyer import basket, open_event, see_ticket
-from try_organizer import enter, figure, look, press, see, sign_in
-from try_truth import NO_NETWORK, check_looks
 from visit import visit
+from waiting_lists import ENTER, JOIN, Show
 
-HALL = [{"id": "STALLS", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 4}}]}]
-JOIN, ENTER = "Join the waiting list", "Enter the ballot"
 LATER = "2030-06-01T10:00:00Z"
-
-
-class Show:
-    """An event with four seats, and other people who want them."""
-
-    def __init__(self, cluster, **fields):
-        self.cluster = cluster
-        self.id = cluster.make_event("Small Concert", HALL, {"*": 4500}, **fields)
-
-    def ask(self, method, path="", **body):
-        return self.cluster.ask(method, f"/events/{self.id}{path}", body or None)
-
-    def hold(self, *seats):
-        """Returns the hold's path."""
-        hold = self.ask("POST", "/reservations", client_reservation_id=str(seats), user_id="other",
-                        seat_ids=[f"STALLS-A-{seat}" for seat in seats])
-        return f"/reservations/{hold['hold_id']}"
-
-    def open_sale(self):
-        now = datetime.datetime.now(datetime.UTC)
-        self.ask("PATCH", on_sale_at=f"{now:%Y-%m-%dT%H:%M:%SZ}")
-
-    def organize(self, browser, phone):
-        url = f"{self.cluster.url}/organize#show/{self.id}/wishes"
-        return visit(browser, url, phone=phone, refusals=[404])
 
 
 def save(office, state):

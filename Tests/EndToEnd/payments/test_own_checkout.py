@@ -1,13 +1,12 @@
 """A shop with its own checkout, on exactly the files that `holdfast new-cluster` writes."""
 
-import itertools
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from calls import read, refused
 from cluster import wait_until
-from commands import PROGRAMS, run
-from new_cluster import HOLDFAST, NewCluster
+from commands import HOLDFAST, PROGRAMS, run
+from new_cluster import NewCluster, commit, hold
 from problems import await_problems
 
 TYPES = [
@@ -16,7 +15,6 @@ TYPES = [
     {"id": "infant", "name": "Infant", "prices": {"*": 0}},
 ]
 SIMULATED = "anybody who may buy gets tickets for free"
-numbers = itertools.count(1)
 
 
 @pytest.fixture(scope="module")
@@ -30,17 +28,6 @@ def own(tmp_path_factory):
 def simulated(tmp_path):
     with NewCluster(tmp_path) as cluster:
         yield cluster
-
-
-def hold(cluster, event, seat, ticket=None):
-    name, seat = f"buyer-{next(numbers)}", f"S-A-{seat}"
-    tickets = {"tickets": {seat: ticket}} if ticket else {}
-    return cluster.client("shop").hold(event, key=name, user_id=name, seat_ids=[seat], **tickets)
-
-
-def commit(cluster, holder, held, headers=None, **fields):
-    path = f"/reservations/{held['hold_id']}/commit"
-    return cluster.post(holder, path, {"idempotency_key": "pay", **fields}, **(headers or {}))
 
 
 def status_of(cluster):

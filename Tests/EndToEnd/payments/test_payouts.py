@@ -9,12 +9,11 @@ from urllib.error import HTTPError
 from urllib.request import Request, urlopen
 
 import pytest
+from box_office import Office
 from calls import rows
 from cluster import Cluster, wait_until
 from holdfast import Problem
-from new_cluster import NewCluster
-from test_exchanges import Office
-from test_own_checkout import commit, hold
+from new_cluster import NewCluster, commit, hold
 
 Document = dict[str, Any]
 

@@ -10,8 +10,7 @@ from typing import Any
 import pytest
 from cluster import ROOT, Cluster
 from commands import PROGRAMS, attempt
-from test_own_repairs import Shop
-from test_repairs import SEATS, compare, restore_for_repair
+from repairs import SEATS, Shop, compare, restore_for_repair
 
 Document = dict[str, Any]
 HEADER = "reference,amount,currency,refund_of"

@@ -6,11 +6,10 @@ from urllib.request import urlopen
 import pytest
 from calls import read, refused, rows
 from cluster import wait_until
-from commands import run
+from commands import HOLDFAST, run
 from dev import HOUR, dev_node
 from holdfast import Client, Unavailable
-from new_cluster import HOLDFAST, NewCluster
-from test_own_checkout import commit, hold
+from new_cluster import NewCluster, commit, hold
 
 
 @pytest.fixture(scope="module")

@@ -1,14 +1,13 @@
 """The ledger against the books of the stand-ins for Stripe and Razorpay, and `--rehearse`."""
 
 import json
-from urllib.request import Request, urlopen
 
 import pytest
+from box_office import Office
 from calls import rows
 from cluster import wait_until
 from commands import PROGRAMS, attempt
-from paid_shop import KEYS, open_shop
-from test_exchanges import Office
+from paid_shop import KEYS, at_provider, await_wait, end_dispute, open_shop
 
 CARDS = {"plain": "visa", "bounces": "refundFail", "disputed": "createDispute"}
 WINDOWS = {"plain": {}, "bounces": {"refund": "failure"}, "disputed": {"dispute": "lost"}}
@@ -21,13 +20,6 @@ ONLY_STRIPE = pytest.mark.parametrize("shop", ["stripe"], indirect=True)
 def shop(request, tmp_path_factory):
     with open_shop(tmp_path_factory.mktemp(request.param), request.param) as shop:
         yield shop
-
-
-def at_provider(shop, path, body=None):
-    request = Request(shop.stand_in + path, body and body.encode(),
-                      {"Authorization": f"Bearer {KEYS['stripe']}"})
-    with urlopen(request, timeout=120) as answer:
-        return json.load(answer)
 
 
 def set_balance(shop, amount):
@@ -46,25 +38,6 @@ def buy(office, seat, fate):
         order = office.ask("POST", path, body)
     wait_until(lambda: office.read(order)["status"] == "confirmed")
     return office.read(order)
-
-
-def end_dispute(office, order, evidence="losing"):
-    def disputes():
-        return office.read(order)["payments"][0].get("disputes")
-
-    reference = wait_until(disputes)[0]["reference"]
-    if office.cluster.provider_name == "stripe":
-        at_provider(office.cluster, f"/v1/disputes/{reference}",
-                    f"evidence[uncategorized_text]={evidence}_evidence")
-    wait_until(lambda: disputes()[0]["status"] != "open")
-    return reference
-
-
-def await_wait(office, order, *wanted):
-    """Returns the order's open refunds, once they wait for these things."""
-    wait_until(lambda: wanted == tuple(
-        one["waits_for"] for one in office.read(order).get("open_refunds", [])), f"{wanted}")
-    return office.read(order).get("open_refunds")
 
 
 def story(shop, order, disputed=0):

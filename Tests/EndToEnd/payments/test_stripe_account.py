@@ -7,8 +7,7 @@ from urllib.parse import urlencode
 import pytest
 from cluster import ROOT
 from commands import PROGRAMS, attempt
-from paid_shop import KEYS, open_shop
-from test_statements import at_provider
+from paid_shop import KEYS, at_provider, open_shop
 
 GUIDE = (ROOT / "Sources/Documentation/Guides/CardPayments.md").read_text()
 PERMISSIONS = dict(re.findall(r"\| ([\w ]+) \| (Read|Write) \|", GUIDE))

@@ -1,6 +1,5 @@
 """A backup folder through wrong clocks, rolled-back disks and interrupted copies."""
 
-import itertools
 import json
 import os
 import re
@@ -8,30 +7,23 @@ import shutil
 from pathlib import Path
 
 import pytest
-from cluster import Cluster, wait_until
-from commands import PROGRAMS, attempt, require, run, running
-from holdfast import Problem
-from problems import await_problems
-from test_restore import (
-    HALL,
-    HOLDFAST,
+from backups import (
+    add_file,
     await_backup,
-    buy,
     following,
-    metric,
     restore,
     restore_cluster,
+    restored_index,
     spans,
     state,
 )
-
-
-@pytest.fixture
-def shop(tmp_path):
-    with Cluster(tmp_path / "cluster", 1) as cluster:
-        cluster.event = cluster.make_event("Show", HALL, {"S": 1000})
-        cluster.seats = itertools.count(1)
-        yield cluster
+from cash_sales import buy
+from cash_sales import shop as shop
+from cluster import wait_until
+from commands import HOLDFAST, PROGRAMS, attempt, require, run, running
+from holdfast import Problem
+from metrics import metric
+from problems import await_problems
 
 
 @pytest.fixture
@@ -46,25 +38,6 @@ def follow(shop, folder):
 
 def days_ahead(days):
     return [require("faketime", "faketime"), "-m", "-f", f"+{days}d"]
-
-
-def add_file(shop, folder, sales=2):
-    """Sells while the program runs, and stops it. Returns the folder's last index."""
-    with following(shop, folder) as program:
-        await_backup(shop, folder)
-        for _ in range(sales):
-            buy(shop)
-        await_backup(shop, folder)
-        program.terminate()
-        assert program.wait() == 0
-    return spans(folder)[-1]["last_index"]
-
-
-def restored_index(shop, source):
-    data, done = restore(shop, source, "--open")
-    assert done.returncode == 0, done.stdout
-    shutil.rmtree(data)
-    return int(re.search(r"^restored .*?entry (\d+)", done.stdout, re.MULTILINE)[1])
 
 
 def test_a_clock_that_is_40_days_ahead_deletes_no_history(shop, folder):

@@ -3,12 +3,12 @@
 import json
 from types import SimpleNamespace
 
+import backups
 import pytest
-import test_restore
+from backups import restore_cluster
 from cluster import Cluster, wait_until
-from commands import run
-from test_repairs import HALL, SEATS, TYPES, compare, restore_for_repair
-from test_restore import HOLDFAST, restore_cluster
+from commands import HOLDFAST, run
+from repairs import HALL, SEATS, TYPES, compare, restore_for_repair
 
 pytestmark = pytest.mark.slow
 
@@ -47,8 +47,8 @@ def play(cluster):
 
     shows["left"] = cluster.make_event("left", HALL, {"S": 4000})
     with pytest.MonkeyPatch.context() as patch:
-        renew = test_restore.with_new_id
-        patch.setattr(test_restore, "with_new_id", lambda c: renew(c).replace("5" * 32, "6" * 32))
+        renew = backups.with_new_id
+        patch.setattr(backups, "with_new_id", lambda c: renew(c).replace("5" * 32, "6" * 32))
         restore_cluster(cluster, back_up(cluster, "earlier"))
     cluster.await_ready(1)
     shows |= {name: cluster.make_event(name, HALL, {"S": 4000}) for name in SHOWS if name != "left"}

@@ -2,10 +2,10 @@
 
 import json
 
+from backups import restore_cluster
+from box_office import Office, fares
 from cluster import Cluster
 from commands import PROGRAMS, run
-from test_exchanges import Office, fares
-from test_restore import restore_cluster
 
 
 def test_corrections_since_the_backup_are_repeated(tmp_path):

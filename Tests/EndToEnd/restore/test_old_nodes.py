@@ -4,8 +4,8 @@ import re
 
 import pytest
 from cluster import wait_until
-from commands import run, running
-from new_cluster import HOLDFAST, NewCluster
+from commands import HOLDFAST, run, running
+from new_cluster import NewCluster
 from ports import free_port
 from problems import await_problems, health
 

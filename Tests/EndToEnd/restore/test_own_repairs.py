@@ -1,55 +1,11 @@
 """`holdfast order compare` for a shop that takes the money itself, and has only its webhooks."""
 
 import json
-import random
 
 import pytest
+from backups import await_backup, following, state
 from cluster import Cluster, wait_until
-from commands import run
-from test_repairs import SEATS, Theatre, compare, is_locked, restore_for_repair
-from test_restore import HOLDFAST, await_backup, following, restore_cluster, state
-
-
-class Shop(Theatre):
-    """Takes cards through its own provider, with a seller's key."""
-
-    def __init__(self, cluster):
-        super().__init__(cluster)
-        key = self.ask("POST", "/keys", {"name": "shop", "role": "seller"})["key"]
-        self.seller, self.backup = cluster.client(key), cluster.folder / "backup.tar"
-
-    def buy(self, *seats):
-        body = {"client_reservation_id": f"h{next(self.numbers)}", "seat_ids": seats}
-        path = f"/events/{self.shows[0]}/reservations"
-        hold = self.seller.call("POST", path, body | self.guest()).json
-        paid = {"method": "card", "reference": f"ch_{seats[0]}", "amount": hold["amount"],
-                "currency": "EUR"}
-        commit = {"idempotency_key": hold["hold_id"], "paid": paid}
-        return self.seller.call("POST", f"/reservations/{hold['hold_id']}/commit", commit).json
-
-    def back_up(self):
-        run(HOLDFAST, "backup", self.cluster.url, "--to", self.backup,
-            "--key-file", self.cluster.folder / "admin-key")
-
-    def store_webhooks(self):
-        """Writes the bodies, some of them twice, in no order."""
-        bodies = [json.dumps({"type": change["type"], "timestamp": change["at"], "data": change})
-                  for change in self.changes()]
-        bodies += bodies[::3] + ['{"type": "webhooks.checked", "data": {}}']
-        random.Random(1).shuffle(bodies)
-        (self.cluster.folder / "hooks").write_text("\n".join(bodies))
-
-    def restore_without_lock(self):
-        restore_cluster(self.cluster, self.backup)
-        self.cluster.await_ready(1)
-
-    def ledger(self):
-        rows = self.ask("GET", "/ledger")["data"]
-        return sorted((row["reference"], row["amount"]) for row in rows)
-
-    def refund(self, order, reference, seat=None):
-        body = {"seat_ids": [seat]} if seat else {}
-        self.pay_out(self.act(order, "cancel", **body)["open_refunds"][-1], reference)
+from repairs import SEATS, Shop, compare, is_locked, restore_for_repair
 
 
 @pytest.fixture

@@ -4,10 +4,8 @@ import json
 
 import pytest
 from cluster import Cluster, wait_until
-from commands import run
-from test_own_repairs import Shop
-from test_repairs import SEATS, compare, comparison, is_locked, restore_for_repair
-from test_restore import HOLDFAST
+from commands import HOLDFAST, run
+from repairs import SEATS, Shop, compare, comparison, is_locked, restore_for_repair
 
 APPLY = ("--changes", "hooks", "--apply")
 pytestmark = pytest.mark.slow

@@ -6,9 +6,9 @@ import urllib.error
 import urllib.request
 
 import pytest
+from backups import restore, restore_cluster
 from cluster import ROOT, Cluster, wait_until
-from commands import run
-from test_restore import HOLDFAST, restore, restore_cluster
+from commands import HOLDFAST, run
 
 HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 9}}]}]
 PAID = {"method": "card", "reference": "ch_1", "amount": 1000, "currency": "EUR"}

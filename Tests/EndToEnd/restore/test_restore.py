@@ -11,15 +11,14 @@ import signal
 import subprocess
 import threading
 import time
-import uuid
 
 import pytest
+from backups import await_backup, following, restore, restore_cluster, spans, state
+from cash_sales import HALL, buy, hold
 from cluster import Cluster, wait_until
-from commands import PROGRAMS, attempt, run, running
+from commands import HOLDFAST, PROGRAMS, attempt, run, running
 from holdfast import Client, HoldfastError
-
-HOLDFAST = PROGRAMS / "holdfast"
-HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 50000}}]}]
+from metrics import metric
 
 
 @pytest.fixture
@@ -28,73 +27,6 @@ def shop(tmp_path):
         cluster.event = cluster.make_event("Show", HALL, {"S": 1000})
         cluster.seats = itertools.count(1)
         yield cluster
-
-
-def hold(shop, user="ann", client=None):
-    seat = next(shop.seats)
-    body = {"client_reservation_id": f"h{seat}", "user_id": user, "seat_ids": [f"S-A-{seat}"]}
-    return (client or shop.client()).call("POST", f"/events/{shop.event}/reservations", body).json
-
-
-def buy(shop, client=None):
-    """Returns the id of an order that was paid in cash."""
-    held = hold(shop, client=client)["hold_id"]
-    paid = {"method": "cash", "reference": "till", "amount": 1000, "currency": "EUR"}
-    body = {"idempotency_key": held, "paid": paid}
-    client = client or shop.client()
-    return client.call("POST", f"/reservations/{held}/commit", body).json["order_id"]
-
-
-def state(shop, node=None):
-    digest = shop.ask("GET", "/cluster/status", at=node)["state_digest"]
-    return digest["index"], digest["value"]
-
-
-@contextlib.contextmanager
-def following(shop, folder):
-    with (folder.with_suffix(".log").open("a") as log,
-          running(HOLDFAST, "backup", ",".join(shop.nodes), "--follow", folder,
-                  "--key-file", shop.folder / "admin-key", stderr=log) as process):
-        yield process
-
-
-def spans(folder):
-    done = attempt(HOLDFAST, "verify", folder, "--json")
-    return [] if done.returncode else json.loads(done.stdout)["spans"]
-
-
-def await_backup(shop, folder):
-    goal = max(state(shop, node)[0] for node in shop.nodes)
-    wait_until(lambda: any(span["last_index"] >= goal for span in spans(folder)), "the backup")
-
-
-def restore(shop, source, *options):
-    """Restores a node of a new cluster. Returns its directory and what the command printed."""
-    data = shop.folder / f"restored-{uuid.uuid4().hex}"
-    config = shop.folder / "node-1/restored.json"
-    text = (shop.folder / "node-1/config.json").read_text()
-    config.write_text(with_new_id(re.sub(r'("data_dir": ")[^"]*', rf"\g<1>{data}", text)))
-    return data, attempt(HOLDFAST, "restore", source, "--config", config, *options)
-
-
-def with_new_id(config):
-    return re.sub(r'("cluster_id": ")\w+', r"\g<1>" + "5" * 32, config)
-
-
-def restore_cluster(shop, source, *options):
-    """Deletes every node's data, and starts a new cluster in the old one's place."""
-    for number in shop.numbers:
-        shop.attempt("kill", str(number))
-    for number in shop.numbers:
-        node = shop.folder / f"node-{number}"
-        for name in ["wal", "shards"]:
-            shutil.rmtree(node / name)
-        (node / "identity").unlink()
-        (node / "config.json").write_text(with_new_id((node / "config.json").read_text()))
-        output = run(HOLDFAST, "restore", source, "--config", node / "config.json", *options)
-    for number in shop.numbers:
-        shop.do("start", str(number))
-    return output
 
 
 @contextlib.contextmanager
@@ -288,11 +220,6 @@ def test_a_backup_whose_files_are_removed_begins_again(shop, tmp_path):
         buy(shop)
         await_backup(shop, folder)
     assert "has disappeared" in folder.with_suffix(".log").read_text()
-
-
-def metric(node, name):
-    text = subprocess.check_output(["curl", "-sS", f"{node}/metrics"], text=True)
-    return float(re.search(rf"^holdfast_{name} (\S+)", text, re.MULTILINE)[1])
 
 
 def test_an_entry_that_traps_is_named_and_left_out(shop, tmp_path):

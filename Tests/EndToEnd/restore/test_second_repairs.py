@@ -4,19 +4,18 @@ import re
 import secrets
 import shutil
 
+import backups
 import pytest
-import test_restore
+from backups import await_backup, following, state
 from cluster import Cluster, wait_until
-from test_own_repairs import Shop
-from test_repairs import SEATS, compare, restore_for_repair
-from test_restore import await_backup, following, state
+from repairs import SEATS, Shop, compare, restore_for_repair
 
 pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
 def shop(tmp_path, monkeypatch):
-    monkeypatch.setattr(test_restore, "with_new_id", lambda config: re.sub(
+    monkeypatch.setattr(backups, "with_new_id", lambda config: re.sub(
         r'(?<="cluster_id": ")\w+', secrets.token_hex(16), config))
     with Cluster(tmp_path / "cluster", 1, ["--payments", "own"]) as cluster:
         shop = Shop(cluster)

@@ -19,8 +19,8 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
 import pytest
-from commands import run
-from dev import DAY, HOLDFAST
+from commands import HOLDFAST, run
+from dev import DAY
 from example_site import Site
 from holdfast import Problem
 

@@ -21,11 +21,11 @@ from uuid import NAMESPACE_URL, uuid5
 import pytest
 import shop_process
 import till_shop
+from backups import await_backup, following, spans
 from cluster import PATIENCE_SECONDS, Cluster, wait_until
-from commands import attempt, run, running
+from commands import HOLDFAST, attempt, run, running
 from holdfast import Problem
 from receiver import Receiver
-from test_restore import HOLDFAST, await_backup, following, spans
 
 PRICES = {"A": 4500, "B": 3000, "C": 1500}
 HALL = [{"id": name, "name": name, "rows": [{"id": "1", "seats": {"from": 1, "to": 12}}]}

@@ -9,10 +9,13 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from cluster import ROOT
+from cluster import PATIENCE_SECONDS, ROOT
 
 # holdfast, holdfast-payments, holdfast-stand-in and holdfast-sim.
 PROGRAMS = Path(os.environ["HOLDFAST_BINARY"]).parent
+HOLDFAST = PROGRAMS / "holdfast"
+# Lets a command wait as long as a test does.
+PATIENT = ["--wait", PATIENCE_SECONDS]
 
 
 def attempt(*command, **options):

@@ -8,10 +8,9 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 from typing import Any
 
-from commands import PROGRAMS, running
+from commands import HOLDFAST, running
 from holdfast import Client, Hold, Order
 
-HOLDFAST = PROGRAMS / "holdfast"
 HOUR = 3600
 DAY = 24 * HOUR
 HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 40}}]}]

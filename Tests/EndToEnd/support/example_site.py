@@ -17,8 +17,8 @@ from pathlib import Path
 
 import requests
 from cluster import PATIENCE_SECONDS, wait_until
-from commands import PROGRAMS, attempt, running
-from dev import HOLDFAST, dev_node
+from commands import HOLDFAST, PROGRAMS, attempt, running
+from dev import dev_node
 from ports import free_port
 
 STRIPE_KEY, STRIPE_SECRET = "sk_test_demo", "whsec_demo"

@@ -1,6 +1,7 @@
 """Nodes that run with exactly the files that `holdfast new-cluster` writes."""
 
 import contextlib
+import itertools
 import json
 import re
 import urllib.error
@@ -9,11 +10,11 @@ import uuid
 
 from calls import in_days
 from cluster import PATIENCE_SECONDS, wait_until
-from commands import PROGRAMS, run, running
+from commands import HOLDFAST, PROGRAMS, run, running
 from holdfast import Client
 from ports import reserve_base_port
 
-HOLDFAST = PROGRAMS / "holdfast"
+numbers = itertools.count(1)
 
 
 class NewCluster(contextlib.ExitStack):
@@ -93,3 +94,14 @@ class NewCluster(contextlib.ExitStack):
         values = re.findall(rf"(?m)^{pattern}\S* (\S+)$", b"".join(texts).decode())
         assert values, pattern
         return sum(map(float, values))
+
+
+def hold(cluster, event, seat, ticket=None):
+    name, seat = f"buyer-{next(numbers)}", f"S-A-{seat}"
+    tickets = {"tickets": {seat: ticket}} if ticket else {}
+    return cluster.client("shop").hold(event, key=name, user_id=name, seat_ids=[seat], **tickets)
+
+
+def commit(cluster, holder, held, headers=None, **fields):
+    path = f"/reservations/{held['hold_id']}/commit"
+    return cluster.post(holder, path, {"idempotency_key": "pay", **fields}, **(headers or {}))

@@ -1,8 +1,10 @@
 """A cluster whose buyers pay at Stripe or Razorpay: at a stand-in that behaves as these do."""
 
 import contextlib
+import json
+from urllib.request import Request, urlopen
 
-from cluster import Cluster
+from cluster import Cluster, wait_until
 from commands import PROGRAMS, running
 from ports import free_port, reserve_base_port
 
@@ -29,3 +31,29 @@ def open_shop(folder, provider):
           Cluster(folder, 1, ["--payments", payments], port) as shop):
         shop.stand_in, shop.provider_name = f"http://{address}", provider
         yield shop
+
+
+def at_provider(shop, path, body=None):
+    request = Request(shop.stand_in + path, body and body.encode(),
+                      {"Authorization": f"Bearer {KEYS['stripe']}"})
+    with urlopen(request, timeout=120) as answer:
+        return json.load(answer)
+
+
+def end_dispute(office, order, evidence="losing"):
+    def disputes():
+        return office.read(order)["payments"][0].get("disputes")
+
+    reference = wait_until(disputes)[0]["reference"]
+    if office.cluster.provider_name == "stripe":
+        at_provider(office.cluster, f"/v1/disputes/{reference}",
+                    f"evidence[uncategorized_text]={evidence}_evidence")
+    wait_until(lambda: disputes()[0]["status"] != "open")
+    return reference
+
+
+def await_wait(office, order, *wanted):
+    """Returns the order's open refunds, once they wait for these things."""
+    wait_until(lambda: wanted == tuple(
+        one["waits_for"] for one in office.read(order).get("open_refunds", [])), f"{wanted}")
+    return office.read(order).get("open_refunds")

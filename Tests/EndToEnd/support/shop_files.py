@@ -13,11 +13,10 @@ import uuid
 
 from calls import in_days
 from cluster import PATIENCE_SECONDS, ROOT, wait_until
-from commands import PROGRAMS, attempt, make_certificate, require, run, running
+from commands import HOLDFAST, PROGRAMS, attempt, make_certificate, require, run, running
 from holdfast import Client
 from ports import free_port
 
-HOLDFAST = PROGRAMS / "holdfast"
 SHOP = ["--shop", "tickets.example.org"]
 TRIAL = [*SHOP, "--payments", "simulated"]
 STRIPE = [*SHOP, "--payments", "stripe", "--publishable-key", "pk_live_1"]

@@ -14,10 +14,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from backups import restore_cluster
+from cash_sales import HALL, buy
 from cluster import Cluster, wait_until
-from commands import make_certificate, released_program, run, running
+from commands import HOLDFAST, make_certificate, released_program, run, running
 from problems import await_problems, health
-from test_restore import HALL, HOLDFAST, buy, restore_cluster
 from wire import Request, Server, answer, forward
 
 Change = dict[str, Any]

@@ -9,11 +9,11 @@ import os
 import threading
 
 import pytest
+from backups import restore_cluster
 from cluster import wait_until
 from commands import PROGRAMS, make_certificate, run, running, trusting
 from holdfast import InvalidWebhook, verify_webhook
 from standardwebhooks import Webhook, WebhookVerificationError
-from test_restore import restore_cluster
 from wire import Server, answer
 
 BUYERS = 12

@@ -5,9 +5,8 @@ import re
 import shutil
 
 from cluster import ROOT
-from commands import PROGRAMS, attempt, require, run
+from commands import HOLDFAST, PROGRAMS, attempt, require, run
 
-HOLDFAST = PROGRAMS / "holdfast"
 MANUAL = (ROOT / "Sources/Documentation/Operations/Runbook/Backups.md").read_text()
 BRING_ALL_BACK, BRING_BACK = re.findall(r"(?s)```sh\n(rclone .*?)```", MANUAL)
 

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from cluster import wait_until
+from cluster import ROOT, wait_until
 from commands import attempt, require, run, running
 
 PARTS = Path(__file__).parents[1]
@@ -104,3 +104,10 @@ def boot(root: Path) -> Iterator[Machine]:
         machine = Machine(root, first)
         wait_until(lambda: machine.attempt("systemctl is-active basic.target").returncode == 0)
         yield machine
+
+
+def find_package():
+    given = Path(os.environ.get("HOLDFAST_PACKAGE") or ROOT / ".build-package")
+    if "HOLDFAST_PACKAGE" not in os.environ:
+        run(ROOT / "scripts/package")
+    return max(given.glob("holdfast_*.deb"), key=os.path.getmtime) if given.is_dir() else given

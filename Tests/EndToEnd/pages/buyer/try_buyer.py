@@ -4,51 +4,15 @@ import datetime
 import re
 
 import pytest
+from buyers_page import NO_ROOM, basket, choose, open_event, pay_with, see_seats, see_ticket
+from shows import HALL, PRICES
 from visit import check_accessibility, visit
 
 NODE_COUNT = 3
-ROWS = [{"id": "A", "seats": {"from": 1, "to": 12}}, {"id": "B", "seats": {"from": 1, "to": 12}}]
-HALL = [{"id": "STALLS", "name": "Stalls", "rows": ROWS},
-        {"id": "PIT", "name": "Pit", "standing": 50}]
-PRICES = {"STALLS": 4500, "PIT": 2000}
-# Chromium writes to the console that an event has no waiting room.
-NO_ROOM = 404
 WAIT_TEXTS = """async (pairs) => {
   const { waitText } = await import("/pages/buyer/queue.js");
   return pairs.map(([least, most]) => waitText(least, most));
 }"""
-
-
-def open_event(browser, cluster, event, refusals=(), **options):
-    return visit(browser, f"{cluster.url}/#event/{event}", refusals=[NO_ROOM, *refusals], **options)
-
-
-def choose(page, *seats):
-    """Seats of row A, by the list."""
-    row = page.locator(".list details details", has_text="Row A").first
-    for summary in (page.locator(".list > summary"), page.locator(".section > summary").first,
-                    row.locator("summary")):
-        if summary.locator("xpath=..").get_attribute("open") is None:
-            summary.click()
-    for seat in seats:
-        page.get_by_role("button", name=f"Stalls, row A, seat {seat},").click()
-
-
-def basket(page):
-    return page.get_by_role("region", name="Your seats")
-
-
-def see_seats(page, *seats):
-    """The basket has these seats, and no others."""
-    basket(page).get_by_text("Time left to pay").wait_for()
-    shown = basket(page).locator(".seats li > span").all_inner_texts()
-    assert shown == [f"Stalls, row A, seat {seat}" for seat in seats], shown
-
-
-def see_ticket(page, *seats):
-    page.get_by_role("heading", name="Your ticket").wait_for()
-    shown = page.locator(".ticket .where").all_inner_texts()
-    assert shown == [f"Stalls, row A, seat {seat}" for seat in seats], shown
 
 
 def buy(browser, cluster, phone):
@@ -210,11 +174,6 @@ def read_older_event(browser, cluster):
         page.goto(f"{cluster.url}/#event/{event}")
         choose(page, 1)
         page.get_by_role("button", name="Reserve 1 seat · €45").wait_for()
-
-
-def pay_with(page, card):
-    page.get_by_label(card, exact=True).check()
-    page.get_by_role("button", name="Pay €45").click()
 
 
 def pay_badly(browser, cluster):

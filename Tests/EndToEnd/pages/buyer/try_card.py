@@ -4,10 +4,18 @@ take the providers' place, and `holdfast-payments` speaks to them as it would to
 import re
 
 import pytest
+from buyers_page import (
+    choose,
+    on_both,
+    open_event,
+    reserve_best,
+    see_seats,
+    see_ticket,
+    see_uncovered,
+)
 from paid_shop import open_shop
 from playwright.sync_api import expect
-from try_buyer import HALL, PRICES, choose, open_event, see_seats, see_ticket
-from try_shop import on_both, reserve_best, see_uncovered
+from shows import HALL, PRICES
 from visit import check_accessibility
 
 PAYS, HAS_NO_MONEY, ASKS = "Card 4242", "Card 9995", "Card 3220"

@@ -3,13 +3,12 @@
 import re
 
 import pytest
+from buyers_page import NO_ROOM, choose, open_event, press
+from controls import enter, see
+from letters import parse, text_of
+from mailed_tickets import buy, link_in_mail
 from playwright.sync_api import expect
-from test_mail import parse, text_of
-from try_buyer import HALL, NO_ROOM, PRICES, choose, open_event
-from try_mail import buy, link_in_mail
-from try_organizer import enter
-from try_shop import press, see
-from try_tickets import TYPES, make_show, sell
+from shows import HALL, PRICES, TYPES, make_show, sell
 from visit import check_accessibility, visit
 
 POSTER = """<svg xmlns="http://www.w3.org/2000/svg" width="400" height="600">

@@ -5,6 +5,7 @@ import re
 
 import pytest
 from playwright.sync_api import expect
+from seat_maps import FIND_PATCHES, SEAT_COLOUR, STAGE_COLOUR
 from visit import check_accessibility, visit
 
 # Curved rows, a turned row and a round table.
@@ -20,31 +21,10 @@ SHAPES = [{"points": STAGE, "text": "Stage", "color": "#aa7711"}, {"points": PIT
 SECTIONS = [{"id": section, "name": section.title(), "rows": [
     {"id": row, "seats": {"from": 1, "to": len(seats)}} for row, seats in rows.items()]}
     for section, rows in SEATS.items()] + [{"id": "PIT", "name": "Pit", "standing": 50}]
-SEAT_COLOUR, STAGE_COLOUR = "#1d4ed8", "#aa7711"
 # The word for a map in each language. Only the sentence that denies it may have it.
 MAP_WORDS = {"en": "map|plan", "de": "plan|karte", "fr": "plan|carte", "es": "plano|mapa",
              "it": "mappa|pianta"}
 
-# The boxes around all patches of a colour on the canvas, in the page's pixels.
-FIND_PATCHES = """(canvas, colour) => {
-    const { data, width } = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
-    const page = canvas.getBoundingClientRect(), ratio = width / page.width, boxes = [];
-    const wanted = parseInt(colour.slice(1), 16), pixels = new DataView(data.buffer);
-    for (let start = 0; start < data.length / 4; start += 1) {
-        const xs = [], ys = [];
-        for (const open = [start]; open.length;) {
-            const at = open.pop();
-            if (at < 0 || at * 4 >= data.length) continue;
-            if (pixels.getUint32(at * 4) >>> 8 !== wanted) continue;
-            pixels.setUint32(at * 4, 0);
-            xs.push(page.x + (at % width + 0.5) / ratio);
-            ys.push(page.y + (Math.floor(at / width) + 0.5) / ratio);
-            open.push(at - 1, at + 1, at - width, at + width);
-        }
-        if (xs.length > 60) boxes.push([Math.min, Math.max].map((end) => [end(...xs), end(...ys)]));
-    }
-    return boxes;
-}"""
 # Keeps the texts of the latest frame, which begins with the background.
 FOLLOW_TEXTS = """{
     const canvas = CanvasRenderingContext2D.prototype, { fillRect, fillText } = canvas;

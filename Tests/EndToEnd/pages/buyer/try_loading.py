@@ -5,7 +5,7 @@ import re
 import urllib.parse
 
 import pytest
-from try_buyer import HALL, PRICES
+from shows import HALL, PRICES
 from visit import visit
 
 # Slow 4G, as Chromium's developer tools define it.

@@ -4,10 +4,11 @@ import json
 import re
 
 import pytest
+from buyer_tokens import accept_tokens, token
+from buyers_page import buy, choose, open_event, press, see_ticket
+from controls import see
 from playwright.sync_api import expect
-from test_tokens import accept_tokens, token
-from try_buyer import HALL, PRICES, choose, open_event, see_ticket
-from try_shop import buy, press, see
+from shows import HALL, PRICES
 from visit import visit
 
 UNPAID = {"calls": "unpaid_seats", "by": "user", "quota": 3, "window_seconds": 86400}

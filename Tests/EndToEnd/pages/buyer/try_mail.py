@@ -1,38 +1,20 @@
 """Buyers who lose their browser, change their device, or come from a shop's login."""
 
-import re
 
 import pytest
-from cluster import wait_until
-from letters import parse, text_of
-from test_tokens import accept_tokens, token
-from try_buyer import HALL, NO_ROOM, PRICES, choose, open_event, see_ticket
-from try_organizer import enter, look, press, see, sign_in
-from try_wishes import JOIN, Show
+from buyer_tokens import accept_tokens, token
+from buyers_page import NO_ROOM, choose, open_event, see_ticket
+from controls import enter, press, see
+from mailed_tickets import buy, link_in_mail
+from organizers_page import look, sign_in
+from shows import HALL, PRICES
 from visit import visit
+from waiting_lists import JOIN, Show
 
 
 @pytest.fixture(scope="module")
 def shop(start_cluster):
     return start_cluster(node_count=1, environment={"HOLDFAST_MAIL": "yes"})
-
-
-def link_in_mail(shop, address, count):
-    """The link in the address's latest mail, once it has so many."""
-    def texts():
-        files = [file.read_bytes() for file in sorted(shop.folder.glob("mail/*"))]
-        messages = [parse(file) for file in files if address.encode() in file]
-        return [text_of(one) for one in messages if one["To"] == address][count - 1:]
-    return re.search(r"http\S+", wait_until(texts, "the mail")[-1])[0]
-
-
-def buy(page, seat, **texts):
-    choose(page, seat)
-    page.get_by_role("button", name="Reserve 1 seat").click()
-    see(page, "Time left to pay")
-    enter(page, **texts)
-    press(page, "Pay €45")
-    see_ticket(page, seat)
 
 
 def test_a_buyer_hears_before_paying_that_mail_may_not_reach_them(browser, shop):

@@ -1,14 +1,13 @@
 """The buyer's map at its largest: 82,500 seats, of which 5,000 change each second."""
 
-import math
 import statistics
 import threading
 import time
 
 import pytest
+from seat_maps import ROWS, SEATS, SECTIONS, draw_stadium, make_stadium
 from visit import visit
 
-SECTIONS, ROWS, SEATS = 60, 25, 55
 # A call blocks or frees so many seats.
 BATCH, BATCHES_PER_SECOND = 1_000, 5
 # The cluster and whatever else runs here take their share of the processors, too.
@@ -20,30 +19,6 @@ FOLLOW_FRAMES = """() => {
     const next = (now) => { frames_ms.push(now - last); last = now; requestAnimationFrame(next); };
     requestAnimationFrame(next);
 }"""
-
-
-def make_stadium(cluster):
-    rows = [{"id": str(row), "seats": {"from": 1, "to": SEATS}} for row in range(1, ROWS + 1)]
-    return cluster.make_event("Stadium", [
-        {"id": f"S{section:02}", "name": f"Section {section}", "rows": rows}
-        for section in range(1, SECTIONS + 1)], {"*": 5_000, "S01": 9_000, "S02": 7_000})
-
-
-def draw_stadium(cluster, event):
-    """Three rings of curved rows around a pitch. The first section is at the bottom."""
-    def place(section, row, seat):
-        first, count = next(ring for ring in ((0, 15), (15, 20), (35, 25)) if section < sum(ring))
-        radius = count * 9.2 + row * 1.3
-        angle = 2 * math.pi * (section - first) / count + (seat - SEATS // 2) / radius
-        return [round(300 + radius * side(angle), 2) for side in (math.sin, math.cos)]
-
-    venue = cluster.ask("GET", f"/events/{event}")["venue_id"]
-    cluster.ask("PUT", f"/venues/{venue}/drawing", {
-        "size": [600, 600],
-        "seats": {f"S{section + 1:02}": {
-            str(row + 1): [place(section, row, seat) for seat in range(SEATS)]
-            for row in range(ROWS)} for section in range(SECTIONS)},
-        "shapes": [{"points": [[200, 235], [400, 235], [400, 365], [200, 365]], "text": "Pitch"}]})
 
 
 class Changes(threading.Thread):

@@ -4,8 +4,9 @@ import re
 from fractions import Fraction
 
 import pytest
+from buyers_page import NO_ROOM, choose, see_ticket
 from cluster import ROOT
-from try_buyer import HALL, NO_ROOM, choose, see_ticket
+from shows import HALL
 from visit import visit
 
 # An amount in the API, and what a British buyer reads. Browsers drop the first three's decimals.

@@ -3,12 +3,11 @@
 import json
 
 import pytest
+from buyers_page import await_poll, basket, choose, open_event, reserve, see_seats, see_ticket
 from embedding import Site, await_event, element
 from playwright.sync_api import expect
-from try_buyer import HALL, PRICES, basket, choose, open_event, see_seats, see_ticket
-from try_edge import await_poll
-from try_hall import FIND_PATCHES, SEAT_COLOUR
-from try_truth import reserve, take
+from seat_maps import FIND_PATCHES, SEAT_COLOUR
+from shows import HALL, PRICES, take
 from visit import check_accessibility, visit
 
 CHOSEN_COLOUR = "#111827"

@@ -3,10 +3,10 @@
 import itertools
 
 import pytest
+from buyers_page import choose, open_event, press, see_seats
+from controls import see
 from playwright.sync_api import expect
-from try_buyer import HALL, PRICES, choose, open_event, see_seats
-from try_shop import press, see
-from try_tickets import sell
+from shows import HALL, PRICES, sell
 from visit import check_accessibility, visit
 
 # A row is a text: "." is free, "#" sold, "m" held by this buyer, "x" selected, "o" an orphan,

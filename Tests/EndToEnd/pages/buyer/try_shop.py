@@ -4,13 +4,25 @@ import datetime
 import re
 
 import pytest
+from buyers_page import (
+    NO_ROOM,
+    basket,
+    buy,
+    choose,
+    on_both,
+    open_event,
+    press,
+    reserve_best,
+    see_seats,
+    see_ticket,
+    see_uncovered,
+)
+from controls import see
 from network import Network
 from playwright.sync_api import expect
-from try_buyer import HALL, NO_ROOM, PRICES, basket, choose, open_event, see_seats, see_ticket
-from try_tickets import codes_of, decode, make_show, sell
+from qr_codes import decode
+from shows import HALL, PRICES, codes_of, make_show, sell
 from visit import check_accessibility, visit
-
-on_both = pytest.mark.parametrize("phone", [False, True], ids=["desktop", "phone"])
 
 
 @pytest.fixture(scope="module")
@@ -23,22 +35,6 @@ def theatre(start_cluster):
 def in_hours(hours):
     time = datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=hours)
     return f"{time:%Y-%m-%dT%H:%M:%SZ}"
-
-
-def press(page, name):
-    page.get_by_role("button", name=name).click()
-
-
-def see(place, text):
-    expect(place.get_by_text(text).locator("visible=true").first).to_be_visible()
-
-
-def buy(page, seat):
-    choose(page, seat)
-    press(page, "Reserve 1 seat")
-    press(page, "Pay €45")
-    see_ticket(page, seat)
-    return page.url.split("/")[-1]
 
 
 @pytest.mark.slow_except("phone")
@@ -159,24 +155,6 @@ def test_a_list_has_one_format_for_dates(browser, theatre, locale):
             assert len({re.sub(r"x(\W0)?$", "", one) for one in formats}) == 1, formats
     finally:
         theatre.ask("PATCH", f"/events/{far}", {"listed": False})
-
-
-def see_uncovered(element):
-    expect(element).to_be_in_viewport(ratio=1)
-    assert element.evaluate("""(one) => {
-        const { x, y, width, height } = one.getBoundingClientRect();
-        return [y + 2, y + height - 2].every(
-            (top) => one.contains(document.elementFromPoint(x + width / 2, top)));
-    }""")
-
-
-def reserve_best(page, phone, count):
-    if not phone:
-        page.set_viewport_size({"width": 1366, "height": 768})
-    for _ in range(count - 2):
-        page.locator(".stepper button").last.click()
-    page.click("#find")
-    expect(page.locator(".basket .seats li")).to_have_count(count)
 
 
 @pytest.mark.slow_except("phone-de-DE-2")

@@ -2,56 +2,18 @@
 still valid."""
 
 import datetime
-import io
 import random
 import re
-import uuid
 
 import pypdfium2
 import pytest
 import zxingcpp
+from buyers_page import NO_ROOM, choose, open_event, see_seats, see_ticket
 from PIL import Image, ImageOps
 from playwright.sync_api import expect
-from try_buyer import HALL, NO_ROOM, PRICES, choose, open_event, see_seats, see_ticket
+from qr_codes import decode
+from shows import BERLIN, HALL, NEW_YORK, TYPES, codes_of, make_show, sell
 from visit import check_accessibility, visit
-
-TYPES = [{"id": "adult", "name": "Adult", "prices": {"STALLS-A": 5000, "PIT": 2500}},
-         {"id": "child", "name": "Under 14", "prices": {"STALLS": 2000}},
-         {"id": "companion", "name": "Companion", "prices": {"*": 0}}]
-# 19:00 on a Friday in New York is 1:00 on Saturday in Berlin.
-FRIDAY_NIGHT = "2031-01-18T00:00:00Z"
-NEW_YORK, BERLIN = "America/New_York", "Europe/Berlin"
-
-
-def make_show(cluster, name, zone=NEW_YORK, hall=HALL, **fields):
-    venue = cluster.ask("POST", "/venues", {"name": "The Hall", "sections": hall}
-                        | ({"time_zone": zone} if zone else {}))["venue_id"]
-    return cluster.make_event(name, hall, PRICES, **{
-        "venue_id": venue, "starts_at": FRIDAY_NIGHT} | fields)
-
-
-def sell(cluster, event, *seats, replacing=None, user="ann", **fields):
-    """Sells seats of row A. `replacing` is an order, followed by seats of it. Returns the order."""
-    def ids(numbers):
-        return [f"STALLS-A-{number}" for number in numbers]
-
-    wish = {"client_reservation_id": uuid.uuid4().hex, "user_id": user, "seat_ids": ids(seats)}
-    if replacing:
-        wish["exchange"] = {"order_id": replacing[0], "seat_ids": ids(replacing[1:])}
-    hold = cluster.ask("POST", f"/events/{event}/reservations", wish | fields)["hold_id"]
-    payment = {} if replacing else {"payment_token": "tok_visa"}
-    return cluster.ask("POST", f"/reservations/{hold}/commit", payment)["order_id"]
-
-
-def codes_of(cluster, order):
-    return [ticket["code"] for ticket in cluster.ask("GET", f"/orders/{order}")["tickets"]]
-
-
-def decode(picture):
-    """The texts of the QR codes in a picture, by a decoder that shares nothing with the page."""
-    if isinstance(picture, bytes):
-        picture = Image.open(io.BytesIO(picture))
-    return sorted(one.text for one in zxingcpp.read_barcodes(picture, formats=zxingcpp.QRCode))
 
 
 @pytest.mark.slow

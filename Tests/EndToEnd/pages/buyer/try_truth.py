@@ -3,40 +3,24 @@
 import re
 
 import pytest
+from buyers_page import (
+    NO_NETWORK,
+    basket,
+    check_looks,
+    choose,
+    open_event,
+    pay_with,
+    reserve,
+    see_seats,
+    see_ticket,
+)
 from cluster import ROOT
 from playwright.sync_api import expect
-from try_buyer import HALL, PRICES, basket, choose, open_event, pay_with, see_seats, see_ticket
-from visit import check_accessibility, visit
+from shows import HALL, PRICES, take
+from visit import visit
 
 LONG = "Donaudampfschifffahrtsgesellschaftskapitänsmützenausstellung"
 UNDER_WAY = "Processing your payment"
-# Failed requests are expected wherever 503 is.
-NO_NETWORK = 503
-
-
-def check_looks(page, view):
-    """At a desk in the light, and on a narrow phone in the dark."""
-    size = page.viewport_size
-    page.set_viewport_size({"width": 320, "height": 640})
-    page.emulate_media(color_scheme="dark", reduced_motion="reduce")
-    assert page.evaluate("document.documentElement.scrollWidth") <= 320, f"{view} is too wide"
-    check_accessibility(page, f"{view} (phone, dark)")
-    page.set_viewport_size(size)
-    page.emulate_media(color_scheme="light")
-    check_accessibility(page, view)
-
-
-def reserve(page, seat):
-    choose(page, seat)
-    page.get_by_role("button", name="Reserve 1 seat").click()
-    see_seats(page, seat)
-
-
-def take(cluster, event, *seats):
-    """Somebody else is faster."""
-    cluster.ask("POST", f"/events/{event}/reservations", {
-        "client_reservation_id": f"other-{seats}", "user_id": "other",
-        "seat_ids": [f"STALLS-A-{seat}" for seat in seats]})
 
 
 @pytest.mark.slow

@@ -7,23 +7,13 @@ import re
 import threading
 
 import pytest
+from operators_page import fits, sign_in
 from playwright.sync_api import expect
 from visit import check_accessibility, visit
 
 NODE_COUNT = 3
 SECTIONS = [{"id": "STALLS", "name": "Stalls", "rows": [
     {"id": row, "seats": {"from": 1, "to": 100}} for row in "ABCDEFGHIJ"]}]
-
-
-def sign_in(page, key):
-    page.get_by_label("Operator's key").fill(key)
-    page.get_by_role("button", name="Use key").click()
-
-
-def fits(page):
-    """Whether nothing is wider than the screen. A phone's `innerWidth` would grow with it."""
-    root = "document.documentElement"
-    return page.evaluate(f"{root}.scrollWidth <= {root}.clientWidth")
 
 
 def see_all_is_well(browser, url, phone):

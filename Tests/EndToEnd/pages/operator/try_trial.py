@@ -5,16 +5,14 @@ import re
 import signal
 from urllib.request import Request, urlopen
 
+import organizers_page
 import pytest
-import try_organizer
+from buyers_page import open_event
 from cluster import wait_until
+from operators_page import REFUSALS, await_sales, fits, sign_in, sold_on_the_map, start_crowd
 from playwright.sync_api import expect
-from try_buyer import open_event
-from try_operator import fits, sign_in
 from visit import check_accessibility, visit
 
-# Buyers get in each other's way, and a node is dead for a moment.
-REFUSALS = {409, 503, 504}
 RED, GREEN = "rgb(180, 35, 24)", "rgb(23, 112, 63)"
 
 
@@ -29,26 +27,6 @@ def at_localhost(url):
 
 def figure(page, name):
     return page.locator("#crowd-figures div", has_text=name).locator("dd")
-
-
-def sold_on_the_map(page):
-    return page.locator("#hall path[class^=node]").evaluate_all(
-        "paths => paths.map((path) => path.getAttribute('d')).join().split('M').length - 1")
-
-
-def await_sales(page):
-    wanted = sold_on_the_map(page) + 50
-    wait_until(lambda: sold_on_the_map(page) >= wanted, "the map to fill")
-
-
-def start_crowd(page, cluster):
-    """Returns the id of the crowd's event."""
-    sign_in(page, cluster.key)
-    page.get_by_text("Key accepted").wait_for()
-    with page.expect_response(lambda got: got.url.endswith("/events") and got.ok) as created:
-        page.get_by_role("button", name="Start the crowd").dblclick()
-    await_sales(page)
-    return created.value.json()["event_id"]
 
 
 def kill_the_leader(page):
@@ -103,7 +81,7 @@ def test_the_sale_goes_on_while_the_pages_node_is_killed_and_comes_back(browser,
         page.reload()
         expect(page.locator("#day-holds strong")).to_have_text(re.compile(r"\d"))
         page.goto(f"{leader}/organize#new")
-        try_organizer.sign_in(page, demo.key)
+        organizers_page.sign_in(page, demo.key)
         expect(page.locator("option:checked", has_text="Main House")).to_have_count(1)
     assert demo.ask("GET", "/events?consistency=linearizable")["data"] == shows
 

@@ -1,7 +1,7 @@
 """The organizer sees the live holds, and releases them."""
 
+from buyer_tokens import HALL, hold
 from playwright.sync_api import expect
-from test_tokens import HALL, hold
 from visit import check_accessibility, visit
 
 

@@ -1,103 +1,15 @@
 """A theatre sets up a run of six on /organize, and gets through a day at the till."""
 
-import csv
 import datetime
-import io
 import re
-import uuid
 
 import pytest
+from buyers_page import choose
+from controls import enter, follow, press, see
+from organizers_page import check, downloaded, figure, lose_answer
 from playwright.sync_api import expect
-from try_buyer import choose
-from try_organizer import enter, figure, follow, lose_answer, new_key, press, see, sign_in
-from visit import check_accessibility, visit
 
-WHEELCHAIR = {"id": "12", "accessible": True}
-HOUSE = [
-    {"id": "STALLS", "name": "Stalls", "rows": [
-        {"id": "A", "seats": [*map(str, range(1, 12)), WHEELCHAIR]},
-        *({"id": row, "seats": {"from": 1, "to": 20}} for row in "BCDEFGHJK")]},
-    {"id": "CIRCLE", "name": "Circle", "rows": [
-        {"id": row, "seats": {"from": 1, "to": 18}} for row in "LMNPQR"]}]
-TYPES = [{"id": "adult", "name": "Adult"},
-         {"id": "type-08a5e6", "name": "Child", "prices": {"*": 1250}}]
 DEVICES = pytest.mark.parametrize("device", ["desktop", "phone"])
-
-
-class Theatre:
-    """An organization of its own, so that the takings of other tests don't count."""
-
-    def __init__(self, cluster):
-        self.cluster = cluster
-        self.key = new_key(cluster, "admin", organization=uuid.uuid4().hex[:12])["key"]
-        self.hall = self.ask("POST", "/venues", name="Playhouse", sections=HOUSE,
-                             time_zone="Europe/London")["venue_id"]
-
-    def ask(self, method, path, **body):
-        key = None if "idempotency_key" in body else uuid.uuid4().hex
-        client = self.cluster.client(key=self.key)
-        return client.call(method, path, body or None, key=key).json
-
-    def read(self, path):
-        return self.ask("GET", f"{path}{'&' if '?' in path else '?'}consistency=linearizable")
-
-    def shows(self):
-        return self.read("/events?listed=any")["data"]
-
-    def add_show(self, **fields):
-        usual = {"name": "The Tempest", "venue_id": self.hall, "currency": "GBP",
-                 "starts_at": "2031-03-28T19:30:00Z", "prices": {"*": 2400}, "ticket_types": TYPES}
-        return self.ask("POST", "/events", **usual | fields)["event_id"]
-
-    def add_presale(self, event, seats, **terms):
-        self.ask("PUT", f"/events/{event}/allotments/Members", code="ARIEL", **terms)
-        self.ask("POST", f"/events/{event}/blocks", seat_ids=seats, allotment="Members")
-
-    def buy(self, event, name, *seats, **options):
-        key = uuid.uuid4().hex
-        hold = self.ask("POST", f"/events/{event}/reservations", client_reservation_id=key,
-                        user_id=key, holder={"name": name}, seat_ids=seats, **options)["hold_id"]
-        return self.ask("POST", f"/reservations/{hold}/commit", payment_token="tok_visa",
-                        idempotency_key=key)["order_id"]
-
-    def counts(self, event):
-        return self.read(f"/events/{event}/seatmap")["availability"]["counts"]
-
-    def open(self, page, address):
-        page.goto(f"{self.cluster.url}/organize#{address}")
-
-
-@pytest.fixture
-def theatre(cluster):
-    return Theatre(cluster)
-
-
-@pytest.fixture
-def device():
-    return "desktop"
-
-
-@pytest.fixture
-def page(browser, theatre, device):
-    with visit(browser, f"{theatre.cluster.url}/organize", phone=device == "phone",
-               refusals=[404, 409], timezone_id="Europe/London") as page:
-        if device == "desktop":
-            page.set_viewport_size({"width": 1366, "height": 768})
-        sign_in(page, theatre.key)
-        page.get_by_role("heading", name="Shows", exact=True).wait_for()
-        yield page
-
-
-def check(page, view):
-    check_accessibility(page, view)
-    width = page.evaluate("document.documentElement.scrollWidth")
-    assert width <= page.viewport_size["width"], f"{view} is too wide"
-
-
-def downloaded(page, label):
-    with page.expect_download() as download:
-        press(page, label)
-    return list(csv.DictReader(io.StringIO(download.value.path().read_text("utf-8-sig"))))
 
 
 def enter_run(page):

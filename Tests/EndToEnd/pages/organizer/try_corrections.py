@@ -1,10 +1,11 @@
 """The box office corrects an order on the organizer's page."""
 
 import pytest
+from box_office import CASH, Office
+from controls import enter, press, see
+from organizers_page import look, sign_in
+from playhouse import HALL, buy, new_key
 from playwright.sync_api import expect
-from test_exchanges import Office
-from test_ledger import CASH
-from try_organizer import HALL, buy, enter, look, new_key, press, see, sign_in
 from visit import visit
 
 TYPES = [{"id": "adult", "name": "Adult"}, {"id": "child", "name": "Child", "prices": {"*": 1000}}]

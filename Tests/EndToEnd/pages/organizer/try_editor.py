@@ -1,43 +1,18 @@
 """The hall editor: drawing, numbering, importing, correcting, and saving through failures."""
 
-import contextlib
 import json
 import math
 import pathlib
 
 import pytest
+from editor_page import CHANGED, DEAD_NODE, UNREADABLE, editor, enter, field, name_and_save, press
 from playwright.sync_api import expect
 from visit import check_accessibility, visit
 
-NO_DRAWING, CHANGED, UNREADABLE, DEAD_NODE = 404, 412, 422, 503
 MODEL_CHECKS = pathlib.Path(__file__).with_name("editor_model.js")
 TABLE = ("Section\tRow\tSeat\tAccessible\tStanding\n"
          "Stalls\tA,B\t1-4, aisle, 5-8\t1,2\t\nPit\t\t\t\t50")
 BLOCKS = "sectionId,Row,Seats\nLeft,A,1-4\nCentre,A,5-14\nRight,A,15-18"
-
-
-@contextlib.contextmanager
-def editor(browser, cluster, venue="new", refusals=(), **options):
-    with visit(browser, f"{cluster.url}/organize#hall/{venue}", refusals=[NO_DRAWING, *refusals],
-               **options) as page:
-        page.get_by_label("Your key").fill(cluster.key)
-        press(page, "Sign in")
-        page.locator(".editor, .note").wait_for()
-        yield page
-
-
-def press(page, *names):
-    for name in names:
-        page.get_by_role("button", name=name, exact=True).click()
-
-
-def field(page, label):
-    return page.get_by_label(label, exact=True)
-
-
-def enter(page, label, value):
-    field(page, label).fill(str(value))
-    field(page, label).blur()
 
 
 def see(page, text):
@@ -79,12 +54,6 @@ def touch(page, *frames):
     for kind, fingers in zip(kinds, [*frames, []], strict=True):
         session.send("Input.dispatchTouchEvent", {"type": f"touch{kind}", "touchPoints": [
             {"x": x, "y": y, "id": number} for number, (x, y) in enumerate(fingers)]})
-
-
-def name_and_save(page, name):
-    press(page, "Save")
-    field(page, "Name of the hall").fill(name)
-    press(page, "Save hall")
 
 
 def saved(page, cluster, name):

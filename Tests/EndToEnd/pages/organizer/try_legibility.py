@@ -6,14 +6,11 @@ import itertools
 import math
 
 import pytest
-import try_box_office
+from buyers_page import open_event
 from PIL import Image
 from playwright.sync_api import expect
-from try_buyer import open_event
-from try_hall import FIND_PATCHES, SEAT_COLOUR
+from seat_maps import FIND_PATCHES, SEAT_COLOUR
 from visit import visit
-
-theatre, page = try_box_office.theatre, try_box_office.page
 
 ROWS = "ABCDEFGHJKLM"
 HALL = [{"id": "S", "name": "Stalls", "rows": [

@@ -1,11 +1,12 @@
 """The box office when the network fails, a ticket was used, or a show is private or archived."""
 
-import contextlib
 
 import pytest
+from buyers_page import choose
+from controls import follow, press, see
+from organizers_page import look, outage, sign_in
+from playhouse import HALL, buy
 from playwright.sync_api import expect
-from try_buyer import choose
-from try_organizer import HALL, buy, follow, look, press, see, sign_in
 from visit import visit
 
 PRICES = {"*": 2000}
@@ -22,23 +23,6 @@ def page(browser, cluster):
 def sold(cluster, event):
     orders = cluster.ask("GET", f"/events/{event}/orders?consistency=linearizable")["data"]
     return [order["seat_ids"] for order in orders]
-
-
-@contextlib.contextmanager
-def outage(page, path, arrives):
-    """Calls to `path` get no answer, and the page's clock jumps so that it gives up at once."""
-    def drop(route):
-        if arrives:
-            route.fetch()
-        page.evaluate("""() => {
-          const now = performance.now.bind(performance);
-          performance.now = () => now() + 30_000;
-        }""")
-        route.abort()
-
-    page.route(path, drop)
-    yield
-    page.unroute(path)
 
 
 def sell_without_answer(page, cluster, name, arrives):

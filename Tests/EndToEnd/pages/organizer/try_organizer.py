@@ -1,85 +1,15 @@
 """A theatre runs a show from /organize, in a browser that is far from the hall's time zone."""
 
 import re
-import uuid
 
+from buyers_page import choose
+from controls import enter, follow, press, see
+from organizers_page import figure, look, lose_answer, sign_in
+from playhouse import HALL, buy, new_key
 from playwright.sync_api import expect
-from try_buyer import choose
-from visit import check_accessibility, visit
+from visit import visit
 
-HALL = [{"id": "STALLS", "name": "Stalls", "rows": [
-            {"id": row, "seats": {"from": 1, "to": 12}} for row in "ABCD"]},
-        {"id": "PIT", "name": "Pit", "standing": 20}]
 ELSEWHERE = {"timezone_id": "America/Los_Angeles", "locale": "de-DE"}
-
-
-def press(page, name):
-    page.get_by_role("button", name=name, exact=True).click()
-
-
-def follow(page, name):
-    page.get_by_role("link", name=name, exact=True).click()
-
-
-def enter(page, **texts):
-    for label, text in texts.items():
-        page.get_by_label(label.replace("_", " "), exact=True).last.fill(text)
-
-
-def see(page, text):
-    expect(page.get_by_text(text).locator("visible=true").first).to_be_visible()
-
-
-def figure(page, label, value):
-    shown = page.locator(".figures div").filter(has=page.get_by_text(label, exact=True))
-    expect(shown.locator("dd")).to_have_text(value)
-
-
-def sign_in(page, key):
-    enter(page, Your_key=key)
-    press(page, "Sign in")
-
-
-def look(page, view):
-    """Checks the view on a desktop in light colours, and on a phone in dark ones."""
-    size = page.viewport_size
-    check_accessibility(page, view)
-    page.emulate_media(color_scheme="dark")
-    page.set_viewport_size({"width": 360, "height": 740})
-    check_accessibility(page, f"{view}, narrow and dark")
-    assert page.evaluate("document.documentElement.scrollWidth") <= 360, f"{view} is too wide"
-    page.emulate_media(color_scheme="light")
-    page.set_viewport_size(size)
-
-
-def new_key(cluster, role, **fields):
-    return cluster.ask("POST", "/keys", {"name": role, "role": role} | fields)
-
-
-def buy(cluster, event, name, *seats):
-    """Buys seats online. Returns the order."""
-    hold = cluster.ask("POST", f"/events/{event}/reservations", {
-        "client_reservation_id": uuid.uuid4().hex, "user_id": name, "holder": {"name": name},
-        "seat_ids": [f"STALLS-{seat}" for seat in seats]})["hold_id"]
-    return cluster.ask("POST", f"/reservations/{hold}/commit", {"payment_token": "tok_visa"})
-
-
-def withhold_answer(page, path, button):
-    """Lets the next POST to `path` happen, but never gives the page its answer."""
-    with page.expect_request(lambda one: one.method == "POST" and re.search(path, one.url)):
-        page.evaluate("""(path) => {
-          const send = fetch;
-          window.fetch = (url, options) => options?.method === "POST" && url.match(path)
-            ? send(url, options).then(() => new Promise(() => { window.isLost = true; }))
-            : send(url, options);
-        }""", path)
-        press(page, button)
-    page.wait_for_function("() => window.isLost")
-
-
-def lose_answer(page, path, button):
-    withhold_answer(page, path, button)
-    page.reload()
 
 
 def use_keys(page, cluster):

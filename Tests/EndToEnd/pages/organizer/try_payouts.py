@@ -1,10 +1,12 @@
 """Staff deal with the payouts and second charges that a shop has reported."""
 
 import pytest
+from box_office import Sale
 from calls import in_days
+from controls import follow, press, see
+from organizers_page import look, sign_in
+from playhouse import new_key
 from playwright.sync_api import expect
-from test_order_commands import Sale
-from try_organizer import follow, look, new_key, press, see, sign_in
 from visit import visit
 
 

@@ -3,17 +3,10 @@
 import re
 
 import pytest
-import try_box_office
 from cluster import wait_until
+from controls import enter, follow, press, see
+from organizers_page import downloaded, look, set_price
 from playwright.sync_api import expect
-from try_box_office import downloaded
-from try_organizer import enter, follow, look, press, see
-
-theatre, device, page = try_box_office.theatre, try_box_office.device, try_box_office.page
-
-
-def set_price(page, section, amount):
-    page.get_by_label(section, exact=True).first.fill(amount)
 
 
 @pytest.mark.slow

@@ -3,16 +3,13 @@
 import random
 
 import pytest
-import try_box_office
+from buyers_page import basket, choose, open_event
+from controls import enter, follow, press, see
 from embedding import hold
+from organizers_page import downloaded, look, set_price
 from playwright.sync_api import expect
-from try_box_office import downloaded
-from try_buyer import HALL, PRICES, basket, choose, open_event
-from try_organizer import enter, follow, look, press, see
-from try_runs import set_price
+from shows import HALL, PRICES
 from visit import visit
-
-theatre, device, page = try_box_office.theatre, try_box_office.device, try_box_office.page
 
 CENTRE = PRICES | {"STALLS-A-4..9": 6000}
 USUAL = {"STALLS": 2400, "CIRCLE": 2400}

@@ -12,9 +12,9 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from calls import in_days
 from cluster import ROOT, wait_until
-from test_past import gauge
-from try_box_office import downloaded
-from try_organizer import figure, new_key, sign_in
+from metrics import gauge
+from organizers_page import downloaded, figure, sign_in
+from playhouse import new_key
 from visit import visit
 
 SCALE = int(os.environ.get("HOLDFAST_SHOPS", "1"))

@@ -3,19 +3,17 @@
 import json
 import uuid
 
+import organizers_page
 import pytest
-import try_week
+from buyers_page import choose
 from cluster import wait_until
+from controls import enter, follow, press, see
+from node_configs import found_at_level_11
+from organizers_page import COUNT_CLICKS, check, look, outage, sign_in
+from playhouse import SCHOOL, TYPES, Theatre, cashier, ledger, orders
 from playwright.sync_api import expect
-from try_amounts import found_at_level_11
-from try_box_office import TYPES, Theatre, check
-from try_buyer import choose
-from try_mishaps import outage
-from try_organizer import enter, follow, look, press, see, sign_in
-from try_week import COUNT_CLICKS, SCHOOL, cashier, ledger, orders
 from visit import visit
 
-theatre, till = try_week.theatre, try_week.till
 SIXTY = [f"STALLS-{row}-{seat}" for row in "CDE" for seat in range(1, 21)]
 
 
@@ -393,7 +391,7 @@ def test_enter_in_a_field_or_a_double_click_moves_no_money(till, theatre):
     expect(page.get_by_label("How many")).to_be_focused()
     for label in ("Name (optional)", "Email (optional)", "Payment"):
         page.get_by_label(label).press("Enter")
-    try_week.reserve(page, "Ann")
+    organizers_page.reserve(page, "Ann")
     page.get_by_label("Payment").press("Enter")
     page.get_by_role("button", name="Mark as paid").dispatch_event("click", {"detail": 2})
     press(page, "Mark as paid")

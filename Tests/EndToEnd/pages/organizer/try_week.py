@@ -1,58 +1,15 @@
 """A box office's first week: cashiers, callers, a school, free tickets and subscribers."""
 
-import contextlib
 import json
 
 import pytest
+from buyers_page import choose
 from calls import refused
 from cluster import wait_until
+from controls import enter, follow, press, see
+from organizers_page import COUNT_CLICKS, check, outage, reserve, sign_in, withhold_answer
+from playhouse import SCHOOL, TYPES, cashier, ledger, orders
 from playwright.sync_api import expect
-from try_box_office import TYPES, Theatre, check
-from try_buyer import choose
-from try_mishaps import outage
-from try_organizer import enter, follow, press, see, sign_in, withhold_answer
-from visit import visit
-
-SCHOOL = {"id": "school", "name": "School", "prices": {"*": 900}, "sellers_only": True}
-COUNT_CLICKS = "window.clicks = 0; addEventListener('pointerdown', () => { clicks += 1; }, true)"
-
-
-@pytest.fixture
-def theatre(cluster):
-    return Theatre(cluster)
-
-
-@pytest.fixture
-def till(browser, theatre):
-    """Opens an address in a browser of its own, as a new cashier unless a key is given."""
-    with contextlib.ExitStack() as stack:
-        def open_till(address, name="Cas", key=None):
-            page = stack.enter_context(visit(
-                browser, f"{theatre.cluster.url}/organize#{address}",
-                refusals=[401, 403, 404, 409, 410, 422, 503], timezone_id="Europe/London"))
-            sign_in(page, key or cashier(theatre, name))
-            return page
-        yield open_till
-
-
-def cashier(theatre, name):
-    return theatre.ask("POST", "/keys", name=name, role="seller")["key"]
-
-
-def orders(theatre, *events):
-    return [order for event in events for order in theatre.read(f"/events/{event}/orders")["data"]]
-
-
-def ledger(theatre):
-    rows = theatre.read("/ledger")["data"]
-    return [(row["seller"], row["method"], row["amount"]) for row in rows]
-
-
-def reserve(page, name):
-    press(page, "Reserve")
-    enter(page, Name=name, **{"Phone (optional)": "0161 496", "Note (optional)": "Comes late"})
-    press(page, "Reserve seats")
-    see(page, "Reserved. ")
 
 
 def test_a_cashier_gets_a_key_sees_only_the_till_and_loses_the_key(till, theatre):

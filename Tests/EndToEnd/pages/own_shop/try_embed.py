@@ -8,11 +8,10 @@ import pytest
 from cluster import ROOT, wait_until
 from embedding import HALL, Site, assign, await_event, element, hold, seats
 from holdfast import sign_token
+from marionette import firefox
 from PIL import ImageColor
 from playwright.sync_api import expect
-from try_firefox import firefox
-from try_hall import FIND_PATCHES, SEAT_COLOUR
-from try_map import draw_stadium, make_stadium
+from seat_maps import FIND_PATCHES, SEAT_COLOUR, draw_stadium, make_stadium
 from visit import check_accessibility
 
 SECRET = "s" * 64

@@ -13,9 +13,9 @@ from commands import PROGRAMS, require, run, running
 from embedding import HALL, hold, map_in, seats
 from example_site import stand_in
 from holdfast import HoldfastError
+from marionette import firefox
 from playwright.sync_api import expect
 from ports import free_port
-from try_firefox import firefox
 from visit import visit
 
 GUIDE = (ROOT / "Sources/Documentation/Guides/OwnShop.md").read_text()

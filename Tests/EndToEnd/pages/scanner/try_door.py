@@ -1,35 +1,17 @@
 """The scanner: verdicts, the camera, and gates that lose their network."""
 
-import base64
-import contextlib
-import datetime
 import hashlib
-import io
 import json
 import re
 
 import pytest
-import zxingcpp
 from network import Network
-from PIL import Image
 from playwright.sync_api import expect
-from try_tickets import TYPES, codes_of, make_show, sell
-from visit import check_accessibility, visit
+from qr_codes import DETECTOR, decode_frame, film
+from scanner_page import REFUSALS, check_looks, inside, new_key, reconnect, scan, scanner, see
+from shows import codes_of, make_show, sell, show_with_tickets
+from visit import visit
 
-REFUSALS = [401, 403, 404, 409, 410, 503]
-# Chromium on Linux has no BarcodeDetector. This one hands each frame to a real decoder.
-DETECTOR = """window.BarcodeDetector = class {
-  static getSupportedFormats = async () => ["qr_code"];
-  async detect(video) {
-    const canvas = Object.assign(document.createElement("canvas"),
-      { width: video.videoWidth, height: video.videoHeight });
-    if (!window.isCovered) canvas.getContext("2d").drawImage(video, 0, 0);
-    const codes = await decodeFrame(canvas.toDataURL("image/jpeg").split(",")[1]);
-    window.frameCount = (window.frameCount ?? 0) + 1;
-    return codes.map(([rawValue, x, y, right, bottom]) =>
-      ({ rawValue, boundingBox: new DOMRect(x, y, right - x, bottom - y) }));
-  }
-}"""
 # Notes each beep's pitch.
 EARS = """window.beeps = [];
 const start = OscillatorNode.prototype.start;
@@ -37,63 +19,6 @@ OscillatorNode.prototype.start = function (time) {
   beeps.push(this.frequency.value);
   start.call(this, time);
 }"""
-
-
-def new_key(cluster, role="door"):
-    return cluster.ask("POST", "/keys", {"name": "Door", "role": role})
-
-
-def soon(hours=1):
-    return (datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=hours)).isoformat()
-
-
-def show_with_tickets(cluster, name, count):
-    event = make_show(cluster, name, starts_at=soon(), ticket_types=TYPES)
-    order = sell(cluster, event, *range(1, count + 1), holder={"name": "Zoë <b>Ng</b>"})
-    return event, order, codes_of(cluster, order)
-
-
-@contextlib.contextmanager
-def scanner(browser, cluster, event, gate, key=None, phone=True, **options):
-    """Gives a phone that is ready to work offline, and its own network."""
-    link = f"/door#event={event}&key={key or new_key(cluster)['key']}"
-    with Network(cluster.url) as network, visit(
-            browser, network.url + link, phone=phone, refusals=REFUSALS, **options) as page:
-        page.get_by_label("Name of this gate").fill(gate)
-        assert page.url == f"{network.url}/door", page.url
-        page.get_by_role("button", name=re.compile("^Scan ")).click()
-        see(page, re.compile("Online.*saved for offline use"))
-        page.evaluate("navigator.serviceWorker.ready")
-        yield page, network
-
-
-def see(page, text):
-    expect(page.locator("main")).to_contain_text(text)
-
-
-def scan(page, code, title, *details):
-    """Types as a hand scanner does, wherever the focus is."""
-    page.locator(".verdict").evaluate("verdict => verdict.replaceChildren()")
-    page.keyboard.type(f"{code}\n")
-    expect(page.locator(".verdict h2")).to_have_text(re.compile(f"^.{title}$"))
-    for detail in details:
-        expect(page.locator(".verdict")).to_contain_text(detail)
-
-
-def reconnect(page, network):
-    network.set("up")
-    page.evaluate("dispatchEvent(new Event('online'))")
-
-
-def inside(cluster, event):
-    counts = cluster.ask("GET", f"/events/{event}/admissions")
-    return counts["admitted"], len(counts["duplicates"])
-
-
-def check_looks(page, view):
-    for scheme in ("dark", "light"):
-        page.emulate_media(color_scheme=scheme)
-        check_accessibility(page, f"{view} ({scheme})")
 
 
 def test_each_kind_of_ticket_gets_its_verdict(browser, cluster):
@@ -136,25 +61,6 @@ def test_each_kind_of_ticket_gets_its_verdict(browser, cluster):
         scan(page, codes[1], "Not valid", "This show is cancelled")
         page.goto(f"{cluster.url}/door#event=evt_forgotten")
         see(page, "This show doesn’t exist")
-
-
-def film(camera, *tickets):
-    """Chromium's fake camera shows this file, which is one grey frame in the YUV4MPEG2 format. Each
-    ticket is a screenshot, and the height at which somebody holds it."""
-    frame = Image.new("L", (720, 1280), 90)
-    for screenshot, y in tickets:
-        picture = Image.open(io.BytesIO(screenshot)).convert("L")
-        frame.paste(picture, (360 - picture.width // 2, y - picture.height // 2))
-    camera.write_bytes(
-        b"YUV4MPEG2 W720 H1280 F5:1 Ip A1:1 C420jpeg\nFRAME\n"
-        + frame.rotate(4, Image.BICUBIC, fillcolor=90).tobytes() + b"\x80" * (720 * 1280 // 2))
-
-
-def decode_frame(jpeg):
-    picture = Image.open(io.BytesIO(base64.b64decode(jpeg)))
-    return [[code.text, code.position.top_left.x, code.position.top_left.y,
-             code.position.bottom_right.x, code.position.bottom_right.y]
-            for code in zxingcpp.read_barcodes(picture, zxingcpp.QRCode)]
 
 
 def test_the_camera_admits_one_visible_code_once(browser, cluster, camera):

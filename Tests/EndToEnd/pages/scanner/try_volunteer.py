@@ -5,22 +5,13 @@ import re
 
 import pytest
 from cluster import wait_until
+from controls import follow, press
+from organizers_page import figure, sign_in
+from playhouse import new_key
 from playwright.sync_api import expect
-from try_door import (
-    REFUSALS,
-    check_looks,
-    decode_frame,
-    film,
-    inside,
-    reconnect,
-    scan,
-    scanner,
-    see,
-    show_with_tickets,
-    soon,
-)
-from try_organizer import figure, follow, new_key, press, sign_in
-from try_tickets import TYPES, codes_of, make_show, sell
+from qr_codes import decode_frame, film
+from scanner_page import REFUSALS, check_looks, inside, reconnect, scan, scanner, see
+from shows import TYPES, codes_of, make_show, sell, show_with_tickets, soon
 from visit import visit
 
 ROW = {"id": "A", "seats": [{"id": "1", "accessible": True}, *map(str, range(2, 10))]}
