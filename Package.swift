@@ -29,12 +29,14 @@ let package = Package(
         .target(name: "API", dependencies: ["NodeCore", "SeatingPlans"], path: "Sources/Core/API"),
 
         // The write-ahead log and the SQLite files.
+        .target(
+            name: "WriteAheadLog", dependencies: ["Raft"], path: "Sources/Storage/WriteAheadLog"),
         .systemLibrary(
             name: "CSQLite", path: "Sources/Storage/CSQLite",
             providers: [.apt(["libsqlite3-dev"])]),
         .target(
-            name: "Storage", dependencies: ["Wire", "HTTPProtocol", "CSQLite"],
-            path: "Sources/Storage/Storage"),
+            name: "SeatStore", dependencies: ["Inventory", "HTTPProtocol", "CSQLite"],
+            path: "Sources/Storage/SeatStore"),
 
         // A node: its directory, threads and sockets.
         .systemLibrary(name: "CLinux", path: "Sources/Server/CLinux"),
@@ -56,14 +58,14 @@ let package = Package(
             path: "Sources/Server/HTTPConnections"),
         .target(
             name: "NodeDirectory",
-            dependencies: ["API", "Storage", "HTTPConnections", "Telemetry"],
+            dependencies: ["API", "WriteAheadLog", "SeatStore", "HTTPConnections", "Telemetry"],
             path: "Sources/Server/NodeDirectory", exclude: ["README.md"]),
         .target(
             name: "NodeRuntime", dependencies: ["NodeDirectory", "CPages"],
             path: "Sources/Server/NodeRuntime"),
         .executableTarget(
             name: "holdfast",
-            dependencies: ["NodeRuntime", "PaymentPrograms", "Organizer", "Daemons", "Inspection"],
+            dependencies: ["NodeRuntime", "PaymentPrograms", "Organizer", "Sites", "Inspection"],
             path: "Sources/Server/holdfast"),
 
         // The commands of `holdfast` that run outside a node.
@@ -71,11 +73,12 @@ let package = Package(
             name: "CommandSupport", dependencies: ["HTTPConnections"],
             path: "Sources/Tools/CommandSupport"),
         .target(
-            name: "Organizer", dependencies: ["CommandSupport", "API"],
+            name: "Organizer", dependencies: ["CommandSupport", "SeatingPlans", "PaymentProtocol"],
             path: "Sources/Tools/Organizer"),
         .target(
             name: "Daemons", dependencies: ["CommandSupport", "NodeDirectory"],
             path: "Sources/Tools/Daemons"),
+        .target(name: "Sites", dependencies: ["Daemons"], path: "Sources/Tools/Sites"),
         .target(
             name: "Inspection", dependencies: ["CommandSupport", "NodeDirectory"],
             path: "Sources/Tools/Inspection"),
@@ -104,7 +107,11 @@ let package = Package(
             name: "SaleChecks", dependencies: ["Inventory", "HTTPProtocol"],
             path: "Sources/Verification/SaleChecks"),
         .target(
-            name: "Simulation", dependencies: ["NodeCore", "Storage", "SaleChecks"],
+            name: "SimulatedDisks", dependencies: ["Raft"],
+            path: "Sources/Verification/SimulatedDisks"),
+        .target(
+            name: "Simulation",
+            dependencies: ["NodeCore", "WriteAheadLog", "SimulatedDisks", "SaleChecks"],
             path: "Sources/Verification/Simulation"),
         .target(
             name: "ProviderStandIns", dependencies: ["PaymentProviders"],
@@ -126,7 +133,7 @@ let package = Package(
         // A static standard library makes the simulator a sixth faster. It has only one thread, so
         // it also counts references without atomic instructions.
         .executableTarget(
-            name: "holdfast-sim", dependencies: ["Simulation", "SystemIO"],
+            name: "holdfast-sim", dependencies: ["Simulation", "SeatStore", "SystemIO"],
             path: "Sources/Verification/holdfast-sim",
             linkerSettings: [.unsafeFlags(["-static-stdlib"])]
                 + ["retain", "release"].map {
@@ -141,7 +148,8 @@ let package = Package(
             name: "TestSupport", dependencies: ["HTTPConnections"],
             path: "Tests/Support/TestSupport"),
         .target(
-            name: "RaftClusters", dependencies: ["Simulation"], path: "Tests/Support/RaftClusters"),
+            name: "RaftClusters", dependencies: ["SimulatedDisks"],
+            path: "Tests/Support/RaftClusters"),
         .target(
             name: "RandomSales", dependencies: ["SaleChecks"], path: "Tests/Support/RandomSales"),
         .target(
@@ -176,10 +184,10 @@ let package = Package(
             name: "SeatingPlansTests", dependencies: ["API"], path: "Tests/Core/SeatingPlansTests"),
         .testTarget(name: "APITests", dependencies: ["API"], path: "Tests/Core/APITests"),
         .testTarget(
-            name: "WriteAheadLogTests", dependencies: ["Simulation"],
+            name: "WriteAheadLogTests", dependencies: ["WriteAheadLog", "SimulatedDisks"],
             path: "Tests/Storage/WriteAheadLogTests"),
         .testTarget(
-            name: "SeatStoreTests", dependencies: ["Storage", "RandomSales", "TestSupport"],
+            name: "SeatStoreTests", dependencies: ["SeatStore", "RandomSales", "TestSupport"],
             path: "Tests/Storage/SeatStoreTests", exclude: ["Golden"]),
         .testTarget(
             name: "SystemIOTests", dependencies: ["SystemIO"], path: "Tests/Server/SystemIOTests"),
@@ -194,7 +202,7 @@ let package = Package(
             path: "Tests/Server/ConfigurationTests"),
         .testTarget(
             name: "NodeDirectoryTests",
-            dependencies: ["NodeDirectory", "Simulation", "TestSupport"],
+            dependencies: ["NodeDirectory", "SimulatedDisks", "TestSupport"],
             path: "Tests/Server/NodeDirectoryTests"),
         .testTarget(
             name: "NodeRuntimeTests", dependencies: ["NodeRuntime", "TestSupport"],
@@ -207,8 +215,17 @@ let package = Package(
             dependencies: ["NodeRuntime", "PaymentPrograms", "TestSupport"],
             path: "Tests/Server/PaymentClientTests"),
         .testTarget(
-            name: "HoldfastTests", dependencies: ["holdfast", "TestSupport"],
+            name: "HoldfastTests", dependencies: ["holdfast"],
             path: "Tests/Server/HoldfastTests"),
+        .testTarget(
+            name: "OrganizerTests", dependencies: ["Organizer", "API", "TestSupport"],
+            path: "Tests/Tools/OrganizerTests"),
+        .testTarget(
+            name: "DaemonsTests", dependencies: ["Daemons", "TestSupport"],
+            path: "Tests/Tools/DaemonsTests"),
+        .testTarget(
+            name: "SitesTests", dependencies: ["Sites", "TestSupport"],
+            path: "Tests/Tools/SitesTests"),
         .testTarget(
             name: "InspectionTests", dependencies: ["Inspection", "RandomSales"],
             path: "Tests/Tools/InspectionTests"),
@@ -220,7 +237,7 @@ let package = Package(
             path: "Tests/Payments/PaymentProvidersTests"),
         .testTarget(
             name: "PaymentProgramsTests",
-            dependencies: ["PaymentPrograms", "Simulation", "TestSupport"],
+            dependencies: ["PaymentPrograms", "Inventory", "SimulatedDisks", "TestSupport"],
             path: "Tests/Payments/PaymentProgramsTests"),
         .testTarget(
             name: "PaymentGatewayTests",
@@ -251,7 +268,8 @@ let package = Package(
 
         // Tests that span layers.
         .testTarget(
-            name: "GoldenTests", dependencies: ["RaftClusters"], path: "Tests/Core/GoldenTests",
+            name: "GoldenTests", dependencies: ["RaftClusters", "Simulation"],
+            path: "Tests/Core/GoldenTests",
             exclude: ["Scripts"]),
         .testTarget(
             name: "WholeLifeTests", dependencies: ["Inspection", "SaleChecks", "TestSupport"],
@@ -321,8 +339,10 @@ func isOptimised(_ target: Target) -> Bool {
         return true
     case "commands":
         // CI optimises everything that runs as a service, but not what mostly waits for one.
-        return !["holdfast", "CommandSupport", "Organizer", "HoldfastClient", "holdfast-bench"]
-            .contains(target.name)
+        return ![
+            "holdfast", "CommandSupport", "Organizer", "Sites", "HoldfastClient", "holdfast-bench",
+        ]
+        .contains(target.name)
     default:
         // Only these targets' tests gain more time than the optimiser takes.
         return ["Primitives", "Raft"].contains(target.name)

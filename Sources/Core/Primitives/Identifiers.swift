@@ -87,6 +87,22 @@ package struct NodeInstance: Hashable, Sendable {
     package var hex: String { Hex.encode(rawValue) }
 }
 
+/// A node's identity for as long as it keeps its data. It is in every handshake and every log
+/// segment's header.
+package struct NodeIdentity: Hashable, Sendable {
+    package var cluster: ClusterID
+    package var group: GroupID
+    package var node: NodeID
+    package var incarnation: Incarnation
+
+    package init(cluster: ClusterID, group: GroupID, node: NodeID, incarnation: Incarnation) {
+        self.cluster = cluster
+        self.group = group
+        self.node = node
+        self.incarnation = incarnation
+    }
+}
+
 /// One inventory shard: 0…63, or the system shard (catalog, layouts, membership).
 @usableFromInline package struct ShardID: Hashable, Comparable, Sendable {
     @usableFromInline package var rawValue: UInt8

@@ -4,9 +4,9 @@
 /// need it most. This function keeps it. If a message begins with an invariant's number,
 /// `Invariants.md` explains it. Each part of the program has its own range of numbers:
 ///
-/// 01 to 19: `Raft`. 20 to 29: the log (`Storage`). 30 to 39: `NodeCore`. 40 to 49: `Inventory` and
+/// 01 to 19: `Raft`. 20 to 29: `WriteAheadLog`. 30 to 39: `NodeCore`. 40 to 49: `Inventory` and
 /// `Wire`. 50 to 59: HTTP and connections to peers. 60 to 69: payments. 70 to 79: `NodeRuntime` and
-/// `NodeDirectory`. 80 to 89: the shards' files (`Storage`). 90 to 99: `API`.
+/// `NodeDirectory`. 80 to 89: `SeatStore`. 90 to 99: `API`.
 @inlinable
 package func invariant(
     _ condition: @autoclosure () -> Bool, _ message: @autoclosure () -> String,

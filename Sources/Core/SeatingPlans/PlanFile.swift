@@ -14,6 +14,9 @@ package struct PlanFile: Sendable {
         case table
     }
 
+    /// Says why the nodes would refuse a drawing's body, if they would.
+    package typealias DrawingCheck = @Sendable ([UInt8]) -> String?
+
     package let format: Format
     package private(set) var plan: SeatingPlan
     /// How each column was read. Empty unless the file is a table.
@@ -24,9 +27,8 @@ package struct PlanFile: Sendable {
     package var notes: [String] { readingNotes + [plan.salesOrderNote].compactMap(\.self) }
 
     /// Reads a whole file. If anything can't be read, nothing is accepted.
-    /// - Parameter drawingError: says why the nodes would refuse a drawing's body, if they would.
     package init(
-        _ bytes: [UInt8], overrides: [ColumnOverride] = [], drawingError: ([UInt8]) -> String?
+        _ bytes: [UInt8], overrides: [ColumnOverride] = [], drawingError: DrawingCheck
     ) throws(PlanErrors) {
         let text = try FileText(bytes)
         let encoding = [text.note].compactMap(\.self)

@@ -1,8 +1,8 @@
 import API
 package import Primitives
-import Storage
 package import SystemIO
 import Wire
+import WriteAheadLog
 
 /// The data directory of a configured node. Extensions implement its startup, `holdfast init` and
 /// `holdfast restore`.

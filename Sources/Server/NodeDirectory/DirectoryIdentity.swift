@@ -1,6 +1,6 @@
 import HTTPProtocol
 package import Primitives
-package import Storage
+package import SeatStore
 package import Wire
 
 /// The file `identity`, which permanently records the directory's node and its log's initial

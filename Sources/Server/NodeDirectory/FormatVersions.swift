@@ -1,5 +1,5 @@
 import Inventory
-import Storage
+import SeatStore
 import Wire
 
 /// The format versions that must be compatible for a rolling upgrade between two builds.

@@ -1,7 +1,8 @@
 import Primitives
-import Storage
+import SeatStore
 import SystemIO
 import Wire
+import WriteAheadLog
 
 /// How a new node enters its cluster. This file implements `holdfast init`, which creates the
 /// node's data directory.

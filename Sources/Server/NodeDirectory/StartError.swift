@@ -1,7 +1,8 @@
 package import Inventory
 package import Primitives
-package import Storage
+package import SeatStore
 package import SystemIO
+package import WriteAheadLog
 
 /// Why a node can't be initialised, restored or started. Each message says what to check.
 package enum StartError: Error, Sendable, CustomStringConvertible {

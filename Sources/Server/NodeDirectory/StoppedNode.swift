@@ -1,5 +1,4 @@
 package import Primitives
-import Storage
 package import SystemIO
 
 /// Read-only access to the data directory of a stopped node, for restores and inspection. It holds

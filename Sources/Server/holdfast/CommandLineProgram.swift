@@ -1,10 +1,14 @@
+import API
 import CommandSupport
 import Daemons
 import Inspection
+import Inventory
 import NodeDirectory
 import NodeRuntime
 import Organizer
 import PaymentPrograms
+import SeatingPlans
+import Sites
 import SystemIO
 import Telemetry
 
@@ -31,7 +35,8 @@ enum CommandLineProgram {
 
     private static var groups: [CommandTree.Group] {
         let shop = [
-            DevCommand.command, VenueCommand.command, EventCommand.command, OrderCommand.command,
+            DevCommand.command, VenueCommand.command(drawingError: PlanFile.drawingError),
+            EventCommand.command, OrderCommand.command,
         ]
         let cluster = [
             NewClusterCommand.command, ServeCommand.command, ClusterCommand.command,
@@ -46,7 +51,8 @@ enum CommandLineProgram {
             ProviderCommand.command,
         ].map(\.service)
         let audit = [
-            ReconcileCommand.command, DrawCommand.command, BallotCommand.command,
+            ReconcileCommand.command, DrawCommand.command,
+            BallotCommand.command(readVenue: Layout.init(venue:)),
             CertificateCommand.command,
         ]
         let inspection = [
@@ -98,16 +104,5 @@ enum CommandLineProgram {
 struct Holdfast {
     static func main() {
         exitAtOnce(CommandLineProgram.run(Array(CommandLine.arguments.dropFirst())))
-    }
-}
-
-/// The option `--config FILE`, which several commands share.
-extension Parameter {
-    static let configuration = option("--config FILE", "the node's configuration").required
-}
-
-extension ParsedArguments {
-    var configuration: NodeConfiguration {
-        get throws { try NodeConfiguration(file: try required("--config")) }
     }
 }

@@ -1,5 +1,6 @@
 import CommandSupport
 import NodeDirectory
+import Sites
 import SystemIO
 
 /// `holdfast init --config FILE`, which creates a new node's data directory.

@@ -1,6 +1,7 @@
 import CommandSupport
 import NodeDirectory
 import NodeRuntime
+import Sites
 import SystemIO
 
 // The commands that run a node, and that check its configuration beforehand.

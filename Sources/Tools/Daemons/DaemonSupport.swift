@@ -1,6 +1,7 @@
 import API
 import CommandSupport
 import Glibc
+import HTTPProtocol
 import Primitives
 import Synchronization
 import SystemIO

@@ -1,7 +1,8 @@
 import Inventory
 import NodeDirectory
 import Primitives
-import Storage
+import SeatStore
+import WriteAheadLog
 
 /// Why a node's directory can't be inspected. Each description says what to do.
 enum InspectionError: Error, Hashable, Sendable {

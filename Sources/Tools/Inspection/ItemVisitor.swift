@@ -1,6 +1,6 @@
 import Inventory
 import Primitives
-import Storage
+import SeatStore
 
 /// Visits the fields of a log command, and turns them into an `Item` (a line of output) with the
 /// HTTP API's names. Fields without a name are left out, because they are secrets that would let a

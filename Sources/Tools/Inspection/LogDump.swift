@@ -5,7 +5,7 @@ import Primitives
 import Raft
 import SystemIO
 import Wire
-import Storage
+import WriteAheadLog
 
 // Reads the Raft log of a stopped node or a backup folder for `holdfast log dump`, and formats its
 // entries.

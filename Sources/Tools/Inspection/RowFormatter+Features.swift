@@ -1,6 +1,6 @@
 import Inventory
 import Primitives
-import Storage
+import SeatStore
 
 // How `holdfast state diff` prints and compares the rows of waiting rooms: their settings, the
 // buyers' places, and the ranges of numbers that were admitted.

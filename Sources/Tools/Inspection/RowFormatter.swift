@@ -1,6 +1,6 @@
 import Inventory
 import Primitives
-import Storage
+import SeatStore
 
 /// Turns the stored rows of one shard into items, which are the lines that `holdfast history` and
 /// `holdfast state diff` print. Rows refer to each other by numbers, and the items show the API's

@@ -1,6 +1,6 @@
 import Inventory
 import Primitives
-import Storage
+import SeatStore
 
 /// The stored rows about one seat, for `holdfast history`: every remembered hold that requested the
 /// seat, with its order, payments and refunds.

@@ -2,7 +2,7 @@ import HTTPProtocol
 import Inventory
 import NodeDirectory
 import Primitives
-import Storage
+import SeatStore
 import Wire
 
 /// The result of `holdfast state diff`: where the states of two stopped nodes differ, for each

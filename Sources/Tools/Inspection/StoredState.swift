@@ -2,8 +2,9 @@ import Inventory
 import NodeDirectory
 import Primitives
 import Raft
-import Storage
+import SeatStore
 import SystemIO
+import WriteAheadLog
 
 /// A stopped node's state, loaded as its next startup would load it, without changing its files.
 /// Each shard (a part of the state with its own SQLite file) may be stored at another log index, so

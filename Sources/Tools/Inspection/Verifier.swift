@@ -2,9 +2,10 @@ import Inventory
 import NodeDirectory
 import Primitives
 import Raft
-import Storage
+import SeatStore
 import SystemIO
 import Wire
+import WriteAheadLog
 
 // The checks of `holdfast verify` for a node's files. A shard is a part of the state with its own
 // SQLite file, and the system shard has the venues and the members.

@@ -1,6 +1,5 @@
 import CommandSupport
 import HTTPProtocol
-import API
 import SeatingPlans
 import SystemIO
 
@@ -11,10 +10,12 @@ struct SeatFile {
     private let timeZone: String?
     private let address: String?
     private let path: String
+    private let drawingError: PlanFile.DrawingCheck
     private var file: PlanFile
 
     /// Reports every invalid line before it throws.
-    init(_ arguments: ParsedArguments) throws {
+    init(_ arguments: ParsedArguments, drawingError: @escaping PlanFile.DrawingCheck) throws {
+        self.drawingError = drawingError
         path = arguments.positionals.last ?? "-"
         let overrides: [ColumnOverride]
         do { overrides = try ColumnOverride.parse(arguments.values("--column")) } catch {
@@ -22,7 +23,7 @@ struct SeatFile {
         }
         let bytes = try readFile(path == "-" ? "/dev/stdin" : path)
         do throws(PlanErrors) {
-            file = try PlanFile(bytes, overrides: overrides)
+            file = try PlanFile(bytes, overrides: overrides, drawingError: drawingError)
             try file.sellFirst(arguments.values("--first"))
         } catch {
             throw Self.failure(error, of: path, arguments.form)
@@ -120,7 +121,8 @@ struct SeatFile {
         }
         var bytes: [UInt8] = []
         do {
-            try drawing.body(for: PlanFile(venue).plan.sections).appendJSON(to: &bytes)
+            let sections = try PlanFile(venue, drawingError: drawingError).plan.sections
+            try drawing.body(for: sections).appendJSON(to: &bytes)
         } catch {
             throw CommandError("\(path) doesn't fit this venue: \(error.errors[0])")
         }

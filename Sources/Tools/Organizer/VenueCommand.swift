@@ -1,15 +1,14 @@
 package import CommandSupport
 import HTTPProtocol
-import API
 import Primitives
-import SeatingPlans
+package import SeatingPlans
 import SystemIO
 
 /// `holdfast venue …`: manages halls and their seats.
 ///
 /// A venue's seats never change. Its *drawing*, which says where each seat is on the map, can be
 /// replaced.
-package enum VenueCommand {
+package struct VenueCommand {
     private static let file = Parameter.positional(
         "FILE",
         "a table of seats (CSV), a pretix seating plan (JSON), or the body of POST /venues; `-`",
@@ -34,18 +33,22 @@ package enum VenueCommand {
         ).repeatable,
     ]
 
-    package static var command: Subcommand {
+    private let drawingError: PlanFile.DrawingCheck
+
+    /// - Parameter drawingError: the nodes' rule, so that this target needn't wait for `API`.
+    package static func command(drawingError: @escaping PlanFile.DrawingCheck) -> Subcommand {
         Subcommand(
-            "venue", "check and add venues from a table of seats or a pretix plan", verbs: verbs)
+            "venue", "check and add venues from a table of seats or a pretix plan",
+            verbs: VenueCommand(drawingError: drawingError).verbs)
     }
 
-    private static var verbs: [Subcommand] {
+    private var verbs: [Subcommand] {
         [
             Subcommand(
                 "check",
                 "show the sections that a file would create, and every line that can't be read",
                 description: "It changes nothing, and exits with 1 if there are errors.",
-                parameters: reading + [.json, .url.ignored, .organizerKey.ignored],
+                parameters: Self.reading + [.json, .url.ignored, .organizerKey.ignored],
                 examples: [
                     "holdfast venue check hall.csv",
                     "holdfast venue check hall.csv --column Level=section --column 4=ignore",
@@ -57,7 +60,7 @@ package enum VenueCommand {
             .client(
                 "add", "create the venue, with the file's drawing, and print its id",
                 description: "A venue's seats can't be changed later.",
-                parameters: reading + [
+                parameters: Self.reading + [
                     .option("--key WORD", "create another venue from the same file"),
                     .option(
                         "--group N", "the group that has the venue and its events, 0 by default"),
@@ -67,13 +70,13 @@ package enum VenueCommand {
                 ], action: add),
             .client(
                 "draw", "replace a venue's drawing with the file's, also during a sale",
-                parameters: [.positional("VENUE"), file],
+                parameters: [.positional("VENUE"), Self.file],
                 examples: ["holdfast venue draw ven_… plan.json"], action: draw),
             .client(
                 "edit", "change a venue's name or time zone",
                 description: "--time-zone none removes the time zone.",
                 parameters: [
-                    .positional("VENUE"), .option("--name NAME", "the new name"), timeZone,
+                    .positional("VENUE"), .option("--name NAME", "the new name"), Self.timeZone,
                 ],
                 examples: ["holdfast venue edit ven_… --time-zone Europe/Vienna"], action: edit),
             .client(
@@ -82,8 +85,8 @@ package enum VenueCommand {
         ]
     }
 
-    private static func check(_ arguments: ParsedArguments) throws {
-        let file = try SeatFile(arguments)
+    private func check(_ arguments: ParsedArguments) throws {
+        let file = try SeatFile(arguments, drawingError: drawingError)
         switch arguments.form {
         case .json:
             writeToStandardError(file.explanation)
@@ -92,8 +95,8 @@ package enum VenueCommand {
         }
     }
 
-    private static func add(_ arguments: ParsedArguments) throws {
-        let file = try SeatFile(arguments)
+    private func add(_ arguments: ParsedArguments) throws {
+        let file = try SeatFile(arguments, drawingError: drawingError)
         writeToStandardError(file.explanation)
         let client = try OrganizerClient(arguments)
         let group: UInt8? = try arguments.integer("--group")
@@ -129,14 +132,14 @@ package enum VenueCommand {
         }
     }
 
-    private static let saved = "The drawing was saved.\n"
+    private let saved = "The drawing was saved.\n"
     /// The only reason for a 404 when the venue exists.
-    private static let tooOld = "the cluster is too old for drawings; upgrade all of its nodes"
+    private let tooOld = "the cluster is too old for drawings; upgrade all of its nodes"
 
-    private static func draw(_ arguments: ParsedArguments) throws {
+    private func draw(_ arguments: ParsedArguments) throws {
         let id = arguments.positionals[0]
         let client = try OrganizerClient(arguments)
-        let file = try SeatFile(arguments)
+        let file = try SeatFile(arguments, drawingError: drawingError)
         writeToStandardError(file.notes)
         let drawing = try file.drawing(for: client.read(path("/venues", id)).bytes)
         do throws(CommandError) {
@@ -150,7 +153,7 @@ package enum VenueCommand {
         }
     }
 
-    private static func edit(_ arguments: ParsedArguments) throws {
+    private func edit(_ arguments: ParsedArguments) throws {
         let name = arguments.value("--name")
         let zone = arguments.value("--time-zone")
         guard name != nil || zone != nil else {
@@ -171,7 +174,7 @@ package enum VenueCommand {
         }
     }
 
-    private static func list(_ arguments: ParsedArguments) throws {
+    private func list(_ arguments: ParsedArguments) throws {
         let client = try OrganizerClient(arguments)
         let venues = try client.listInAllGroups("/venues", [("limit", "200")])
         var counts: [String?: Int64] = [:]

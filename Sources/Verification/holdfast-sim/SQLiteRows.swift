@@ -1,7 +1,7 @@
 import Glibc
 import Inventory
 import Primitives
-import Storage
+import SeatStore
 import Simulation
 import SystemIO
 

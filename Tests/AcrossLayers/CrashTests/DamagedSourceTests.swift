@@ -1,7 +1,7 @@
 import CSQLite
 import Primitives
 import Raft
-import Storage
+import SeatStore
 import SystemIO
 import TestSupport
 import Testing

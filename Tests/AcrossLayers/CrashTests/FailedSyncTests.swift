@@ -1,6 +1,6 @@
 import Primitives
-import Storage
-import Simulation
+import SeatStore
+import SimulatedDisks
 import SystemIO
 import Testing
 

@@ -2,9 +2,10 @@ import Inventory
 import NodeCore
 import Primitives
 import Raft
-import Storage
+import SeatStore
 import SystemIO
 import Wire
+import WriteAheadLog
 
 @testable import NodeDirectory
 

@@ -1,6 +1,5 @@
 import Primitives
-import Storage
-import Simulation
+import SimulatedDisks
 import SystemIO
 import Testing
 

@@ -2,10 +2,11 @@
 import Inventory
 import Primitives
 import Raft
-import Storage
+import SeatStore
 import SystemIO
 import TestSupport
 import Wire
+import WriteAheadLog
 
 /// The files of the node under test, and their owner.
 enum NodeFiles {

@@ -2,8 +2,8 @@ import CSQLite
 import Foundation
 import Glibc
 import Primitives
-import Storage
-import Simulation
+import SeatStore
+import SimulatedDisks
 import Synchronization
 import Telemetry
 import TestSupport

@@ -1,9 +1,9 @@
 import Primitives
 import Raft
-import Simulation
+import SimulatedDisks
 import Testing
 import Wire
-import Storage
+import WriteAheadLog
 
 @testable import Fuzzing
 

@@ -1,4 +1,5 @@
 import Foundation
+import Testing
 
 /// The repository's text files, read once.
 enum Tree {
@@ -19,7 +20,7 @@ enum Tree {
             && $0.split(separator: "/").count == 4
     }
 
-    private static let paths = paths(below: "") + paths(below: ".ci/")
+    static let paths = paths(below: "") + paths(below: ".ci/")
 
     private static func files(in folders: [String], _ isWanted: (String) -> Bool) -> [SourceFile] {
         paths.filter { path in folders.contains { path.hasPrefix($0 + "/") } && isWanted(path) }
@@ -77,4 +78,11 @@ struct SourceFile {
 extension StringProtocol {
     /// Much faster than `contains`, which compares characters.
     func hasBytes(of word: String) -> Bool { withCString { strstr($0, word) != nil } }
+}
+
+func expectNone(
+    _ findings: [String], sourceLocation: SourceLocation = #_sourceLocation
+) {
+    guard !findings.isEmpty else { return }
+    Issue.record("\n\(findings.joined(separator: "\n"))", sourceLocation: sourceLocation)
 }

@@ -35,7 +35,7 @@ private let impureWords = [
     /// In these targets, the compiler must list every place that a new command or state needs.
     @Test func kernelSwitchesNameEveryCase() {
         let files = Tree.swift.filter {
-            $0.isPart(of: ["Raft", "Inventory", "NodeCore", "Storage"])
+            $0.isPart(of: ["Raft", "Inventory", "NodeCore", "WriteAheadLog", "SeatStore"])
         }
         expectNone(files.filter { $0.has("default:") }.flatMap(defaultsOverEnums))
         let disguise = "case _" + ":"
@@ -149,19 +149,12 @@ private let impureWords = [
         let named = rows.flatMap { row in
             (row.split(separator: "|").last ?? "").matches(of: /`(\w+)`/).map(\.1)
         }
-        let tables = Tree.swift.filter { $0.isPart(of: ["Storage"]) }.flatMap { file in
+        let tables = Tree.swift.filter { $0.isPart(of: ["SeatStore"]) }.flatMap { file in
             file.lines.filter { $0.hasBytes(of: "CREATE TABLE") }
                 .flatMap { $0.matches(of: /^ *CREATE TABLE (\w+) \(/).map(\.1) }
         }
         #expect(tables.count > 20 && Set(named) == Set(tables))
     }
-}
-
-func expectNone(
-    _ findings: [String], sourceLocation: SourceLocation = #_sourceLocation
-) {
-    guard !findings.isEmpty else { return }
-    Issue.record("\n\(findings.joined(separator: "\n"))", sourceLocation: sourceLocation)
 }
 
 /// `swift format` puts a body's closing brace below the beginning of its function.

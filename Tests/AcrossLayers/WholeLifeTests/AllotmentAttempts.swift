@@ -44,10 +44,3 @@ extension Inventory {
         return stored.map { Array($0.utf8) == Array(code.utf8) } ?? false
     }
 }
-
-extension LostRowTests {
-    @Test func lostAllotmentRowIsNoticed() throws {
-        try Self.isMissed(\.features.allotments.rows)
-        try Self.isMissed(\.features.allotments.seats)
-    }
-}

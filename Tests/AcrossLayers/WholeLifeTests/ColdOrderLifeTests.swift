@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import Testing
 
-@testable import Storage
+@testable import SeatStore
 
 /// Real files in which the orders of every kind of past event are shelved.
 @Suite struct ColdOrderLifeTests {

@@ -33,3 +33,26 @@ import Testing
         try Self.isMissed(\.terms.holds)
     }
 }
+
+extension LostRowTests {
+    @Test func lostAllotmentRowIsNoticed() throws {
+        try Self.isMissed(\.features.allotments.rows)
+        try Self.isMissed(\.features.allotments.seats)
+    }
+}
+
+extension LostRowTests {
+    @Test func lostWaitingRoomRowIsNoticed() throws {
+        try Self.isMissed(\.features.queues.rows)
+        try Self.isMissed(\.features.queues.places)
+        try Self.isMissed(\.features.queues.admissions)
+    }
+}
+
+extension LostRowTests {
+    @Test func lostWishRowIsNoticed() throws {
+        try Self.isMissed(\.features.wishes.lists)
+        try Self.isMissed(\.features.wishes.wishes)
+        try Self.isMissed(\.features.wishes.halls)
+    }
+}

@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 import SaleChecks
-import Storage
+import SeatStore
 
 /// One attempt at every event of a repertoire, and the violations that it causes. Every round
 /// starts from a copy of the same state.

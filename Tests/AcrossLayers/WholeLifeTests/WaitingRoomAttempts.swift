@@ -60,11 +60,3 @@ extension Attempt {
         Attempt("") { show, _ in [.admitNext(AdmitNext(event: show.event, limit: 9))] }
     ]
 }
-
-extension LostRowTests {
-    @Test func lostWaitingRoomRowIsNoticed() throws {
-        try Self.isMissed(\.features.queues.rows)
-        try Self.isMissed(\.features.queues.places)
-        try Self.isMissed(\.features.queues.admissions)
-    }
-}

@@ -54,24 +54,6 @@ extension Repertoire {
     }
 }
 
-@Test func someWishesHaveOffersAndOthersWait() throws {
-    let repertoire = Repertoire(level: .current, phases: [.onSale])
-    let found = try repertoire.shows.filter(\.setting.hasWishes).map { show in
-        let list = try repertoire.sale.inventory.wishes(of: show.event)
-        let isPending = list.ballot.map { $0.endedAt == nil } ?? false
-        return "\(list.waitingCount) of \(list.count) wait" + (isPending ? " for the ballot" : "")
-    }
-    #expect(found == ["9 of 16 wait", "13 of 16 wait for the ballot"])
-}
-
-extension LostRowTests {
-    @Test func lostWishRowIsNoticed() throws {
-        try Self.isMissed(\.features.wishes.lists)
-        try Self.isMissed(\.features.wishes.wishes)
-        try Self.isMissed(\.features.wishes.halls)
-    }
-}
-
 extension Attempt {
     fileprivate static func set(_ show: Show, _ state: WishListState, _ order: WishOrder? = nil)
         -> ShardCommand

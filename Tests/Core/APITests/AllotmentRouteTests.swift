@@ -45,8 +45,3 @@ import Testing
     let many = (0..<1_000).map { "\"P-A-\($0)\"" }.joined(separator: ",")
     #expect(try allotment(#"{"seat_ids":[\#(many)],"allotment":"fans"}"#) == "fans")
 }
-
-extension Sample {
-    static let allotment = AllotmentView(
-        AllotmentRow(eventNumber: 1, number: 1, name: "fans", code: "F4N"))
-}

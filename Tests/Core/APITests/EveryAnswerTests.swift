@@ -9,56 +9,6 @@ import Testing
 
 // Headers that every answer has.
 
-/// A request for the endpoint that is admitted and decoded.
-func sampleTarget(of endpoint: Endpoint) -> String {
-    let id =
-        switch endpoint {
-        case .createVenue, .createEvent, .listEvents, .health, .readiness, .leadership, .metrics,
-            .clusterStatus, .addMember, .transferLeadership, .flush, .beginSnapshot,
-            .backup, .readLog, .listChanges, .readDescription, .killNode, .readBuyerPage,
-            .readOperatorPage,
-            .readSeatingPlan, .readLastDay, .listProblems, .reportHealth,
-            .readPageFile, .readPaymentForm, .issueKey, .listKeys, .readOrganizerPage,
-            .readDoorPage, .readLedger, .listOpenRefunds, .returnFromPayment:
-            ""
-        case .removeMember: "2"
-        case .listVenues, .beginSession, .setShop, .readShop, .listGroups, .advanceClock: ""
-        case .admitGuests, .letOut, .readAttendance, .listTickets: Sample.eventText
-        case .searchTickets, .readTicketEvent: Sample.eventText
-        case .readVenue, .amendVenue, .setDrawing, .readDrawing: Sample.venueText
-        case .readEvent, .amendEvent, .setBlocked, .readSeatMap, .hold, .listEventOrders,
-            .listEventPayments, .followEvent, .listUserHolds, .readSeatHistory:
-            Sample.eventText
-        case .setAllotment, .listAllotments, .readEventLog: Sample.eventText
-        case .issueCertificate, .readCertificate, .resendTickets: Sample.eventText
-        case .revokeKey: key.content.id.text
-        case .setQueue, .readQueue, .joinQueue, .readTicket, .listDrawEntries: Sample.eventText
-        case .setWishes, .readWishes, .makeWish, .readWish, .withdrawWish, .listBallotEntries,
-            .listBallotResults, .readBallotHall, .listOpenWishes:
-            Sample.eventText
-        case .settlePayment, .reportDispute: Sample.paymentText
-        case .payOutRefund, .reportPayout: Sample.refundText
-        case .readLayout: Sample.layoutHashText
-        case .readHold, .amendHold, .releaseHold, .purchase: Sample.holdText
-        case .readOrder, .cancelOrder, .amendOrder, .reissueOrder, .refundOrder: Sample.orderText
-        case .listUserOrders, .erasePersonalData: "user-1"
-        case .webhook: "simulated"
-        }
-    let path = "\(endpoint.path)".replacing("{ticket}", with: Sample.ticketText)
-        .replacing("{wish}", with: WishID(beside: Sample.event, bits: 1).text)
-        .replacing("{name}", with: "fans").replacing("{seat}", with: "P-A-1")
-        .replacing("{folder}", with: "buyer").replacing("{file}", with: "app.js")
-        .replacing(/\{\w+\}/, with: id)
-    if endpoint == .readCertificate {
-        return path.replacing("fans", with: CertificateID(beside: Sample.event, bits: 1).text)
-    }
-    return endpoint == .listUserHolds ? path + "?user_id=u" : path
-}
-
-private let key = KeyRow(
-    content: IssueKey(digest: .zero, name: "till", role: "seller", issuer: "root"), createdAt: .zero
-)
-
 private let log = EventLogPage(
     layout: Sample.layout,
     rows: [EventLogRow(eventNumber: 1, at: .zero, owner: "root", action: .orderCancelled)],
@@ -109,7 +59,8 @@ private let reads: [(Endpoint, Answer)] = [
     (.listAllotments, .feature(.allotments([Sample.allotment]))),
     (.listUserHolds, .holds([Sample.holdView()])),
     (.readSeatHistory, .feature(.seatHistory(Sample.seatHistory))),
-    (.readEventLog, .feature(.eventLog(log))), (.listKeys, .feature(.keys([key], hasMore: true))),
+    (.readEventLog, .feature(.eventLog(log))),
+    (.listKeys, .feature(.keys([sampleKey], hasMore: true))),
     (.readDrawing, .outcome(.feature(.drawing(drawing)))),
     (.readWishes, .outcome(.wishes(.list(Sample.wishList)))),
     (.readWish, .outcome(.wishes(.wish(Sample.wish, .first)))),

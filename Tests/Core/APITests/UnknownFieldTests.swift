@@ -5,58 +5,6 @@ import Testing
 
 @testable import API
 
-/// A call whose body can take more fields.
-struct OpenCall: Sendable, CustomTestStringConvertible {
-    let method: String
-    let path: String
-    /// The fields that the call needs, each followed by a comma.
-    var fields = ""
-
-    var testDescription: String { "\(method) \(path)" }
-
-    private static let eventPath = "/events/\(Sample.eventText)"
-    private static let buyer = #""client_reservation_id":"k","user_id":"u","#
-    static let noSeats = OpenCall(method: "POST", path: eventPath + "/reservations", fields: buyer)
-    static let hold = OpenCall(
-        method: "POST", path: noSeats.path, fields: buyer + #""seat_ids":["P-A-1"],"#)
-    static let holdChange = OpenCall(
-        method: "PATCH", path: "/reservations/\(Sample.holdText)", fields: #""extend_seconds":9,"#)
-    static let commit = OpenCall(
-        method: "POST", path: holdChange.path + "/commit", fields: #""payment_token":"t","#)
-    static let orderChange = OpenCall(
-        method: "PATCH", path: "/orders/\(Sample.orderText)", fields: #""user_id":"v","#)
-    static let cancel = OpenCall(method: "POST", path: orderChange.path + "/cancel")
-    static let venue = OpenCall(
-        method: "POST", path: "/venues",
-        fields: #""name":"N","sections":[{"id":"P","name":"P","standing":5}],"#)
-    static let event = OpenCall(
-        method: "POST", path: "/events",
-        fields: #""name":"N","venue_id":"\#(Sample.venueText)","currency":"EUR","#
-            + #""starts_at":"2026-11-22T12:35:30Z","prices":{"*":1},"#)
-    static let eventChange = OpenCall(method: "PATCH", path: eventPath, fields: #""name":"N","#)
-    static let queue = OpenCall(
-        method: "PUT", path: eventPath + "/queue", fields: #""state":"open","#)
-    static let wish = OpenCall(
-        method: "POST", path: eventPath + "/wishes", fields: #""user_id":"u","#)
-    static let key = OpenCall(
-        method: "POST", path: "/keys", fields: #""name":"n","role":"seller","#)
-
-    func body(_ more: String) -> [UInt8] { Array("{\(fields)\(more)}".utf8) }
-
-    func decode(_ more: String, prefer: [String] = []) throws -> (Incoming, Decision) {
-        var client = Client()
-        let headers = [("Idempotency-Key", "k")] + prefer.map { ("Prefer", $0) }
-        return try client.decode(method, path, headers: headers, body: body(more))
-    }
-
-    /// The refusal, or else a bare 200 with the headers that every answer to this request has.
-    func answer(_ more: String, prefer: [String] = []) throws -> Received {
-        let (incoming, decision) = try decode(more, prefer: prefer)
-        if case .respond(let response) = decision { return try Client.receive(response) }
-        return try Client.receive(incoming.response(.ok) { _ in })
-    }
-}
-
 extension Received {
     var warning: String { self["holdfast-warning"] ?? "" }
 }

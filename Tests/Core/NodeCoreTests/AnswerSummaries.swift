@@ -1,7 +1,9 @@
 import Inventory
 import NodeCore
+import PaymentProtocol
 import Primitives
 import Raft
+import Simulation
 
 /// Answers as short texts, so that a test's expectation reads like the contract.
 extension Answer? {
@@ -154,6 +156,18 @@ extension WaitingRoomRefusal {
         switch self {
         case .admissionRequired(let fault): "admission \(fault)"
         case .queueInvalid(let fault): "queue \(fault)"
+        }
+    }
+}
+
+extension ProviderCall {
+    var summary: String {
+        switch request {
+        case .create: "create"
+        case .confirm: "confirm"
+        case .fetch: "fetch"
+        case .cancel: "cancel"
+        case .refund: "refund"
         }
     }
 }

@@ -285,11 +285,3 @@ import Testing
         #expect(single.answer(to: transfer, at: NodeID(1)).summary == "transfer failed")
     }
 }
-
-extension NodeCoreConfiguration {
-    /// Writes changed rows to the files soon, and lets at most `rowsMax` of them wait.
-    mutating func writeSoon(rowsMax: Int) {
-        writeBehindInterval = Milliseconds(100)
-        writeBehindRowsMax = rowsMax
-    }
-}

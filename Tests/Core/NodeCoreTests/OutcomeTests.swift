@@ -2,6 +2,7 @@ import Inventory
 import NodeCore
 import Primitives
 import Raft
+import SimulatedDisks
 import Simulation
 import Testing
 

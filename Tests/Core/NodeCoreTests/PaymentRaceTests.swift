@@ -366,16 +366,3 @@ import Testing
         }
     }
 }
-
-extension Checkout {
-    /// The webhook that the provider would send about the payment now.
-    mutating func webhook(_ number: Int = 2) -> ProviderNotice {
-        let id = sale.paymentID(number)
-        guard let payment = cluster.provider.payment(id, at: cluster.time) else {
-            preconditionFailure("the provider knows no payment \(number)")
-        }
-        return ProviderNotice(
-            provider: "simulated", subject: .payment(id, payment), body: [1, 2, 3],
-            bodyHash: 3, refundBits: 4)
-    }
-}

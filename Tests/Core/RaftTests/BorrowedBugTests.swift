@@ -1,7 +1,7 @@
 import Primitives
 import Raft
 import RaftClusters
-import Simulation
+import SimulatedDisks
 import Testing
 
 /// Bugs that other Raft implementations shipped: seven from the Swift ones on GitHub, and those of

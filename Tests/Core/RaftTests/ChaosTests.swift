@@ -1,7 +1,7 @@
 import Primitives
 import Raft
 import RaftClusters
-import Simulation
+import SimulatedDisks
 import Testing
 
 /// Seeded disasters. A failure names its seed; `RaftChaos(seed:)` replays it.

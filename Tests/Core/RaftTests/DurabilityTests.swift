@@ -1,7 +1,7 @@
 import Primitives
 import Raft
 import RaftClusters
-import Simulation
+import SimulatedDisks
 import Testing
 
 /// "Updated on stable storage before responding to RPCs" (Raft paper, figure 2).

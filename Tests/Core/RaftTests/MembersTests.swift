@@ -1,7 +1,7 @@
 import Primitives
 import Raft
 import RaftClusters
-import Simulation
+import SimulatedDisks
 import Testing
 
 /// Membership changes: thesis, chapter 4.

@@ -1,7 +1,7 @@
 import Primitives
 import Raft
 import RaftClusters
-import Simulation
+import SimulatedDisks
 
 /// Everything that can happen to a Raft cluster, drawn from one seed: lost, repeated and reordered
 /// messages, cut links, slow disks, crashes that lose unsynced writes, members that come and go,

@@ -1,7 +1,7 @@
 import Primitives
 import Raft
 import RaftClusters
-import Simulation
+import SimulatedDisks
 import Testing
 
 /// The five properties of the Raft paper's figure 3, each in the scenario that would break it, and

@@ -125,7 +125,7 @@ struct ChanceRun<Account: ProviderAccount> {
             let confirmation = PaymentConfirmation(
                 reference: reference, id: id, token: hasActed ? "" : payment.terms.token,
                 proof: proofs[index],
-                receiptAddress: random.next(below: 3) == 0 ? OptionalFieldTests.badAddress : nil)
+                receiptAddress: random.next(below: 3) == 0 ? badAddress : nil)
             begin(.confirm(confirmation), "\(id):confirm:\(serial)", index)
         default: break
         }
@@ -133,7 +133,7 @@ struct ChanceRun<Account: ProviderAccount> {
 
     /// Events are renamed and references change during a payment, also to texts that are refused.
     private mutating func drawText() -> String {
-        random.next(below: 5) == 0 ? OptionalFieldTests.tooLong : "Lear"
+        random.next(below: 5) == 0 ? tooLongText : "Lear"
     }
 
     private mutating func begin(_ request: PaymentRequest, _ key: String, _ payment: Int) {

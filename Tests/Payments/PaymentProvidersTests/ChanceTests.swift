@@ -66,7 +66,7 @@ struct ChanceTests {
                 tokens: [""], currency: "INR"
             ) { standIn, payment, random, now in
                 let outcomes = ["success", "success", "failure", "late"]
-                return RazorpayTests.pay(
+                return payAtRazorpay(
                     &standIn, order: payment.reference,
                     outcomes[random.next(in: 0...outcomes.count - 1)], at: now)
             }

@@ -7,12 +7,7 @@ import Testing
 
 /// A provider refuses a field that the payment doesn't need.
 struct OptionalFieldTests {
-    private var driver = StripePaymentTests.driver()
-
-    /// Stripe's stand-in refuses such a description before it looks at the idempotency key, and
-    /// stores its refusal of such a reference under the key.
-    static let tooLong = String(repeating: "x", count: 1_001)
-    static let badAddress = "ann@.example.com"
+    private var driver = stripeDriver()
 
     private func create(_ name: String = "Lear", reference: String = "7") -> PaymentRequest {
         .create(
@@ -40,7 +35,7 @@ struct OptionalFieldTests {
             statementSuffix: isBad[2] ? "*" : "LEAR")
         driver = ProviderDriver(adapter, driver.standIn)
         let request = create(
-            isBad[0] ? Self.tooLong : "Lear", reference: isBad[1] ? Self.tooLong : "7")
+            isBad[0] ? tooLongText : "Lear", reference: isBad[1] ? tooLongText : "7")
         let made = try #require(driver.ask(request).payment)
         let form = try FormTree(driver.requests.last?.body[...]).value
         let sent = [
@@ -70,13 +65,13 @@ struct OptionalFieldTests {
 
     @Test mutating func aRefusedNewNameDoesNotHideAPaymentThatHasTakenMoney() {
         let (reference, _) = driver.pay(token: "pm_card_visa", currency: "INR")
-        let found = driver.ask(create(Self.tooLong)).payment
+        let found = driver.ask(create(tooLongText)).payment
         #expect(found?.reference == reference && found?.status == .succeeded)
     }
 
     @Test mutating func aPaymentIsNotGivenUpWhileAnotherProgramMayStillChargeIt() {
         var other = driver.adapter.conversation(
-            for: create(reference: Self.tooLong), key: "", at: driver.now)
+            for: create(reference: tooLongText), key: "", at: driver.now)
         if case .call(let call) = other.begin() {
             _ = driver.standIn.respond(to: call.request, at: driver.now)
         }
@@ -86,8 +81,8 @@ struct OptionalFieldTests {
     }
 
     @Test func razorpayGetsAnOrderAlthoughItsNotesAreRefused() throws {
-        var driver = RazorpayTests.driver()
-        let made = try #require(driver.ask(create(reference: Self.tooLong)).payment)
+        var driver = razorpayDriver()
+        let made = try #require(driver.ask(create(reference: tooLongText)).payment)
         #expect(made.id == "pay_1" && driver.rejection?.parameter == "notes")
         #expect(driver.ask(create()).payment == made)
     }

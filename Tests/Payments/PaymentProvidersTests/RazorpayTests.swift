@@ -8,36 +8,11 @@ import Testing
 
 /// Payments at Razorpay, where the buyer pays first, as nodes see them.
 struct RazorpayTests {
-    private var driver = Self.driver()
-
-    static func driver(_ misbehaviour: Misbehaviour = .none) -> ProviderDriver<RazorpayAccount> {
-        ProviderDriver(
-            RazorpayAdapter(
-                keyID: "rzp_test_1", keySecret: "s3cret", webhookSecrets: [Array("hook".utf8)]),
-            RazorpayStandIn(
-                key: "rzp_test_1:s3cret", webhookSecrets: WebhookSecrets("hook"),
-                misbehaviour: misbehaviour))
-    }
+    private var driver = razorpayDriver()
 
     private let terms = PaymentTerms(
         id: "pay_1", amount: 450_000, currency: "INR", token: "",
         beganAt: WallTime(1_800_000_000_000))
-
-    /// Acts as the buyer in Razorpay's window.
-    /// - Returns: what the window gives to the shop's page.
-    static func pay(
-        _ standIn: inout ProviderStandIn<RazorpayAccount>, order: String,
-        _ outcome: String = "success", _ more: String = "", at now: WallTime
-    ) -> PaymentProof? {
-        let body = #"{"order_id":"\#(order)","outcome":"\#(outcome)"\#(more)}"#
-        let answer = standIn.respond(
-            to: WebRequest("POST", "/checkout", body: Array(body.utf8)), at: now)
-        guard let proof = try? JSONValue(parsing: answer.body),
-            let payment = proof["razorpay_payment_id"]?.text,
-            let signature = proof["razorpay_signature"]?.text
-        else { return nil }
-        return PaymentProof(payment: payment, signature: signature)
-    }
 
     private mutating func order() throws -> String {
         try #require(driver.ask(.create(terms)).payment?.reference)
@@ -64,7 +39,7 @@ struct RazorpayTests {
     @Test(arguments: [true, false])
     mutating func confirmingCapturesTheBuyersPayment(hasProof: Bool) throws {
         let order = try order()
-        let proof = Self.pay(&driver.standIn, order: order, at: driver.now)
+        let proof = payAtRazorpay(&driver.standIn, order: order, at: driver.now)
         #expect(driver.charges.isEmpty)
         let lookup = PaymentRequest.fetch(id: "pay_1", reference: order)
         #expect(driver.ask(lookup).status == .requiresConfirmation)
@@ -79,7 +54,7 @@ struct RazorpayTests {
     @Test(arguments: [#","discount":50000"#, #","fee":9000"#])
     mutating func anOfferOrAFeeChangesNothingForTheShop(more: String) throws {
         let order = try order()
-        _ = Self.pay(&driver.standIn, order: order, "success", more, at: driver.now)
+        _ = payAtRazorpay(&driver.standIn, order: order, "success", more, at: driver.now)
         let paid = driver.ask(.confirm(PaymentConfirmation(reference: order, id: "pay_1"))).payment
         #expect(paid?.status == .succeeded)
         #expect(paid?.amount == 450_000)
@@ -90,7 +65,7 @@ struct RazorpayTests {
     /// Somebody else's proof, or a forged one, neither takes money nor ends the payment.
     @Test mutating func aWrongProofHasNoEffect() throws {
         let order = try order()
-        let proof = try #require(Self.pay(&driver.standIn, order: order, at: driver.now))
+        let proof = try #require(payAtRazorpay(&driver.standIn, order: order, at: driver.now))
         for signature in ["", "zz", String(proof.signature.reversed())] {
             let wrong = PaymentConfirmation(
                 reference: order, id: "pay_1",
@@ -103,7 +78,7 @@ struct RazorpayTests {
     @Test mutating func aCancelledPaymentIsNeverCaptured() throws {
         let order = try order()
         #expect(driver.ask(.cancel(id: "pay_1", reference: order)).status == .cancelled)
-        let proof = Self.pay(&driver.standIn, order: order, at: driver.now)
+        let proof = payAtRazorpay(&driver.standIn, order: order, at: driver.now)
         let late = PaymentConfirmation(reference: order, id: "pay_1", proof: proof)
         #expect(driver.ask(.confirm(late)).status == .cancelled)
         #expect(driver.ask(.fetch(id: "pay_1", reference: nil)).status == .cancelled)
@@ -114,7 +89,7 @@ struct RazorpayTests {
     /// `failed` is not final: the bank may still approve, or the buyer may try again.
     @Test mutating func aLatePaymentCanBeConfirmed() throws {
         let order = try order()
-        #expect(Self.pay(&driver.standIn, order: order, "late", at: driver.now) == nil)
+        #expect(payAtRazorpay(&driver.standIn, order: order, "late", at: driver.now) == nil)
         #expect(driver.ask(.fetch(id: "pay_1", reference: order)).status == .requiresAction)
         driver.now = driver.now + .seconds(10)
         let reported = driver.standIn.takeWebhooks(at: driver.now).compactMap { driver.read($0) }
@@ -130,7 +105,7 @@ struct RazorpayTests {
     /// Orders have no idempotency keys.
     @Test(arguments: [Fault.answerLost, .failed(.afterEffect), .failed(.stillInFlight)])
     func anOrderWhoseAnswerIsLostIsFound(fault: Fault) {
-        var driver = Self.driver(Misbehaviour(nil, fault))
+        var driver = razorpayDriver(Misbehaviour(nil, fault))
         #expect(driver.ask(.create(terms)).status == .requiresAction)
         #expect(driver.calls.count { $0 == "POST orders" } == 1)
     }
@@ -145,7 +120,7 @@ struct RazorpayTests {
 
     private mutating func paid() throws -> String {
         let order = try order()
-        _ = Self.pay(&driver.standIn, order: order, at: driver.now)
+        _ = payAtRazorpay(&driver.standIn, order: order, at: driver.now)
         #expect(
             driver.ask(.confirm(PaymentConfirmation(reference: order, id: "pay_1"))).status
                 == .succeeded)
@@ -198,7 +173,7 @@ struct RazorpayTests {
     @Test mutating func refundsStopAtWhatTheBuyerPaid() throws {
         let order = try order()
         let offer = #","discount":50000"#
-        _ = Self.pay(&driver.standIn, order: order, "success", offer, at: driver.now)
+        _ = payAtRazorpay(&driver.standIn, order: order, "success", offer, at: driver.now)
         _ = driver.ask(.confirm(PaymentConfirmation(reference: order, id: "pay_1")))
         for number in 1...3 {
             let terms = refund("ref_000000\(number)", order, number == 3 ? 50_000 : 200_000)
@@ -215,7 +190,7 @@ struct RazorpayTests {
     @Test(arguments: ["", #","discount":50000"#])
     mutating func razorpaysWebhooksReportTheCurrentState(offer: String) throws {
         let order = try order()
-        _ = Self.pay(&driver.standIn, order: order, "success", offer, at: driver.now)
+        _ = payAtRazorpay(&driver.standIn, order: order, "success", offer, at: driver.now)
         _ = driver.ask(.confirm(PaymentConfirmation(reference: order, id: "pay_1")))
         _ = driver.ask(refund("ref_0000001", order, 450_000))
         driver.now = driver.now + .seconds(10)
@@ -253,7 +228,7 @@ struct RazorpayTests {
     ) throws {
         let order = try order()
         let more = #","dispute":"\#(statusName)""#
-        _ = Self.pay(&driver.standIn, order: order, "success", more, at: driver.now)
+        _ = payAtRazorpay(&driver.standIn, order: order, "success", more, at: driver.now)
         _ = driver.ask(.confirm(PaymentConfirmation(reference: order, id: "pay_1")))
         var reported: [ProviderDispute] = []
         for _ in 0...ends.count {

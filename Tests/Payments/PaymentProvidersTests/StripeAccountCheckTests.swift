@@ -9,7 +9,7 @@ import Testing
     (#""param":"currency""#, nil), (#""param":"amount""#, nil),
 ])
 func theCheckFindsAnAccountThatCannotTakePayments(error: String, advice: String?) throws {
-    let problem = try StripePaymentTests.driver().adapter.accountProblem(isRehearsal: false) { _ in
+    let problem = try stripeDriver().adapter.accountProblem(isRehearsal: false) { _ in
         WebResponse(400, body: Array(#"{"error":{\#(error)}}"#.utf8))
     }
     #expect(advice.map { problem?.contains($0) == true } ?? (problem == nil))

@@ -9,19 +9,7 @@ import Testing
 
 /// Payments at Stripe, as nodes see them.
 struct StripePaymentTests {
-    private var driver = Self.driver()
-
-    static func driver(
-        _ misbehaviour: Misbehaviour = .none, methods: StripeAdapter.Methods = .automatic
-    ) -> ProviderDriver<StripeAccount> {
-        ProviderDriver(
-            StripeAdapter(
-                key: "sk_test_1", webhookSecrets: [Array("whsec_1".utf8)],
-                returnURL: "https://shop.example/back", methods: methods),
-            StripeStandIn(
-                key: "sk_test_1", webhookSecrets: WebhookSecrets("whsec_1"),
-                misbehaviour: misbehaviour, limits: StripeLimits.unlimited))
-    }
+    private var driver = stripeDriver()
 
     private let terms = PaymentTerms(
         id: "pay_1", amount: 4_500, currency: "EUR", token: "pm_card_visa",
@@ -184,7 +172,7 @@ struct StripePaymentTests {
 
     /// The second answer under the key is the same, so there is no payment and never will be.
     @Test func aCreateThatFailedPermanentlyIsRefused() {
-        var driver = Self.driver(Misbehaviour(.failed(.beforeEffect)))
+        var driver = stripeDriver(Misbehaviour(.failed(.beforeEffect)))
         #expect(driver.ask(.create(terms)).problem == .serviceUnavailable)
         #expect(driver.ask(.create(terms)).problem == .paymentRequired)
     }
@@ -194,7 +182,7 @@ struct StripePaymentTests {
         .failed(.afterEffect),
     ])
     func aConfirmSucceedsOnceDespiteAFault(fault: Fault) {
-        var driver = Self.driver(Misbehaviour(nil, fault))
+        var driver = stripeDriver(Misbehaviour(nil, fault))
         #expect(driver.pay(token: "pm_card_visa").1.status == .succeeded)
         #expect(driver.charges.count == 1)
     }

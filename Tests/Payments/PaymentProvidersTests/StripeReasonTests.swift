@@ -9,7 +9,7 @@ import Testing
 
 /// Stripe's reasons for declining, the payment details that it receives, and the data for its form.
 struct StripeReasonTests {
-    private var driver = StripePaymentTests.driver()
+    private var driver = stripeDriver()
 
     @Test(arguments: [
         ("pm_card_visa_chargeDeclinedInsufficientFunds", DeclineReason.insufficientFunds),
@@ -32,7 +32,7 @@ struct StripeReasonTests {
     func aRejectedRequestIsDistinguishedFromADeclinedCard(
         methods: StripeAdapter.Methods, wrong: String, right: String
     ) {
-        var driver = StripePaymentTests.driver(methods: methods)
+        var driver = stripeDriver(methods: methods)
         let (reference, confirmed) = driver.pay(token: wrong)
         #expect(confirmed.payment?.status == .declined)
         #expect(confirmed.payment?.reason == .requestRefused)

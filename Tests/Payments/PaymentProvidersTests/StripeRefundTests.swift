@@ -9,7 +9,7 @@ import Testing
 
 /// Refunds at Stripe, and its webhooks.
 struct StripeRefundTests {
-    private var driver = StripePaymentTests.driver()
+    private var driver = stripeDriver()
 
     private func terms(_ id: String, _ reference: String, _ amount: Int64) -> PaymentRequest {
         .refund(
@@ -44,7 +44,7 @@ struct StripeRefundTests {
     /// Stripe repeats the error for as long as it keeps the key, whether or not it made the refund.
     @Test(arguments: [Fault.Failure.beforeEffect, .afterEffect])
     func aRefundWhoseKeyKeepsFailingIsMadeOnce(_ failure: Fault.Failure) {
-        var driver = StripePaymentTests.driver(Misbehaviour(nil, nil, nil, .failed(failure)))
+        var driver = stripeDriver(Misbehaviour(nil, nil, nil, .failed(failure)))
         let (reference, _) = driver.pay(token: "pm_card_visa")
         #expect(driver.ask(terms("ref_1", reference, 1_000)).problem == .serviceUnavailable)
         #expect(driver.ask(terms("ref_1", reference, 1_000)).refund?.status == .succeeded)

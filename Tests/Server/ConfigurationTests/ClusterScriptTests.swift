@@ -38,11 +38,6 @@ import Testing
     }
 }
 
-func writeClusterFiles(to folder: String, basePort: Int) throws {
-    let script = ". scripts/parts/cluster/files; dir=$1 nodes=3 base_port=$2; write_configs"
-    #expect(try ProgramRun(script: script, folder, "\(basePort)").exitCode == 0)
-}
-
 private func contents(_ path: String) throws(DiskError) -> [UInt8] {
     guard let data = FileManager.default.contents(atPath: path) else {
         throw DiskError(operation: "open", path: path, errno: 2)

@@ -1,5 +1,9 @@
+import API
+import Foundation
 import NodeDirectory
 import Primitives
+import TestSupport
+import Testing
 
 /// A valid configuration, to be changed key by key. Values are JSON.
 let sampleKeys: [String: String] = [
@@ -72,4 +76,9 @@ func refusal(
     } catch {
         return error
     }
+}
+
+func writeClusterFiles(to folder: String, basePort: Int) throws {
+    let script = ". scripts/parts/cluster/files; dir=$1 nodes=3 base_port=$2; write_configs"
+    #expect(try ProgramRun(script: script, folder, "\(basePort)").exitCode == 0)
 }

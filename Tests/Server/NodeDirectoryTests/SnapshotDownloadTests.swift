@@ -1,6 +1,6 @@
 import Primitives
 import Raft
-import Simulation
+import SimulatedDisks
 import SystemIO
 import Testing
 import Wire

@@ -1,6 +1,6 @@
 import Inventory
 import Primitives
-import Storage
+import SeatStore
 import TestSupport
 import Testing
 

@@ -4,7 +4,7 @@ import Primitives
 import TestSupport
 import Testing
 
-@testable import Storage
+@testable import SeatStore
 
 @Suite struct SQLiteErrorTests {
     @Test func resultCodesMapToErrorKinds() {

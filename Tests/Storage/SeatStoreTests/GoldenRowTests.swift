@@ -1,7 +1,7 @@
 import Foundation
 import Inventory
 import Primitives
-import Storage
+import SeatStore
 import Testing
 
 /// The files in `Golden` show what earlier versions store. Data directories and backups from those

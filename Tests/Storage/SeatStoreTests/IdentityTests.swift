@@ -1,7 +1,7 @@
 import Foundation
 import Inventory
 import Primitives
-@testable import Storage
+@testable import SeatStore
 import TestSupport
 import Testing
 

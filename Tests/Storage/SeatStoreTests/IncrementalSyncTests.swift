@@ -2,7 +2,7 @@ import CSQLite
 import Glibc
 import Testing
 
-@testable import Storage
+@testable import SeatStore
 
 @Suite struct IncrementalSyncTests {
     @Test func fileIsSyncedAfterEachChunk() {

@@ -2,7 +2,7 @@ import Inventory
 import Primitives
 import RandomSales
 import SaleChecks
-import Storage
+import SeatStore
 
 /// A random sale of the real inventory, row change by row change; `image` is what the store must
 /// hold after them.

@@ -1,7 +1,7 @@
 import CSQLite
 import Inventory
 import Primitives
-import Storage
+import SeatStore
 import TestSupport
 import Testing
 

@@ -1,7 +1,7 @@
 import Inventory
 import Primitives
 import RandomSales
-import Storage
+import SeatStore
 import TestSupport
 import Testing
 

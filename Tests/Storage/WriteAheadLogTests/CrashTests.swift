@@ -1,9 +1,8 @@
 import Primitives
 import Raft
-import Simulation
+import SimulatedDisks
 import Testing
-import Wire
-@testable import Storage
+@testable import WriteAheadLog
 
 /// The power fails at every operation of a workload. The log must recover everything that was
 /// reported durable, and a prefix of the rest.

@@ -1,10 +1,9 @@
 import Primitives
 import Raft
-import Simulation
+import SimulatedDisks
 import Testing
-import Wire
 
-@testable import Storage
+@testable import WriteAheadLog
 
 /// A torn tail is dropped, but a log with damage to synced records doesn't open (protocol-aware
 /// recovery, FAST 2018).

@@ -1,9 +1,9 @@
 import Primitives
 import Raft
-import Simulation
+import SimulatedDisks
 import Testing
 
-@testable import Storage
+@testable import WriteAheadLog
 
 struct DeletedFileTests {
     typealias Fixture = LogFixture

@@ -1,9 +1,9 @@
 import Primitives
 import Raft
-import Simulation
+import SimulatedDisks
 import Testing
 
-@testable import Storage
+@testable import WriteAheadLog
 
 /// Startup tells Raft if the log may have lost its last records, and only then.
 struct DoubtTests {

@@ -1,10 +1,9 @@
 import Primitives
 import Raft
-import Simulation
+import SimulatedDisks
 import Testing
-import Wire
 
-@testable import Storage
+@testable import WriteAheadLog
 
 /// A failed write or sync stops the log (Rebello et al., ATC 2020), without a retry or a second
 /// report. If the disk is only full, the log waits.

@@ -1,10 +1,9 @@
 import Primitives
 import Raft
-import Simulation
+import SimulatedDisks
 import Testing
-import Wire
 
-@testable import Storage
+@testable import WriteAheadLog
 
 /// A log belongs to one incarnation of one node of one group of one cluster.
 struct IdentityTests {

@@ -2,7 +2,7 @@ import Primitives
 import Raft
 import Testing
 
-@testable import Storage
+@testable import WriteAheadLog
 
 /// A program that breaks the stream's order ends before it writes.
 struct InvariantTests {

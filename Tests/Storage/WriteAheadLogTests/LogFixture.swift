@@ -1,8 +1,7 @@
 import Primitives
 import Raft
-import Simulation
-import Wire
-@testable import Storage
+import SimulatedDisks
+@testable import WriteAheadLog
 
 /// A log on a simulated disk, with small segments.
 enum LogFixture {

@@ -2,7 +2,7 @@ import Primitives
 import Raft
 import Testing
 
-@testable import Storage
+@testable import WriteAheadLog
 
 struct LogRecordTests {
     private func record(in number: SegmentNumber, of entry: Entry) -> [UInt8] {

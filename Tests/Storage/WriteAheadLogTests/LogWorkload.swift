@@ -1,8 +1,7 @@
 import Primitives
 import Raft
-import Simulation
-import Wire
-import Storage
+import SimulatedDisks
+import WriteAheadLog
 
 /// Random but legal use of a log, with the model of what it must hold.
 struct LogWorkload {

@@ -1,10 +1,9 @@
 import Primitives
 import Raft
-import Simulation
+import SimulatedDisks
 import Testing
-import Wire
 
-@testable import Storage
+@testable import WriteAheadLog
 
 /// The log of a stopped node, read as its own recovery would, and left as it is.
 struct ReaderTests {

@@ -1,10 +1,9 @@
 import Primitives
 import Raft
-import Simulation
+import SimulatedDisks
 import Testing
-import Wire
 
-@testable import Storage
+@testable import WriteAheadLog
 
 /// A snapshot replaces a whole log.
 struct ReplaceTests {

@@ -1,5 +1,5 @@
 import Primitives
-import Simulation
+import SimulatedDisks
 import Testing
 
 /// The simulated disk causes every fault that the log is tested against, and no others.

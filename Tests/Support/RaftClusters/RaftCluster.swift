@@ -1,6 +1,6 @@
 package import Primitives
 package import Raft
-package import Simulation
+package import SimulatedDisks
 
 /// A cluster of `Raft` values in one thread, without a clock: nothing happens until the test says
 /// so. After every step `safety` compares what happened with what Raft promises.

@@ -1,6 +1,6 @@
 package import Primitives
 package import Raft
-import Simulation
+import SimulatedDisks
 
 /// Raft's promises (paper, figure 3), checked the slow and obvious way from outside: from what
 /// nodes write, send and say, never from their own bookkeeping.

@@ -2,9 +2,10 @@ import Inventory
 import NodeCore
 import Primitives
 import Raft
+import SimulatedDisks
 import Simulation
 import Testing
-import Storage
+import WriteAheadLog
 
 /// The faults that a simulated node's log survives. It is the real log, on a disk that misbehaves.
 @Suite struct NodeLogTests {

@@ -53,11 +53,13 @@ private struct PlanText: RequestBody {
 extension PlanFile {
     /// Reads a file, and checks its drawing by the rules of `PUT /venues/{id}/drawing`.
     package init(_ bytes: [UInt8], overrides: [ColumnOverride] = []) throws(PlanErrors) {
-        try self.init(bytes, overrides: overrides) { drawing in
-            var body = DrawingBody()
-            do throws(Problem) { try body.read(drawing) } catch { return error.detail }
-            return nil
-        }
+        try self.init(bytes, overrides: overrides, drawingError: Self.drawingError)
+    }
+
+    package static let drawingError: DrawingCheck = { drawing in
+        var body = DrawingBody()
+        do throws(Problem) { try body.read(drawing) } catch { return error.detail }
+        return nil
     }
 }
 

@@ -1,7 +1,7 @@
 // The versions of the protocol between nodes, and the messages of the handshake with their
 // encoding. `Handshake.swift` says when each message is sent.
 
-package import Primitives
+import Primitives
 
 /// The versions that a peer speaks. Two peers use the newest version that both speak.
 package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible {
@@ -208,22 +208,6 @@ extension Challenge {
         guard let from, let origin, let to else { return nil }
         return Challenge(
             version: version, from: from, origin: origin, to: to, nonce: nonce, proof: proof)
-    }
-}
-
-/// A node's identity for as long as it keeps its data. It is in every handshake and every log
-/// segment's header.
-package struct NodeIdentity: Hashable, Sendable {
-    package var cluster: ClusterID
-    package var group: GroupID
-    package var node: NodeID
-    package var incarnation: Incarnation
-
-    package init(cluster: ClusterID, group: GroupID, node: NodeID, incarnation: Incarnation) {
-        self.cluster = cluster
-        self.group = group
-        self.node = node
-        self.incarnation = incarnation
     }
 }
 

@@ -1,8 +1,8 @@
 import Inventory
 package import Primitives
 package import Raft
-import Storage
 import SystemIO
+import WriteAheadLog
 
 /// Reads the folder that `holdfast backup --follow` keeps: snapshots, and the Raft log after them.
 /// Reading changes nothing and takes no lock, so the folder can be a copy, or in use.

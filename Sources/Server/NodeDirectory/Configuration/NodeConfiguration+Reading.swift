@@ -8,7 +8,7 @@ import Raft
 import SystemIO
 import Telemetry
 import Wire
-import Storage
+import WriteAheadLog
 
 /// Reads a node's configuration file. Each setting has one line, with its key, its allowed range,
 /// and the property that stores it. A missing key keeps that property's default.

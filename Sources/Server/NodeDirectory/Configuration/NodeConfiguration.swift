@@ -5,10 +5,10 @@ import Inventory
 package import NodeCore
 package import Primitives
 import Raft
-package import Storage
 import SystemIO
 package import Telemetry
 package import Wire
+package import WriteAheadLog
 
 /// A node's validated configuration. The manual's `Settings.md` explains every key. An optional
 /// setting has its default where it is stored, either here or in a component's configuration.

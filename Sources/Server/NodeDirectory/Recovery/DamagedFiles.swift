@@ -1,10 +1,11 @@
 import Inventory
 import Primitives
 import Raft
-import Storage
+import SeatStore
 import SystemIO
 import Telemetry
 import Wire
+import WriteAheadLog
 
 // Recovers from damaged files at startup. A node with damaged files may have forgotten its vote, or
 // entries that it acknowledged. So it sets the files aside and starts over like a node that has

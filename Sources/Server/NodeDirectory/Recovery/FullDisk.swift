@@ -1,7 +1,8 @@
 import Primitives
-import Storage
+import SeatStore
 package import SystemIO
 package import Telemetry
+import WriteAheadLog
 
 // Lets a node that starts on a full disk wait for space. A startup writes little: the log's last
 // batch, and the memory that SQLite shares with readers of its files.

@@ -2,8 +2,9 @@ package import Inventory
 import NodeCore
 package import Primitives
 package import Raft
+package import SeatStore
 import Wire
-package import Storage
+package import WriteAheadLog
 
 /// An error in bringing the shards up to the same index.
 package enum CatchUpError: Error, Hashable, Sendable {

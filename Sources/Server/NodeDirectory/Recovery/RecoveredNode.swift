@@ -2,9 +2,10 @@ package import Inventory
 package import NodeCore
 package import Primitives
 package import Raft
-package import Storage
+package import SeatStore
 package import SystemIO
 import Wire
+package import WriteAheadLog
 
 /// Loads a node's state at startup: opens the shards' files and the Raft log, and brings all shards
 /// to the same log index.

@@ -2,9 +2,10 @@ package import Inventory
 import NodeCore
 package import Primitives
 import Raft
-import Storage
+import SeatStore
 import SystemIO
 import Wire
+import WriteAheadLog
 
 // This file has the steps of `holdfast restore` that all kinds of source share. A restore creates
 // a node of a new cluster, whose log continues where the source ends.

@@ -1,8 +1,9 @@
 package import Primitives
 package import Raft
-import Storage
+import SeatStore
 import SystemIO
 import Wire
+import WriteAheadLog
 
 /// Restores a node from each kind of source: a backup file, a backup folder, or the directory of a
 /// stopped node. Each function puts the shards' files in place, and `Restoration.swift` does the

@@ -2,8 +2,9 @@ import Inventory
 import NodeCore
 package import Primitives
 package import Raft
-package import Storage
+package import SeatStore
 import SystemIO
+package import WriteAheadLog
 
 /// The result of replaying one node's log on its files, without a leader to say which entries are
 /// committed. Restores use this, and so do backups of a node that has no leader.

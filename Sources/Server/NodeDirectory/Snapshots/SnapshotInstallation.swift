@@ -1,9 +1,10 @@
 import HTTPProtocol
 import Primitives
 import Raft
-import Storage
+import SeatStore
 import SystemIO
 import Wire
+import WriteAheadLog
 
 /// Replaces a node's log and shards with a downloaded snapshot, during startup.
 ///

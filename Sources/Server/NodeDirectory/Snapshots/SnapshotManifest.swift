@@ -1,7 +1,7 @@
 package import HTTPProtocol
 package import Primitives
 package import Raft
-import Storage
+import SeatStore
 
 /// Lists a snapshot's contents. It is stored as `manifest` beside the shards' files, in a
 /// snapshot's folder or a backup's archive.

@@ -1,7 +1,7 @@
 import Inventory
 package import Primitives
 package import Raft
-package import Storage
+package import SeatStore
 import SystemIO
 package import Wire
 

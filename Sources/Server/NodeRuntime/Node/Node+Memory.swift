@@ -1,7 +1,7 @@
 import Inventory
 import NodeCore
 import Primitives
-import Storage
+import SeatStore
 import SystemIO
 import Telemetry
 

@@ -18,7 +18,7 @@ import Inventory
 import NodeCore
 import Primitives
 import Raft
-import Storage
+import SeatStore
 import SystemIO
 import Telemetry
 import Wire

@@ -4,7 +4,7 @@ import NodeCore
 package import NodeDirectory
 import Primitives
 import Raft
-import Storage
+import SeatStore
 package import SystemIO
 package import Telemetry
 

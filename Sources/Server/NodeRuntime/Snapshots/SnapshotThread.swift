@@ -2,7 +2,7 @@ import NodeDirectory
 import NodeCore
 import Primitives
 import Raft
-import Storage
+import SeatStore
 import SystemIO
 import Wire
 

@@ -1,6 +1,6 @@
 import Inventory
 import Primitives
-import Storage
+import SeatStore
 import SystemIO
 
 /// A task for the thread that reads cold orders.

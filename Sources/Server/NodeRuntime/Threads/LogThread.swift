@@ -21,7 +21,7 @@ import Primitives
 import Raft
 import SystemIO
 import Telemetry
-import Storage
+import WriteAheadLog
 
 /// A task for the log's thread.
 enum LogTask: Sendable {

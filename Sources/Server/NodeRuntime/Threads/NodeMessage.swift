@@ -3,10 +3,11 @@ import NodeCore
 import PaymentProtocol
 import Primitives
 import Raft
-import Storage
+import SeatStore
 import SystemIO
 import Telemetry
 import Wire
+import WriteAheadLog
 
 /// A message to the node's thread from its other threads.
 enum NodeMessage: Sendable {

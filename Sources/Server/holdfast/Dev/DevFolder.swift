@@ -3,6 +3,7 @@ import HTTPProtocol
 import NodeDirectory
 import NodeRuntime
 import Primitives
+import Sites
 import SystemIO
 
 /// The folder of `holdfast dev`: a node's data directory that also has the keys, under the names

@@ -8,6 +8,7 @@ import NodeDirectory
 import NodeRuntime
 import PaymentPrograms
 import Primitives
+import Sites
 import SystemIO
 import Telemetry
 

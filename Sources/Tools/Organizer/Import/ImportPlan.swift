@@ -1,4 +1,3 @@
-import API
 import CommandSupport
 import HTTPProtocol
 import Inventory

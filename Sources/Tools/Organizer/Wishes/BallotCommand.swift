@@ -1,7 +1,6 @@
-import API
 package import CommandSupport
 import HTTPProtocol
-import Inventory
+package import Inventory
 import Primitives
 import SystemIO
 
@@ -15,7 +14,8 @@ package enum BallotCommand {
         draw check`.
         """
 
-    package static var command: Subcommand {
+    /// - Parameter readVenue: reads the answer of `GET /venues/{id}` by the nodes' rules.
+    package static func command(readVenue: @escaping @Sendable ([UInt8]) -> Layout?) -> Subcommand {
         Subcommand(
             "ballot", "verify the seats that a ballot gave out",
             verbs: [
@@ -28,11 +28,13 @@ package enum BallotCommand {
                         .keyFile("a buyer's key, if reading the venue requires one").repeatable,
                     ],
                     examples: ["holdfast ballot check https://tickets.example.org evt_…"],
-                    action: check)
+                    action: { try check($0, readVenue) })
             ])
     }
 
-    private static func check(_ arguments: ParsedArguments) throws -> Int32 {
+    private static func check(_ arguments: ParsedArguments, _ readVenue: ([UInt8]) -> Layout?)
+        throws -> Int32
+    {
         var evidence = try DrawEvidence(arguments)
         let wish = arguments.value("--wish")
         let client = try ClusterClient(keyFile: arguments.keyFile, of: "a buyer")
@@ -61,7 +63,7 @@ package enum BallotCommand {
         let (entries, results) = (try list("entries"), try list("results"))
         draw.take(entries)
         let venue = overview.venue ?? ""
-        guard let layout = Layout(venue: try get(root + path("/venues", venue)).bytes) else {
+        guard let layout = readVenue(try get(root + path("/venues", venue)).bytes) else {
             throw CommandError("the venue can't be read")
         }
         let hall = results.isEmpty ? nil : try get("\(event)/wishes/hall").document

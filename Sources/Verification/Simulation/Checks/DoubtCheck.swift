@@ -1,5 +1,6 @@
 import Primitives
 import Raft
+import SimulatedDisks
 
 /// Checks what a node does about the losses of its log, by what its disk really had.
 struct DoubtCheck {

@@ -3,6 +3,7 @@ import NodeCore
 package import Primitives
 package import Raft
 package import SaleChecks
+import SimulatedDisks
 import Wire
 
 /// Checks a cluster's safety after every input: figure 3 of the Raft paper, the durability of

@@ -2,7 +2,7 @@ import Inventory
 package import NodeCore
 package import Primitives
 import Raft
-import Storage
+import WriteAheadLog
 
 // The simulated host of each node. Like the real server, it feeds inputs to the node's core and
 // carries out the effects: writes, messages, replies and calls to the payment provider.

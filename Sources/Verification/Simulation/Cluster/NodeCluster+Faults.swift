@@ -3,7 +3,8 @@ import NodeCore
 package import Primitives
 import Raft
 import SaleChecks
-import Storage
+import SimulatedDisks
+import WriteAheadLog
 
 // Starts simulated nodes, and injects faults into them and their network: crashes, pauses and cut
 // links.

@@ -1,7 +1,7 @@
 import NodeCore
 package import Primitives
 import Raft
-import Storage
+import WriteAheadLog
 
 // Simulates the thread that writes a node's log. It takes all pending writes, writes them with one
 // sync, and reports to the core. `slot` is the node's index in `machines`.

@@ -2,6 +2,7 @@ import Inventory
 import NodeCore
 package import Primitives
 import Raft
+import SimulatedDisks
 
 // Simulates what an operator does to the members: removing and adding nodes, and initialising a
 // node again after it has lost its disk (a wipe). A wiped node keeps its id, but gets a new

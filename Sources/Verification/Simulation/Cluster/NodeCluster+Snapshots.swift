@@ -2,7 +2,7 @@ import Inventory
 import NodeCore
 import Primitives
 import Raft
-import Storage
+import WriteAheadLog
 
 /// A copy of a node's shard files at one moment, for members that its log can't catch up.
 struct NodeSnapshot: Sendable {

@@ -2,7 +2,7 @@ import Inventory
 package import NodeCore
 package import Primitives
 package import Raft
-package import Storage
+package import WriteAheadLog
 
 /// A cluster of complete `NodeCore`s in one thread, with real logs on simulated disks. The clocks,
 /// files, network and payment provider are models, so the same seed gives the same run. Time

@@ -1,8 +1,8 @@
 import NodeCore
 import Primitives
 package import Raft
-import Storage
-import Wire
+package import SimulatedDisks
+import WriteAheadLog
 
 /// A node's log: the real `WriteAheadLog` on a simulated disk, plus a model of everything that was
 /// reported as synced. Each reopened log is compared with the model.

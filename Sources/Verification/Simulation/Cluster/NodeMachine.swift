@@ -2,7 +2,8 @@ package import Inventory
 package import NodeCore
 package import Primitives
 import Raft
-package import Storage
+import SimulatedDisks
+package import WriteAheadLog
 
 /// A member of a simulated cluster: its clocks, its disk, its files, and the core that runs on it.
 package final class NodeMachine {

@@ -2,7 +2,7 @@ package import Inventory
 import NodeCore
 package import Primitives
 import Raft
-package import Storage
+package import WriteAheadLog
 
 /// All parameters of a simulated run, drawn from one seed: the cluster's size and limits, the
 /// workload and the faults. A test can replace each part. `Variant.swift` has the optional parts.

@@ -2,7 +2,8 @@ import NodeCore
 import Primitives
 import Raft
 import SaleChecks
-import Storage
+import SimulatedDisks
+import WriteAheadLog
 
 /// Carries out a fault plan on a simulated cluster. The conditions at any moment are derived from
 /// the active faults, so faults may overlap and end in any order.

@@ -11,6 +11,7 @@ import NodeCore
 import Primitives
 import Raft
 import SaleChecks
+import SimulatedDisks
 
 /// Plays and judges one outage.
 struct Outage {

@@ -3,6 +3,7 @@ import NodeCore
 import Primitives
 import Raft
 import SaleChecks
+import SimulatedDisks
 
 // The end of a simulated run, after the planned faults. Machines are lost and the leader is
 // removed. Then all nodes must converge and finish their background work, and the final checks

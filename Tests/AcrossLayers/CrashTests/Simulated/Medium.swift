@@ -1,5 +1,5 @@
 import Primitives
-import Simulation
+import SimulatedDisks
 import Synchronization
 
 /// A simulated disk that the log uses through `SharedDisk`, and SQLite through `MediumVFS`. It

@@ -1,5 +1,6 @@
 import CSQLite
 import Primitives
+import SimulatedDisks
 import Simulation
 
 /// An SQLite file on a medium. A WAL's index (`-shm`) is in memory here, and a start rebuilds it.

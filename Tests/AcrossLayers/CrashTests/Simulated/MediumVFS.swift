@@ -1,6 +1,7 @@
 import CSQLite
 import Glibc
 import Primitives
+import SimulatedDisks
 import Simulation
 
 /// Gives SQLite access to a medium. This VFS (sqlite.org/vfs.html) replaces the Unix one as the

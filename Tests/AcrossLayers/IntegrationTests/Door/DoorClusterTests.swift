@@ -2,12 +2,6 @@ import HTTPProtocol
 import Primitives
 import Testing
 
-extension Tenant {
-    func code(of order: String) throws -> String {
-        try #require(try ask(.get("/orders/\(order)"))["tickets"]?[0]?["code"]?.text)
-    }
-}
-
 extension ClusterTests {
     @Suite struct DoorTests {
         @Test func ticketIsAdmittedOnceAcrossLeadersAndRestarts() throws {

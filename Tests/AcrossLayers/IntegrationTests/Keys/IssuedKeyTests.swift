@@ -133,9 +133,3 @@ extension ClusterTests {
         }
     }
 }
-
-extension Answer {
-    func expect(_ wanted: Int, sourceLocation: SourceLocation = #_sourceLocation) {
-        #expect(status == wanted, "\(text)", sourceLocation: sourceLocation)
-    }
-}

@@ -1,4 +1,5 @@
 import HTTPProtocol
+import Primitives
 import Testing
 
 extension TestCluster {
@@ -84,5 +85,11 @@ struct Tenant {
         let changes = try ask(.get("/changes?consistency=linearizable")).elements
         let refunds: [String] = changes.compactMap { $0["refund"]?["refund_id"]?.text }
         return try #require(refunds.last)
+    }
+}
+
+extension Tenant {
+    func code(of order: String) throws -> String {
+        try #require(try ask(.get("/orders/\(order)"))["tickets"]?[0]?["code"]?.text)
     }
 }

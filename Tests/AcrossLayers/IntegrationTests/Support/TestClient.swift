@@ -1,3 +1,4 @@
+import Foundation
 import HTTPConnections
 import HTTPProtocol
 import Primitives
@@ -119,5 +120,11 @@ final class TestClient {
             limits: HTTPLimits(bodyBytesMax: 8 << 20))
         clients[port] = client
         return client
+    }
+}
+
+extension Answer {
+    func expect(_ wanted: Int, sourceLocation: SourceLocation = #_sourceLocation) {
+        #expect(status == wanted, "\(text)", sourceLocation: sourceLocation)
     }
 }

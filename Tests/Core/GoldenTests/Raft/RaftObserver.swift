@@ -1,6 +1,7 @@
 import Primitives
 import Raft
 import RaftClusters
+import SimulatedDisks
 import Simulation
 
 /// The observable state of one node between two steps. The trace reports the differences.

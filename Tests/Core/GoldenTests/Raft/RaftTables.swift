@@ -1,7 +1,7 @@
 import Primitives
 import Raft
 import RaftClusters
-import Simulation
+import SimulatedDisks
 
 // The tables that `status` and `log` print.
 extension RaftCluster {

@@ -1,6 +1,7 @@
 import Primitives
 import Raft
 import RaftClusters
+import SimulatedDisks
 import Simulation
 
 // Disks and processes.

@@ -1,6 +1,7 @@
 import Primitives
 import Raft
 import RaftClusters
+import SimulatedDisks
 import Simulation
 
 /// Bare Raft instances. Only one thing happens by itself: a disk that isn't stalled finishes a

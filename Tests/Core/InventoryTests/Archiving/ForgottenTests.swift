@@ -120,17 +120,3 @@ private struct Answers {
         try expectSameAfterRestart(world, answers)
     }
 }
-
-extension World {
-    /// Creates another event in the shard.
-    mutating func eventOnSale(in shard: ShardID) throws -> EventID {
-        let index = index
-        let key = (0..<1_000).lazy.map { "\(index) \($0)" }.first {
-            EventID.derived(owner: "owner", key: $0, in: .first, shardCount: Self.shardCount).shard
-                == shard
-        }
-        let event = newEvent(try #require(key), startsAt: .zero)
-        #expect(apply(event).tag == "event")
-        return event.event
-    }
-}

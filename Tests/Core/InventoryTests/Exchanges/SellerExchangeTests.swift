@@ -197,13 +197,3 @@ struct LateExchangeTests {
         #expect(world.inventory.dueRefunds().map(\.amount) == [400])
     }
 }
-
-extension World {
-    /// An order paid by card.
-    mutating func paidOrder(
-        _ event: EventID, _ seats: [UInt32], user: String = "u"
-    ) throws -> OrderView? {
-        let order = try paid(event, seats, user: user)
-        return inventory.order(order)
-    }
-}

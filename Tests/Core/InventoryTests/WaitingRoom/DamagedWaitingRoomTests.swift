@@ -2,14 +2,6 @@ import Inventory
 import Primitives
 import Testing
 
-extension World {
-    mutating func openWaitingRoom(of event: EventID) throws {
-        _ = setQueue(event, rate: 1)
-        _ = try joined(event, "ann", "bob")
-        admit(event)
-    }
-}
-
 extension DamagedImageTests {
     @Test func imageMissingAWaitingRoomRowIsRefused() {
         expectAllMissed(\.features.queues.rows)

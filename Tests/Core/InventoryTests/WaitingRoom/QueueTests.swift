@@ -2,70 +2,6 @@ import Inventory
 import Primitives
 import Testing
 
-extension World {
-    static let secret = Digest256(high: 77, low: 78)
-
-    mutating func setQueue(
-        _ event: EventID, _ state: QueueState = .open, rate: UInt32? = nil, active: UInt32? = nil,
-        session: UInt32? = nil, draw: Bool? = nil
-    ) -> Outcome {
-        apply(
-            .shard(
-                event.shard,
-                .setQueue(
-                    SetQueue(
-                        event: event, state: state, ratePerSecond: rate, activeMax: active,
-                        sessionSeconds: session, hasDraw: draw, secret: Self.secret))))
-    }
-
-    mutating func join(_ event: EventID, _ user: String) -> Outcome {
-        let bits = bits()
-        return apply(
-            .shard(
-                event.shard, .joinQueue(JoinQueue(event: event, user: user, ticketBits: bits))))
-    }
-
-    /// The tickets of users who join one after the other.
-    mutating func joined(_ event: EventID, _ users: String...) throws -> [TicketID] {
-        try users.map { user in try #require(join(event, user).ticket).ticket }
-    }
-
-    mutating func admit(_ event: EventID, after span: Milliseconds = .seconds(1)) {
-        now = now + span
-        apply(.shard(event.shard, .admitNext(AdmitNext(event: event, limit: .max))))
-    }
-
-    mutating func hold(
-        _ event: EventID, _ seat: UInt32, user: String, ticket: TicketID?, key: String = "k"
-    ) -> Outcome {
-        let bits = bits()
-        return apply(
-            .shard(
-                event.shard,
-                .hold(
-                    HoldSeats(
-                        event: event, hold: HoldID(beside: event, bits: bits), user: user,
-                        key: key, seats: [SeatIndex(seat)], ttlSeconds: nil,
-                        ticketBits: ticket?.bits))))
-    }
-
-    func state(_ ticket: TicketID, _ event: EventID) -> String {
-        switch inventory.ticket(ticket, of: event)?.state {
-        case .lobby?: "lobby"
-        case .waiting(let number, let ahead, _)?: "waiting \(number) behind \(ahead)"
-        case .admitted(let number, _)?: "admitted \(number)"
-        case .over(let number)?: "over \(number)"
-        case nil: "unknown"
-        }
-    }
-
-    /// Expects a restart to give the same state and the same number of waiting buyers.
-    func expectSameRoomsAfterRestart() throws {
-        try expectSameAfterRestart()
-        #expect(try tables.restarted().queueCounts == inventory.queueCounts)
-    }
-}
-
 /// A waiting room decides who may buy, and when.
 @Suite struct WaitingRoomTests {
     @Test func waitingRoomHasOnePlacePerUser() throws {
@@ -211,11 +147,5 @@ extension World {
         #expect(world.join(event, "ann").tag == "refused archived")
         #expect(world.join(other.event, "ann").tag == "ticket")
         try world.expectSameRoomsAfterRestart()
-    }
-}
-
-extension TicketView {
-    fileprivate var estimate: ClosedRange<Int64>? {
-        if case .waiting(_, _, let seconds) = state { seconds } else { nil }
     }
 }

@@ -2,27 +2,6 @@ import Inventory
 import Primitives
 import Testing
 
-extension World {
-    /// Lets time pass while a leader runs the waiting room.
-    mutating func serve(_ event: EventID, for seconds: Int64) {
-        for _ in 0..<(seconds / 5) { admit(event, after: .seconds(5)) }
-        if seconds % 5 > 0 { admit(event, after: .seconds(seconds % 5)) }
-    }
-
-    /// A waiting room in which one buyer is admitted for 60 s, and another is next.
-    mutating func admittedAndWaiting(_ event: EventID) throws -> [TicketID] {
-        _ = setQueue(event, rate: 1, active: 1, session: 60)
-        let tickets = try joined(event, "ann", "bob")
-        admit(event)
-        #expect(states(tickets, event) == ["admitted 1", "waiting 2 behind 0"])
-        return tickets
-    }
-
-    func states(_ tickets: [TicketID], _ event: EventID) -> [String] {
-        tickets.map { state($0, event) }
-    }
-}
-
 /// A turn counts only the time in which its buyer can buy.
 @Suite struct TurnTests {
     private var world: World
@@ -206,19 +185,5 @@ extension World {
         #expect(
             world.hold(event, seats: [4, 5], exchange: exchange).tag
                 == "refused admission noTicket")
-    }
-}
-
-extension World {
-    /// Adds seats to a hold, and may take others out of it.
-    mutating func grow(
-        _ hold: HoldID, by seats: [UInt32], without dropped: [UInt32] = [],
-        isBySeller: Bool = false
-    ) -> Outcome {
-        var growth = AmendHold(
-            hold: hold, extendSeconds: nil, releaseSeats: dropped.map(SeatIndex.init),
-            addSeats: seats.map(SeatIndex.init), seatsMax: 10, key: nil)
-        growth.isBySeller = isBySeller
-        return apply(.shard(hold.shard, .amendHold(growth)))
     }
 }

@@ -104,7 +104,7 @@ def test_a_month_of_1100_shows_is_one_download_within_a_shops_limits(browser, cl
 
 
 def download_month(browser, cluster):
-    template = (ROOT / "Sources/Server/holdfast/NewCluster/NewCluster.swift").read_text()
+    template = (ROOT / "Sources/Tools/Sites/NewCluster/NewCluster.swift").read_text()
     limits = ",".join(re.findall(r'\{ "calls": .*\}', template))
     assert "back_office" in limits
     cluster.reconfigure('"data_dir"', f'"limits": [{limits}], "data_dir"')

@@ -1,7 +1,7 @@
 import HTTPProtocol
 import PaymentProtocol
 import Primitives
-import Simulation
+import SimulatedDisks
 import TestSupport
 import Testing
 

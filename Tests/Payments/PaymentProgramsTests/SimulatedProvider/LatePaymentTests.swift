@@ -1,6 +1,6 @@
 import PaymentProtocol
 import Primitives
-import Simulation
+import SimulatedDisks
 import Testing
 
 @testable import PaymentPrograms

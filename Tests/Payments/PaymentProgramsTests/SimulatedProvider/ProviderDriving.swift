@@ -1,6 +1,6 @@
 import PaymentProtocol
 import Primitives
-import Simulation
+import SimulatedDisks
 
 @testable import PaymentPrograms
 

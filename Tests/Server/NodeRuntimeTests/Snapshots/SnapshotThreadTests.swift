@@ -3,7 +3,7 @@ import NodeCore
 import NodeDirectory
 import Primitives
 import Raft
-import Storage
+import SeatStore
 import SystemIO
 import TestSupport
 import Testing

@@ -1,7 +1,7 @@
 import Foundation
 import Inventory
 import Primitives
-import Storage
+import SeatStore
 import TestSupport
 import Testing
 

@@ -1,6 +1,6 @@
 import Inventory
 import Primitives
-import Storage
+import SeatStore
 import TestSupport
 
 /// The statements that SQLite stores for an empty file: those of the first format, then those that

@@ -3,7 +3,7 @@ import HTTPProtocol
 import Inventory
 import NodeCore
 import Primitives
-import Storage
+import SeatStore
 import SystemIO
 
 /// A request that was made from a sample.

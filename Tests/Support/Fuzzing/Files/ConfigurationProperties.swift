@@ -3,7 +3,7 @@ import NodeDirectory
 import HTTPProtocol
 import Primitives
 import Wire
-import Storage
+import WriteAheadLog
 
 /// Configuration files, the secret files that they may name, and identity files.
 enum ConfigurationProperties {

@@ -1,7 +1,6 @@
 import Primitives
 import Raft
-import Simulation
-import Wire
+import SimulatedDisks
 
 /// A log's files as an input describes them. By default, each record is the next one that a sound
 /// log would have. Decisions may replace it with any record, which still has a correct checksum.

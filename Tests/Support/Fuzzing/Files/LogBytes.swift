@@ -1,6 +1,5 @@
 import Primitives
 import Raft
-import Wire
 
 /// Builds log segments byte by byte from the format's description, without the codec under test.
 enum LogBytes {

@@ -1,8 +1,8 @@
 import Primitives
 import Raft
-import Simulation
+import SimulatedDisks
 import Wire
-import Storage
+import WriteAheadLog
 
 /// Opens a log whose files hold whatever an input describes.
 enum LogProperties {

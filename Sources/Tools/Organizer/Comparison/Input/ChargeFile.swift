@@ -1,7 +1,6 @@
 import CommandSupport
 import HTTPProtocol
 import Primitives
-import API
 import SystemIO
 
 // Reads a payment provider's list of charges for `holdfast reconcile` and `holdfast order compare`.

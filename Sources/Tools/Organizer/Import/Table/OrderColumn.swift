@@ -1,5 +1,5 @@
-import API
 import CommandSupport
+import HTTPProtocol
 import Primitives
 import SeatingPlans
 

@@ -1,0 +1,25 @@
+import API
+import CommandSupport
+import Organizer
+import SeatingPlans
+import SystemIO
+import TestSupport
+
+extension Shell {
+    /// Runs `holdfast` with these arguments, and answers its requests until it exits.
+    /// - Returns: the exit code.
+    func type(_ argumentList: String...) throws -> Int32 { try type(argumentList) }
+
+    func type(_ argumentList: [String]) throws -> Int32 {
+        let line = Array(argumentList.dropFirst()) + ["--url", "http://\(node.address)/"]
+        let command = argumentList[0]
+        return try run {
+            let commands = [
+                VenueCommand.command(drawingError: PlanFile.drawingError), EventCommand.command,
+                OrderCommand.command,
+                DrawCommand.command, CertificateCommand.command,
+            ]
+            return commands.first { $0.name == command }?.run(line) ?? -1
+        }
+    }
+}

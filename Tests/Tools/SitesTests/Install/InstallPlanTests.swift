@@ -1,0 +1,71 @@
+import CommandSupport
+import SystemIO
+import Testing
+
+@testable import Sites
+
+/// What an installation plans for the folder that `holdfast new-cluster` writes.
+struct InstallPlanTests {
+    private var folder: SiteFiles
+    private var view: SiteView
+    private var request = InstallRequest(
+        folder: "tickets", version: "", time: "2027-01-16T13:59:30",
+        random: { SecureRandom.bytes(count: $0) })
+
+    init() throws {
+        folder = try SiteFiles(payments: "stripe")
+        view = try SiteView(running: folder)
+    }
+
+    private func plan() throws -> InstallPlan {
+        var changed = view
+        changed.folder = folder.files
+        return try InstallPlan(changed, request)
+    }
+
+    @Test(arguments: [
+        (SiteFiles.backupSettings, "--keep-days 30", "--keep-days 30d", "--keep-days"),
+        (SiteFiles.backupSettings, "http://10.0.0.2", "10.0.0.2", "not a node's URL"),
+        (SiteFiles.webhookSettings, "--standby", "--standby --at-once 0", "--at-once"),
+        (SiteFiles.webhookSettings, "https://shop", "shop", "--to"),
+        (SiteFiles.webhookSettings, "http://10.0.0.2", "10.0.0.2", "not a node's URL"),
+        (SiteFiles.webhookSecret, "whsec_", "", "one secret on each line"),
+    ])
+    mutating func aValueThatAProgramWouldRefuseStopsThePlan(
+        path: String, old: String, new: String, reason: String
+    ) {
+        folder.edit(path, old, new)
+        let error = #expect(throws: CommandError.self) { try plan() }
+        #expect(error?.reason.has(reason) == true)
+    }
+
+    @Test(arguments: [
+        ("\"", "'"), ("\"", ""), (" --", " \\\n  --"), (" --", "\n  --"), ("\n", "\r\n"),
+        ("http://10.0.0.1:8101 ", #"\"http://10.0.0.1:8101\" "#),
+    ])
+    mutating func settingsAreReadInEachFormThatSystemdAccepts(old: String, new: String) throws {
+        for path in [SiteFiles.backupSettings, SiteFiles.webhookSettings] {
+            folder[path] = folder[path].map { Array($0.drop { $0 != UInt8(ascii: "\n") }) }
+            folder.edit(path, old, new)
+        }
+        #expect(try plan().folder[SiteFiles.webhookSettings] == folder[SiteFiles.webhookSettings])
+    }
+
+    @Test mutating func aMachineWithAnotherPackageIsNamed() throws {
+        view.machines[2]?.version = "holdfast 0.5.0\n"
+        #expect(
+            try plan().warnings.filter { $0.has("package") }.map { $0.prefix(8) } == ["10.0.0.2"])
+    }
+
+    /// Version 0.5 restarted a new node whatever the other members did.
+    @Test mutating func aPauseOfSalesIsOnlyAWarningIfNoMachineIsLeftOut() {
+        let machines = SimulatedMachines(count: 3, bug: nil)
+        for (member, machine) in view.included.prefix(2) {
+            machines[member.host] = .init(disk: machine, loaded: [.node: machine.files], data: "1")
+        }
+        request.newNode = 2
+        let run = SimulatedRun(number: 1, on: machines, at: Desk(folder.files))
+        #expect(run.install(request)?.has("--yes") != true)
+        #expect(run.doubts.contains { $0.has("sales would pause") })
+    }
+}
