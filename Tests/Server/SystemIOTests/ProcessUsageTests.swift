@@ -16,13 +16,13 @@ import Testing
         #expect(try ProcessUsage.descriptorsMax() == limit)
     }
 
-    /// Other tests have descriptors open too.
+    /// Other tests have descriptors open too, some of them over a thousand.
     @Test func openDescriptorsAreCounted() throws {
         let opened = (0..<2_000).map { _ in open("/dev/null", O_RDONLY) }
         let count = try #require(ProcessUsage.openDescriptors())
         for descriptor in opened { close(descriptor) }
         #expect(opened.allSatisfy { $0 >= 0 })
-        #expect((2_000..<3_000).contains(count))
+        #expect(try count >= 2_000 && count < ProcessUsage.descriptorsMax())
     }
 
     @Test func fieldsOfAStatFollowTheCommandsLastBracket() throws {
