@@ -22,9 +22,11 @@ package struct NodeClock: Sendable {
     func instant(at time: UInt64) -> Instant {
         let drift = drifted + gain(at: time)
         let reading = Int64(monotonic) + Int64(time - since) + gain(at: time)
+        let wall = NodeCluster.epoch + skew + Milliseconds((Int64(time) + drift) / 1_000_000)
+        // Linux refuses to set a clock to a time before 1970.
         return Instant(
             monotonic: MonotonicTime(nanoseconds: UInt64(reading)),
-            wall: NodeCluster.epoch + skew + Milliseconds((Int64(time) + drift) / 1_000_000))
+            wall: max(.zero, wall))
     }
 
     /// From `time` on both clocks run this much too fast, in parts per million.
