@@ -81,6 +81,23 @@ import Testing
     }
 
     /// The first kind is the leader's. A late or silent node isn't part of the majority.
+    /// Node 1 leads, and both of its clocks run twice as fast as they should. Node 2 is set back
+    /// and forward again and again, and stays behind. Node 3 is right.
+    @Test func clockThatJumpsToAndFroDoesNotLetAFastLeaderRunAhead() throws {
+        let voterSets = try VoterSets(voters: (1...3).map { NodeID($0) })
+        var (majority, clock) = (MajorityTime(), LogClock(Self.start, at: .zero))
+        for span in stride(from: 0 as Int64, through: 20_000, by: 100) {
+            let now = MonotonicTime.zero + Milliseconds(2 * span)
+            let offsets = [span, span.isMultiple(of: 200) ? -3_600_000 : -12_000, 0]
+            let bounds = majority.bounds(among: voterSets, stamp: clock.stamp(at: now)) {
+                let shown = Self.start + Milliseconds(span + offsets[Int($0.rawValue) - 1])
+                return ClockReading(shown: shown, atMost: shown)
+            }
+            clock.confirm(try #require(bounds), at: now)
+            try #require(clock.stamp(at: now) <= Self.start + Milliseconds(span + 500))
+        }
+    }
+
     @Test(arguments: combinations(of: 3))
     func noWrongClockKeepsAConnectedMajorityFromSelling(_ kinds: [Kind]) throws {
         var cluster = NodeCluster(nodes: 3)

@@ -233,6 +233,8 @@ import TestSupport
             "81007079",
             // The checks forgot the replay window, and a refund for a purged order.
             "778202529", "200000049",
+            // A clock that jumped to and fro let a fast leader run ahead, and one was set to 1960.
+            "904108744", "904104808",
         ])
         func formerFindingsPass(seed: String) throws {
             let result = try SimulationProcess.run(["run", seed])

@@ -76,7 +76,11 @@ package struct MajorityTime: Sendable {
         var proved = clock.atMost.map { stamp - $0 - LogClock.leeway } ?? .zero
         plant(.lateFramesCredited) { proved = stamp - clock.shown }
         guard proved > .zero || !credits.isEmpty else { return }
-        let credit = min(max(credits[member] ?? .zero, proved), stamp - clock.shown)
+        var kept = credits[member] ?? .zero
+        // A clock that is suddenly far beyond the log was set forward, so its credit has to be
+        // proved again. Otherwise each such jump would let the log run on for another leeway.
+        if clock.shown + kept > stamp + .seconds(1) { kept = .zero }
+        let credit = min(max(kept, proved), stamp - clock.shown)
         credits[member] = credit > .zero ? credit : nil
     }
 }
