@@ -235,6 +235,8 @@ import TestSupport
             "778202529", "200000049",
             // A clock that jumped to and fro let a fast leader run ahead, and one was set to 1960.
             "904108744", "904104808",
+            // The leader was still ending holds one by one.
+            "905206954",
         ])
         func formerFindingsPass(seed: String) throws {
             let result = try SimulationProcess.run(["run", seed])

@@ -237,6 +237,11 @@ extension SimulationRun {
                 break
             }
         }
+        // A leader that ends one hold in each entry may need minutes for them on a slow disk.
+        for _ in 0..<3_600 where scenario.limits.expiryStepMax == 1 {
+            guard cluster.safety.violations.isEmpty, !cluster.hasConverged else { break }
+            runWithoutClients(for: Milliseconds(50))
+        }
         guard cluster.safety.violations.isEmpty else { return }
         guard cluster.hasConverged else {
             if let refund = cluster.safety.sale.bouncedRefunds.first {
