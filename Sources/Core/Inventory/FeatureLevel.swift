@@ -27,8 +27,9 @@ package struct FeatureLevel: RawRepresentable, Hashable, Comparable, Sendable {
     package static let v12 = FeatureLevel(rawValue: 12)
     package static let v13 = FeatureLevel(rawValue: 13)
     package static let v14 = FeatureLevel(rawValue: 14)
-    /// The level of this program. Releases have levels 3 and 8 to 13, whose rules never change.
-    package static let current = v14
+    package static let v15 = FeatureLevel(rawValue: 15)
+    /// The level of this program. Releases have levels 3 and 8 to 14, whose rules never change.
+    package static let current = v15
 
     package static func < (a: FeatureLevel, b: FeatureLevel) -> Bool { a.rawValue < b.rawValue }
 }
@@ -173,6 +174,8 @@ extension FeatureLevel {
     var pricesSeats: Bool { self >= .v14 }
     /// Whether sellers can report unused money, the status of a payout, and disputes.
     package var relaysProviders: Bool { self >= .v14 }
+    /// Whether former price lists, and their entries in an event's log, cost only what differs.
+    var keepsPriceDifferences: Bool { self >= .v15 }
 }
 
 // Features that a leader doesn't use until every member supports them.
@@ -192,4 +195,5 @@ extension FeatureLevel {
     package var hasDisputes: Bool { self >= .v9 }
     package var hasLanguages: Bool { self >= .v10 }
     package var hasCallsInEntries: Bool { self >= .v14 }
+    package var hasOrderLookup: Bool { self >= .v15 }
 }

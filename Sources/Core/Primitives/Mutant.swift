@@ -146,6 +146,8 @@
     case seatAtRowPrice = "seat-at-row-price"
     /// After a change of prices, a pick's limit is still compared with the former prices.
     case pickedByFormerPrices = "picked-by-former-prices"
+    /// A former price list is read without its differences from the later ones.
+    case priceDifferencesIgnored = "price-differences-ignored"
 
     /// The cluster chooses seats for a buyer that are already taken.
     case takenSeatChosen = "taken-seat-chosen"
