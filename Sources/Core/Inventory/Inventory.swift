@@ -305,10 +305,11 @@ package struct Inventory: Sendable {
             system.changes = RowChanges()
         } else {
             changes = eventShards[shardIndex(shard)].takeChanges()
-            // The ledger finds cold orders by time, so the file needs an index for that.
-            changes.coldOrders.needsTimeIndex =
-                !eventShards[shardIndex(shard)].coldOrders.events.isEmpty
-                && appliedLevel.keepsLedger
+            // The ledger finds cold orders by time, and staff by texts, so the file needs indexes.
+            if !eventShards[shardIndex(shard)].coldOrders.events.isEmpty {
+                changes.coldOrders.needsTimeIndex = appliedLevel.keepsLedger
+                changes.coldOrders.needsLookupKeys = appliedLevel.hasOrderLookup
+            }
         }
         guard changes.count > 0 || idle == .writePosition else { return nil }
         let position = position(of: shard)

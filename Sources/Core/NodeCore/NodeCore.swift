@@ -47,6 +47,7 @@ package struct NodeCore: Sendable {
     var paymentWaiters = PaymentWaiters()
     var coldOrders = ColdOrderLoader()
     var coldOrderDamage = ColdOrderDamage()
+    var idle = IdleWatch()
 
     // This node's relation to the others.
     var clocks: Clocks
@@ -324,6 +325,7 @@ extension NodeCore {
         expirePurchases(&effects)
         expireProposals(&effects)
         watchColdOrders(&effects)
+        indexOrdersIfIdle()
         proposeExpiries(&effects)
         proposeRetirement(&effects)
         proposeWorkOfFeatures(&effects)

@@ -70,10 +70,10 @@ package final class ShardStore {
         _ deltas: [ShardDelta], _ betweenRows: @escaping () -> Void
     ) throws(StoreError) {
         guard let first = deltas.first, let last = deltas.last else { return }
-        try migrateIfNeeded(for: deltas)
         let transaction = WriteTransaction(
             statements: statements, shard: shard, indexes: first.appliedIndex...last.appliedIndex,
             betweenRows: betweenRows)
+        try migrateIfNeeded(for: deltas, transaction)
         do throws(StoreError) {
             try begin.run()
             try tables.saveDeltas(deltas, transaction)
@@ -88,10 +88,12 @@ package final class ShardStore {
     }
 
     /// Converts the file if it lacks a table for some of the rows.
-    private func migrateIfNeeded(for deltas: [ShardDelta]) throws(StoreError) {
+    private func migrateIfNeeded(for deltas: [ShardDelta], _ transaction: WriteTransaction)
+        throws(StoreError)
+    {
         let needed = formats.number(for: deltas, from: format)
         guard needed > format else { return }
-        try formats.convert(connection, of: shard, from: format, to: needed)
+        try formats.convert(in: transaction, from: format, to: needed)
         tables = ShardTables(of: shard, format: needed)
         format = needed
     }

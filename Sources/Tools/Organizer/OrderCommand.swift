@@ -34,7 +34,7 @@ package enum OrderCommand {
                 "show", "show an order with its payments, and the refunds that are owed",
                 parameters: [
                     .positional(
-                        "ID", "the order's id, number or reference, or a charge's or payout's id")
+                        "ID", "an order's id, number, reference, ticket code, charge or address")
                 ],
                 examples: ["holdfast order show 46DS-9KQ2", "holdfast order show pi_3Nq8…"]
             ) { arguments in

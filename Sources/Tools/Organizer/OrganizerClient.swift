@@ -68,6 +68,13 @@ struct OrganizerClient {
         return answer.status == 200 ? answer.document : nil
     }
 
+    /// Whether the read works now. It may be too new for the node, or for other members.
+    func answers(_ path: String) throws(CommandError) -> Bool {
+        var call = call(.get, path)
+        call.handledStatuses = [404, 503]
+        return try client.answerOfAnyNode(to: call).status == 200
+    }
+
     /// Creates a resource, or finds the one that the same request created earlier.
     /// - Parameter key: an explicit idempotency key, to create a second resource from the same
     ///   request.
@@ -196,43 +203,6 @@ func path(_ start: String, in group: GroupID?) -> String {
 /// A path of the API with an id that the user has typed.
 func path(_ start: String, _ id: String, _ end: String = "") -> String {
     "\(start)/\(percentEncoded(id))\(end)"
-}
-
-extension OrganizerClient {
-    /// The path of the order that has this id, this `number` or this `reference`.
-    ///
-    /// The API finds a number only within an event, and two orders may have the same one. So every
-    /// event is searched.
-    /// - Parameter orOfMoney: whether the reference of a payment or a payout will do otherwise.
-    func pathOfOrder(_ typed: String, orOfMoney: Bool = false) throws(CommandError) -> String {
-        if typed.lowercased().hasPrefix("ord_") { return path("/orders", typed) }
-        var query = [("limit", "200"), ("listed", "any")]
-        do throws(CommandError) {
-            _ = try read("/events?limit=1&listed=any")
-        } catch {
-            // Drop `listed=any` for a seller's key, which may see only the listed events.
-            if error.problem == .forbidden { query.removeLast() }
-        }
-        let events = try listInAllGroups("/events", query)
-        let number = OrderNumber(typed: typed)?.text
-        var matches: [OrderOverview] = []
-        for event in events.compactMap({ EventOverview($0).id }) {
-            matches += try list(path("/events", event, "/orders"), [("q", typed)])
-                .map(OrderOverview.init)
-        }
-        var found = matches.filter { $0.reference == typed || number != nil && $0.number == number }
-        if found.isEmpty, orOfMoney { found = matches.filter { $0.wasFound(byMoney: typed) } }
-        // Prefer orders that weren't exchanged, because an order's replacement has its reference
-        // too.
-        let current = found.filter { !$0.wasExchanged }
-        if !current.isEmpty { found = current }
-        if found.count == 1 { return path("/orders", found[0].id ?? "") }
-        let wanted = "the number or reference \(typed)"
-        guard !found.isEmpty else { throw CommandError("no order has \(wanted)") }
-        let rows = found.map { [$0.id, $0.event, $0.status, $0.user] }
-        writeToStandardError(textTable(["ORDER", "EVENT", "STATUS", "USER"], sparse: rows))
-        throw CommandError("\(found.count) orders have \(wanted); name one by its id")
-    }
 }
 
 extension CommandError {

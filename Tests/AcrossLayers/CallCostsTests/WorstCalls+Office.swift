@@ -38,6 +38,8 @@ extension WorstCalls {
                     Self.unknownFields(behind: #""time_zone":"Atlantis""#))
             ]
         case .listUserOrders: [Call(endpoint, "a full page", "/users/box/orders")]
+        case .searchOrders: [Call(endpoint, "a full page", "/orders/search?q=box&limit=1000")]
+        case .readEventTotals: [Call(endpoint, "a stadium", path(.sold, "/totals?latest=100"))]
         case .listUserHolds:
             [Call(endpoint, "of many", path(.sold, "/reservations?user_id=box"))]
         case .listEventOrders:

@@ -48,7 +48,8 @@ struct WorstCalls {
         case .readHold, .releaseHold, .readOrder, .cancelOrder, .amendOrder, .reissueOrder,
             .refundOrder, .listUserOrders, .reportPayout, .reportDispute,
             .listUserHolds, .listEventOrders, .listEventPayments, .settlePayment, .payOutRefund,
-            .listChanges, .webhook, .erasePersonalData, .listVenues, .amendVenue:
+            .listChanges, .webhook, .erasePersonalData, .listVenues, .amendVenue, .searchOrders,
+            .readEventTotals:
             orders(endpoint)
         case .beginSession: [Call(endpoint, "one", "/sessions")]
         case .setShop: [Call(endpoint, "one", "/shop", #"{"name":"n@"}"#)]

@@ -96,6 +96,30 @@ import Testing
         }
     }
 
+    /// Files that 0.6.0 wrote are searched as they are, and again after their conversion.
+    @Test func backOfficeReadsEqualAPlainScanAcrossAnUpgrade() throws {
+        let stage = try Stage(level: .v14)
+        let files = stage.coldFiles
+        func compare(oneTextIn step: Int) throws {
+            var reads = BackOfficeReads(
+                try files.started(), like: stage.repertoire.sale.inventory,
+                events: stage.repertoire.shows.map(\.event), files: files)
+            let texts = reads.texts.sorted()
+            try reads.expectSearches(
+                for: stride(from: 0, to: texts.count, by: step).map { texts[$0] })
+            try reads.expectTotalsAndFilters()
+        }
+        try compare(oneTextIn: 40)
+        #expect(files.format < ColdOrderLookupKeys.format)
+        var node = try files.started()
+        node.beginEntry(stage.repertoire.sale.index.next, stamp: node.clock, level: .current)
+        node.endEntry()
+        try files.write(node.shards.compactMap { node.takeDelta(of: $0, idle: .writePosition) })
+        #expect(files.shard.format == ColdOrderLookupKeys.format)
+        #expect(try files.shard.findDamage() == nil)
+        try compare(oneTextIn: 5)
+    }
+
     @Test func aSearchLeavesOutOtherOrganizations() throws {
         let user = try #require(
             pastShows.lazy.flatMap(\.holds).first { hold in
@@ -123,6 +147,7 @@ import Testing
         "DELETE FROM shelved_orders WHERE order_no = \(first)",
         "UPDATE shelved_orders SET linked = '[]'",
         "DELETE FROM shelved_keys WHERE kind = 4 AND order_no = \(first)",
+        "DELETE FROM shelved_keys WHERE kind = 9 AND order_no = \(first)",
         "UPDATE shelved_events SET order_count = order_count + 1",
     ])
     func bothChecksFindDamage(_ statement: String) throws {

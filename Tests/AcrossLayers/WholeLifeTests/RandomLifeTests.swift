@@ -33,6 +33,8 @@ private struct RandomLife {
     private var sale: Sale
     private var shows: [Show]
     private let files: Files
+    private var texts: Set<String> = []
+    private var sampling = PRNG(seed: 1)
     private static let attempts = CommandName.allCases.flatMap { command in
         command.attempts.map { (command: command, attempt: $0) }
     }
@@ -47,8 +49,24 @@ private struct RandomLife {
     }
 
     mutating func goOn(steps: Int) throws {
-        for _ in 0..<steps { step() }
+        for _ in 0..<steps / 2 { step() }
+        try compareReads()
+        for _ in 0..<steps / 2 { step() }
+        try compareReads()
         try restart()
+    }
+
+    /// The first call after a restart builds the indexes, and the second sees whether they have
+    /// followed the changes. All texts that have come or gone are searched for, and a few others.
+    private mutating func compareReads() throws {
+        var reads = BackOfficeReads(
+            sale.inventory, like: sale.inventory, events: shows.map(\.event))
+        let present = reads.texts
+        let others = present.sorted().filter { _ in sampling.next(below: 100) == 0 }
+        try reads.expectSearches(for: present.symmetricDifference(texts).sorted() + others)
+        try reads.expectTotalsAndFilters()
+        reads.expectHistories(at: shows[sampling.next(in: 0...shows.count - 1)].event)
+        (sale.inventory, texts) = (reads.node, present)
     }
 
     private mutating func step() {

@@ -49,6 +49,8 @@ private let reads: [(Endpoint, Answer)] = [
     (.readHold, .outcome(.hold(Sample.holdView(), .first))),
     (.readOrder, .outcome(.order(Sample.orderView(), .first))),
     (.listUserOrders, .orders(OrderPage(orders: [Sample.orderView()], next: nil))),
+    (.searchOrders, .orders(OrderPage(orders: [Sample.orderView()], next: nil))),
+    (.readEventTotals, .feature(.totals(EventTotals(event: Sample.orderView().event.content)))),
     (.listEventOrders, .eventOrders(Sample.eventOrders)),
     (.listEventPayments, .eventOrders(Sample.eventOrders)),
     (.readLedger, .feature(.ledger(LedgerPage(from: LedgerPosition(at: .zero), limit: 1)))),

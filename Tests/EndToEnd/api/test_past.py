@@ -40,6 +40,9 @@ def answers(shop, node):
         shop.ask("GET", f"{event}/seats/S-A-3/history", at=node)["data"][-1]["order_id"],
         [shop.ask("GET", f"/orders/{order}", at=node)["payments"] for order in shop.orders],
         rows(shop.client(node=node), "/ledger"),
+        [orders(f"/orders/search?q={text}") for text in ["ANN@example.com", "bob@example.com"]],
+        orders(f"{event}/orders?seat_id=S-A-3"), orders(f"{event}/orders?order_id={shop.orders[3]}"),
+        shop.ask("GET", f"{event}/totals", at=node),
     )
 
 
@@ -70,6 +73,7 @@ def test_past_orders_are_read_refunded_erased_and_restored(shop, tmp_path):
         await_backup(shop, tmp_path / "backup")
     changed = answers(shop, None)
     assert [holder for _, _, holder in changed[0][1]] == [None] * 10
+    assert [len(found) for found in changed[6]] == [10, 0]
     restore_cluster(shop, tmp_path / "backup", "--open")
     assert answers(shop, None) == changed
 

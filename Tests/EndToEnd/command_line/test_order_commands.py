@@ -45,9 +45,9 @@ def test_show_finds_the_order_of_any_charge_or_payout(cluster: Cluster) -> None:
     assert "review: two sellers may have" in sale.type("show", second)
     sale.report_payout("re_old", "failed")
     sale.report_payout("re_new", "pending")
-    for reference in (sale.charge, "re_old", "re_new"):
+    for reference in (sale.charge, "re_old", "re_new", sale.payment):
         assert sale.id in sale.type("show", reference)
-    for text in ("100", "Lee", "ann", "s-a-1", sale.charge[:-1]):
+    for text in ("100", "Lee", "s-a-1", sale.charge[:-1]):
         assert "no order has" in sale.type("show", text, code=1)
     assert "no order has" in sale.type("cancel", second, "--yes", code=1)
 

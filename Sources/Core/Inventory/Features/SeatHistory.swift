@@ -62,17 +62,17 @@ extension Inventory {
 }
 
 extension KernelView {
-    /// The event's orders that are in memory. An archived event's orders may be only on disk, but
-    /// the node loads those that concern the seat before it makes this read.
-    private func ordersInMemory(ofEvent index: EventIndex) -> [OrderIndex] {
-        let all = events[index].orders
-        return events[index].isArchived ? all.filter { orders.contains($0) } : all
+    /// At least the orders that concern the seat. An archived event's orders may be only on disk,
+    /// but the node loads those before it makes this read.
+    private func candidates(for seat: SeatIndex, ofEvent index: EventIndex) -> [OrderIndex] {
+        guard events[index].isArchived else { return orders(concerning: seat, ofEvent: index) }
+        return events[index].orders.filter { orders.contains($0) }
     }
 
     /// An archived event has no seats, so its orders decide whether the seat was booked at the end.
     fileprivate func lastState(of seat: SeatIndex, ofEvent index: EventIndex) -> SeatState {
         guard events[index].isArchived else { return events[index].state(of: seat) }
-        let isBooked = ordersInMemory(ofEvent: index).contains { orderIndex in
+        let isBooked = candidates(for: seat, ofEvent: index).contains { orderIndex in
             let order = orders[orderIndex].row
             return order.status == .confirmed && order.seats.contains(seat)
         }
@@ -91,7 +91,7 @@ extension KernelView {
         }
         // A stay is the moments of one order. Stays don't overlap, because an order gets the seat
         // only after the previous one lost it.
-        var stays: [[SeatHistoryView.Moment]] = ordersInMemory(ofEvent: index).compactMap {
+        var stays: [[SeatHistoryView.Moment]] = candidates(for: seat, ofEvent: index).compactMap {
             orderIndex in
             let exchangedAt = exchanges.isEmpty ? nil : exchanges[orderIndex]
             guard exchangedAt != nil || orders[orderIndex].hasHad(seat) else { return nil }
@@ -111,7 +111,7 @@ extension KernelView {
     private func exchanges(of seat: SeatIndex, ofEvent index: EventIndex) -> [OrderIndex: WallTime]
     {
         var exchanges: [OrderIndex: WallTime] = [:]
-        for orderIndex in ordersInMemory(ofEvent: index) {
+        for orderIndex in candidates(for: seat, ofEvent: index) {
             let order = orders[orderIndex].row
             // A move is an exchange for seats of another event. The old order records it. An
             // exchange within the event is recorded by the new order's hold.

@@ -22,7 +22,10 @@ package enum FeatureRead: Sendable {
     /// in the event's orders.
     case certificate(CertificateID, of: EventID, from: Int)
     indirect case ledger(LedgerPage)
-    case openRefunds(OpenRefundQuery)
+    indirect case openRefunds(OpenRefundQuery)
+    indirect case lookup(OrderLookup)
+    /// With the event's newest `latest` orders.
+    case totals(EventID, latest: Int)
 }
 
 /// Answers that only features' reads have.
@@ -41,6 +44,7 @@ package enum FeatureAnswer: Sendable {
     case openWishes([WishView], next: Int?)
     indirect case ledger(LedgerPage)
     case openRefunds(OpenRefundPage)
+    indirect case totals(EventTotals)
 }
 
 extension NodeCore {
@@ -62,6 +66,8 @@ extension NodeCore {
         case .ledger(let page): fill(page, in: organization)
         case .openRefunds(let query):
             .feature(.openRefunds(inventory.openRefunds(query, in: organization)))
+        case .lookup(let lookup): read(lookup, in: organization)
+        case .totals(let event, let latest): read(totalsOf: event, latest: latest)
         }
     }
 

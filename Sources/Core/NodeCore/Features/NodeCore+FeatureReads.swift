@@ -49,6 +49,7 @@ extension NodeCore {
 package enum DoorRead: Sendable {
     case attendance
     case tickets(fromSeat: Int, limit: Int)
+    case ticketsOfOrder(OrderID)
     case search(OrderSearch, skipped: Int)
     /// The event that a ticket's code belongs to.
     case event(ofCode: String)
@@ -65,6 +66,8 @@ extension NodeCore {
                 inventory.tickets(of: event, from: seat, limit: limit).map {
                     .feature(.tickets($0))
                 }
+            case .ticketsOfOrder(let order):
+                inventory.tickets(of: event, inOrder: order).map { .feature(.tickets($0)) }
             case .search(let search, let skipped):
                 inventory.tickets(of: event, matching: search, skipping: skipped).map {
                     .feature(.tickets($0))

@@ -24,7 +24,7 @@ extension ColdOrderReader {
             let numbers = try coldOrderNumbers(after: check.lastOrder, count: 128)
             if let last = numbers.last {
                 for cold in try orders(numbers) {
-                    try checkKeys(cold.keys + times(of: cold), of: cold)
+                    try checkKeys(keys(of: cold) + times(of: cold), of: cold)
                 }
                 check.lastOrder = last
                 return true
@@ -42,17 +42,19 @@ extension ColdOrderReader {
         } ?? false
     }
 
-    private typealias Keys = [(key: ColdOrderKey, rank: Int64)]
+    private func keys(of cold: ColdOrder) throws(StoreError) -> ColdOrderKeys {
+        cold.keys + (try format < ColdOrderLookupKeys.format ? [] : cold.lookupKeys)
+    }
 
     /// The order's keys in the index of the times at which money moved. Older formats have none.
-    private func times(of cold: ColdOrder) throws(StoreError) -> Keys {
+    private func times(of cold: ColdOrder) throws(StoreError) -> ColdOrderKeys {
         guard try format >= ColdOrderTimesTable.format else { return [] }
         return cold.movementTimes.map { (.movements, $0.rawValue) }
     }
 
     /// Checks that a search for each key finds the order. A key's `rank` sorts the orders that
     /// share it.
-    private func checkKeys(_ keys: Keys, of cold: ColdOrder) throws(StoreError) {
+    private func checkKeys(_ keys: ColdOrderKeys, of cold: ColdOrder) throws(StoreError) {
         for (key, rank) in keys {
             let cursor = ColdOrderCursor(rank: rank, order: cold.order.number)
             guard try cursors(ColdOrderSearch(key, from: cursor, count: 1)) == [cursor] else {
@@ -73,7 +75,9 @@ extension ColdOrderReader {
                 for (cold, digest) in try verifiedOrders(numbers) {
                     let sum = sums[cold.order.eventNumber] ?? (0, 0)
                     sums[cold.order.eventNumber] = (sum.count + 1, sum.digest &+ digest)
-                    for key in ColdOrderIndexTables.keys(of: cold) { keySum &+= key.hash }
+                    for row in ColdOrderIndexTables.rows(for: try keys(of: cold), of: cold) {
+                        keySum &+= row.hash
+                    }
                     try checkKeys(times(of: cold), of: cold)
                     for (table, rows) in RowNumbers(cold).byTable {
                         counts[table, default: 0] += rows.count
@@ -110,7 +114,7 @@ extension ColdOrderReader {
         }
     }
 
-    private func coldOrderNumbers(after last: UInt64, count: Int) throws(StoreError) -> [UInt64] {
+    func coldOrderNumbers(after last: UInt64, count: Int) throws(StoreError) -> [UInt64] {
         let rows = try connection.prepare(
             "SELECT order_no FROM shelved_orders WHERE order_no > ? ORDER BY 1 LIMIT ?")
         last.bind(to: rows)

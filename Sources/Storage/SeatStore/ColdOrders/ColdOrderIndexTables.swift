@@ -125,8 +125,8 @@ enum ColdOrderIndexTables: TableGroup {
 
     /// The order's rows in `shelved_keys`. The ids of orders, payments and refunds are left out,
     /// because their own tables have an index for them.
-    static func keys(of cold: ColdOrder) -> [Key] {
-        cold.keys.filter { $0.key.ownIndex == nil }.map {
+    static func rows(for keys: ColdOrderKeys, of cold: ColdOrder) -> [Key] {
+        keys.filter { $0.key.ownIndex == nil }.map {
             Key(
                 key: $0.key.column, kind: $0.key.kind.rawValue, rank: $0.rank,
                 order: cold.order.number)
@@ -149,22 +149,36 @@ enum ColdOrderIndexTables: TableGroup {
             changes.refunds.map(\.number), changes.terms.holds.map(\.holdNumber),
             changes.holdPrices.map(\.holdNumber))
         try mark(rows, asPresent: true, transaction)
-        var newKeys: [Key] = []
         for change in changes.coldOrders.orders {
             switch change {
-            case .makeCold(let cold):
-                try makeCold(cold, transaction)
-                newKeys += keys(of: cold)
+            case .makeCold(let cold): try makeCold(cold, transaction)
+            case .makeHot(let cold): try makeHot(cold, transaction)
+            }
+            transaction.betweenRows()
+        }
+        try saveKeys(\.keys, of: changes.coldOrders.orders, transaction)
+        for row in changes.coldOrders.events { try transaction.save(row, in: events) }
+    }
+
+    /// Inserts these keys of the orders that become cold, and deletes those of the others.
+    static func saveKeys(
+        _ list: (ColdOrder) -> ColdOrderKeys, of changes: [ColdOrderChanges.Change],
+        _ transaction: WriteTransaction
+    ) throws(StoreError) {
+        var newKeys: [Key] = []
+        for change in changes {
+            switch change {
+            case .makeCold(let cold): newKeys += rows(for: list(cold), of: cold)
             case .makeHot(let cold):
-                // The order returns to memory. Insert the pending keys first, because they may
-                // include its own, which `makeHot` deletes.
+                // Insert the pending keys first, because they may include this order's.
                 try insert(&newKeys, transaction)
-                try makeHot(cold, transaction)
+                for row in rows(for: list(cold), of: cold) {
+                    try transaction.delete(from: keys, row.key, row.kind, row.rank, row.order)
+                }
             }
             transaction.betweenRows()
         }
         try insert(&newKeys, transaction)
-        for row in changes.coldOrders.events { try transaction.save(row, in: events) }
     }
 
     /// Inserts the keys in sorted order, so that each page is written once, even if the cache can't
@@ -195,9 +209,6 @@ enum ColdOrderIndexTables: TableGroup {
         throws(StoreError)
     {
         try transaction.delete(from: orders, cold.order.number)
-        for row in keys(of: cold) {
-            try transaction.delete(from: keys, row.key, row.kind, row.rank, row.order)
-        }
         try mark(RowNumbers(cold), asPresent: true, transaction)
     }
 
@@ -258,6 +269,8 @@ enum ColdOrderIndexTables: TableGroup {
     }
 }
 
+typealias ColdOrderKeys = [(key: ColdOrderKey, rank: Int64)]
+
 /// Row numbers in each of the tables that hold a part of an order.
 struct RowNumbers {
     let byTable: [(GrowingTable, [UInt64])]
@@ -302,7 +315,8 @@ extension ColdOrderKey {
         case .payment: "SELECT order_no FROM payments WHERE payment_id = ?"
         case .refund:
             "SELECT order_no FROM refunds JOIN payments USING (payment_no) WHERE refund_id = ?"
-        case .hold, .holder, .subject, .event, .seat, .movements: nil
+        case .number: "SELECT order_no FROM shelved_orders WHERE order_no = ?"
+        case .hold, .holder, .subject, .event, .seat, .movements, .text: nil
         }
     }
 }

@@ -102,6 +102,9 @@ extension ColdOrderReader: ColdOrderFile {
         let first = search.first
         // Ids of orders, payments and refunds are indexed by their own tables.
         if let sql = key.ownIndex { return try order(withID: key, sql) }
+        if key.kind == .text, try format < ColdOrderLookupKeys.format {
+            return try cursors(scanningFor: search)
+        }
         let byKey = """
             SELECT rank, order_no FROM shelved_keys k
             WHERE key = ? AND kind = ? AND (rank, order_no) >= (?, ?) AND (?5 IS NULL OR EXISTS (
@@ -125,14 +128,16 @@ extension ColdOrderReader: ColdOrderFile {
         return found
     }
 
-    /// Finds the cold order that has this id of an order, payment or refund. Other orders are
-    /// skipped, because those are in memory or have been purged.
+    /// Finds the cold order that has this number, or this id of an order, payment or refund. Other
+    /// orders are skipped, because those are in memory or have been purged.
     private func order(withID key: ColdOrderKey, _ sql: StaticString) throws(StoreError)
         -> [ColdOrderCursor]
     {
         let group = try group
         let id =
-            if key.kind == .order {
+            if key.kind == .number {
+                "\(key.bits)"
+            } else if key.kind == .order {
                 OrderID(group: group, shard: shard, bits: key.bits).text
             } else if key.kind == .payment {
                 PaymentID(group: group, shard: shard, bits: key.bits).text

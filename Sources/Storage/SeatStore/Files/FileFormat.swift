@@ -85,9 +85,10 @@ package struct FileFormat: Sendable {
     }
 
     /// Converts the file in one transaction. If the process ends in between, it stays as it was.
-    func convert(
-        _ connection: Connection, of shard: ShardID, from found: Int, to number: Int
-    ) throws(StoreError) {
+    func convert(in transaction: WriteTransaction, from found: Int, to number: Int)
+        throws(StoreError)
+    {
+        let (connection, shard) = (transaction.statements.connection, transaction.shard)
         try connection.execute("BEGIN IMMEDIATE")
         do throws(StoreError) {
             for statement in statements(of: shard, from: found, to: number) {
@@ -96,9 +97,13 @@ package struct FileFormat: Sendable {
             try connection.execute(
                 """
                 UPDATE meta SET format_version = \(number);
-                PRAGMA user_version = \(number);
-                COMMIT
+                PRAGMA user_version = \(number)
                 """)
+            for group in shard.isSystem ? ShardTables.ofSystem : ShardTables.ofEvents
+            where (found + 1...number).contains(group.format) {
+                try group.fill(transaction)
+            }
+            try connection.execute("COMMIT")
         } catch {
             connection.rollBack()
             throw error

@@ -12,6 +12,7 @@ struct ShardTables {
         EventLogTable.self, CheckInTable.self, WishTables.self,
         ScheduledCancellationFormat.self, ColdOrderIndexTables.self, PublicAllotmentTable.self,
         VoidCheckInTable.self, AddedFieldsTable.self, ColdOrderTimesTable.self,
+        ColdOrderLookupKeys.self,
     ]
     static let ofSystem: [any TableGroup.Type] = [
         VenueTable.self, WebhookTable.self, MembersTable.self, AgreementTable.self,

@@ -14,6 +14,9 @@ protocol TableGroup: SendableMetatype {
     /// Whether a file must have these tables to store the changes.
     static func isNeeded(for changes: RowChanges) -> Bool
 
+    /// Derives rows from those that a file has when it is converted to this format.
+    static func fill(_ transaction: WriteTransaction) throws(StoreError)
+
     /// Called once for each event that a batch changes, after the event's own row is written.
     static func saveEvent(_ row: EventRow, _ transaction: WriteTransaction) throws(StoreError)
     /// Called for each delta, after the batch's events, seats, holds and orders are written.
@@ -31,6 +34,7 @@ protocol TableGroup: SendableMetatype {
 
 extension TableGroup {
     static var views: String { "" }
+    static func fill(_: WriteTransaction) {}
     static func saveEvent(_: EventRow, _: WriteTransaction) {}
     static func save(_: RowChanges, _: WriteTransaction) {}
     static func archive(_: UInt32, _: WriteTransaction) {}

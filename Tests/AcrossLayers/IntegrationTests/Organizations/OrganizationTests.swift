@@ -97,6 +97,7 @@ private struct Belongings {
             ("cancelOrder", .post("/orders/\(order)/cancel")),
             ("listEventOrders", .get(event + "/orders")),
             ("listEventOrders", .get(event + "/orders").with("Accept", "text/csv")),
+            ("readEventTotals", .get(event + "/totals")),
             ("listEventPayments", .get(event + "/payments")),
             ("listEventPayments", .get(event + "/payments").with("Accept", "text/csv")),
             ("resendTickets", .post(event + "/resend", #"{"email":"a@example.org"}"#)),
@@ -112,7 +113,7 @@ private struct Belongings {
     var lists: [(route: String, path: String, id: String)] {
         [
             ("listEvents", "/events", tenant.event), ("listUserOrders", "/users/u/orders", order),
-            ("listVenues", "/venues", tenant.venue),
+            ("listVenues", "/venues", tenant.venue), ("searchOrders", "/orders/search?q=u", order),
             ("readLedger", "/ledger", tenant.event),
             ("listOpenRefunds", "/ledger/owed", tenant.event),
             ("listChanges", "/changes", tenant.event), ("listKeys", "/keys", tenant.admin.id),
@@ -163,7 +164,8 @@ extension ClusterTests {
                     tried.insert(route)
                 }
                 for (route, path, id) in globe.lists {
-                    let list = Call.get(path + "?consistency=linearizable")
+                    let separator = path.contains("?") ? "&" : "?"
+                    let list = Call.get(path + separator + "consistency=linearizable")
                     #expect(try ask(list, globe.tenant).text.contains(id), "\(route)")
                     #expect(try cluster.persist(list.asAdmin).text.contains(id), "\(route)")
                     let foreign = try ask(list, rose)

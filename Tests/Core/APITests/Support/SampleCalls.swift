@@ -17,7 +17,7 @@ func sampleTarget(of endpoint: Endpoint) -> String {
             .readOperatorPage,
             .readSeatingPlan, .readLastDay, .listProblems, .reportHealth,
             .readPageFile, .readPaymentForm, .issueKey, .listKeys, .readOrganizerPage,
-            .readDoorPage, .readLedger, .listOpenRefunds, .returnFromPayment:
+            .readDoorPage, .readLedger, .listOpenRefunds, .returnFromPayment, .searchOrders:
             ""
         case .removeMember: "2"
         case .listVenues, .beginSession, .setShop, .readShop, .listGroups, .advanceClock: ""
@@ -25,7 +25,7 @@ func sampleTarget(of endpoint: Endpoint) -> String {
         case .searchTickets, .readTicketEvent: Sample.eventText
         case .readVenue, .amendVenue, .setDrawing, .readDrawing: Sample.venueText
         case .readEvent, .amendEvent, .setBlocked, .readSeatMap, .hold, .listEventOrders,
-            .listEventPayments, .followEvent, .listUserHolds, .readSeatHistory:
+            .listEventPayments, .followEvent, .listUserHolds, .readSeatHistory, .readEventTotals:
             Sample.eventText
         case .setAllotment, .listAllotments, .readEventLog: Sample.eventText
         case .issueCertificate, .readCertificate, .resendTickets: Sample.eventText
@@ -50,6 +50,7 @@ func sampleTarget(of endpoint: Endpoint) -> String {
     if endpoint == .readCertificate {
         return path.replacing("fans", with: CertificateID(beside: Sample.event, bits: 1).text)
     }
+    if endpoint == .searchOrders { return path + "?q=u" }
     return endpoint == .listUserHolds ? path + "?user_id=u" : path
 }
 

@@ -43,7 +43,7 @@ extension SampleSale {
         "readCertificate $closed $certificate", "letOut $event $code", "erasePersonalData ann",
         "readTicketEvent $event $code", "listOpenWishes $wished",
         "readLedger", "listOpenRefunds", "listChanges", "listChanges as:$ann",
-        "listEventOrders $event",
+        "listEventOrders $event", "searchOrders", "readEventTotals $event",
         "listEventOrders $event as:$till",
     ]
 

@@ -45,13 +45,15 @@ extension RouteGroup {
             Route(
                 .listTickets, .get, "/events/{id}/admissions/list", for: .door,
                 "List the digests of an event's valid tickets", [.read, .largeResponse],
-                query: [.limit(ticketCounts), .cursor], answers: [.json(.ok, .ticketDigestPage)],
+                query: [.orderFilter, .limit(ticketCounts), .cursor],
+                answers: [.json(.ok, .ticketDigestPage)],
                 refusals: [.eventArchived]
             ) { request, _ throws(Problem) in
                 let query = try request.query()
-                let page = DoorRead.tickets(
+                let all = DoorRead.tickets(
                     fromSeat: try query.cursor(OffsetCursor.skipped) ?? 0,
                     limit: try query.limit(ticketCounts) ?? ticketCounts.upperBound)
+                let page = request.filter("order_id", query).map(DoorRead.ticketsOfOrder) ?? all
                 return try request.read(
                     .feature(.door(try request.id(.event), page)), query, byDefault: .linearizable)
             },

@@ -32,7 +32,7 @@ struct RouteGroup: Sendable {
         .wishes,
         .holds, .payments,
         .sellerPayments,
-        .orders,
+        .orders, .backOffice,
         .corrections, .ledger,
         .personalData,
         .sessions, .resending,

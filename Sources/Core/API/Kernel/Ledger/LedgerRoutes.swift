@@ -27,8 +27,10 @@ extension RouteGroup {
             Route(
                 .listOpenRefunds, .get, "/ledger/owed", for: .seller,
                 "List the refunds that haven't reached their buyers", [.read, .largeResponse],
-                query: [.limit(QueryParameters.pageSizes), .cursor],
-                answers: [.json(.ok, .owedRefunds)]
+                query: [
+                    DescribedParameter("event_id", .string), .orderFilter,
+                    .limit(QueryParameters.pageSizes), .cursor,
+                ], answers: [.json(.ok, .owedRefunds)]
             ) { request, _ throws(Problem) in
                 let query = try request.query()
                 let last = try query.cursor { text in
@@ -38,9 +40,11 @@ extension RouteGroup {
                 }
                 let limit = try query.limit(QueryParameters.pageSizes) ?? .max
                 // Organizers see all open refunds, and a seller only those of their own sales.
-                let page = OpenRefundQuery(
+                var page = OpenRefundQuery(
                     after: last, limit: min(limit, OpenRefundPage.countMax),
                     seller: request.incoming.isByOrganizer ? nil : request.incoming.owner)
+                page.event = request.filter("event_id", query)
+                page.order = request.filter("order_id", query)
                 return try request.read(
                     .feature(.openRefunds(page)), query, byDefault: .linearizable)
             },

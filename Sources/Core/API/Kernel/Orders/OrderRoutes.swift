@@ -97,7 +97,8 @@ extension RouteGroup {
     private static let eventOrderParameters = [
         DescribedParameter("status", .oneOf(OrderStatus.all.map(\.apiName))),
         DescribedParameter("q", .text(bytesMin: 0, bytesMax: QueryParameters.searchBytesMax)),
-        .limit(QueryParameters.pageSizes), .cursor,
+        .orderFilter, DescribedParameter("seat_id", .string), .limit(QueryParameters.pageSizes),
+        .cursor,
     ]
 }
 
@@ -125,7 +126,8 @@ private struct OrderChangeBody: RequestBody {
 
 extension Request {
     fileprivate mutating func readEventOrders() throws(Problem) -> Decision {
-        try read(.eventOrders(try incoming.eventOrderQuery()), byDefault: .linearizable)
+        _ = filter("order_id", try query()) as OrderID?
+        return try read(.eventOrders(try incoming.eventOrderQuery()), byDefault: .linearizable)
     }
 }
 
@@ -142,6 +144,9 @@ extension Incoming {
         // them.
         query.isTable = wantsCSV
         query.hasMovements = endpoint == .listEventPayments && !query.isTable
+        query.filter = OrderFilter(
+            order: parameters.filter("order_id"),
+            seat: (try? parameters.text("seat_id"))?.normalized.nilIfEmpty)
         let search = try parameters.search()
         if !search.words.isEmpty { query.search = OrderSearch(search.text) }
         return query
@@ -176,7 +181,7 @@ extension NamedSchema {
         ]
     ) { CancellationBody(seatsMax: $0.seatsOfAnyRequestMax).schema }
 
-    fileprivate static let orderPage = order.page("OrderPage")
+    static let orderPage = order.page("OrderPage")
 }
 
 extension Rendering {
@@ -201,8 +206,7 @@ extension Rendering {
             onlyEvent == nil || $0.event.content.event.event == onlyEvent
         }
         let next = page.next.map(OrderCursor.text)
-        // This route admits only admin keys and buyers' tokens. A caller without a token is
-        // therefore an admin, and sees the fields that are only for sellers.
+        // These routes admit only buyers' tokens, and keys that may see the fields for sellers.
         return uncached(.orderPage, (orders, next), isForSeller: incoming.buyer == nil)
     }
 

@@ -69,6 +69,20 @@ extension Inventory {
             shard.features.doors.tickets(ofEvent: event, layout, from: seat, limit: limit, shard)
         }
     }
+
+    /// The valid tickets of one order. Nil if the event is unknown or archived.
+    package func tickets(of id: EventID, inOrder orderID: OrderID) -> TicketPage? {
+        read(live: id) { shard, event, layout in
+            var page = TicketPage(layout: layout, tickets: [], next: nil)
+            guard let order = shard.orderIndex(orderID), !shard.events[event].isCancelled,
+                shard.orders[order].row.eventIndex == event
+            else { return page }
+            page.tickets = shard.orders[order].row.seats.sorted()
+                .filter { shard.order(booking: $0, ofEvent: event) == order }
+                .map { shard.features.doors.listedTicket(for: $0, inOrder: order, shard) }
+            return page
+        }
+    }
 }
 
 extension Doors {

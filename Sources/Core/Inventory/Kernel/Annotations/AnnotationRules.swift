@@ -17,6 +17,7 @@ extension EventShard {
     }
 
     mutating func annotate(_ hold: HoldRow, with change: Annotations?) {
+        if change != nil, let order = hold.orderIndex { lookupIndex.didChange(order) }
         annotate(hold: hold.number, of: hold.user, eventNumber: hold.eventNumber, with: change)
     }
 

@@ -199,7 +199,7 @@ extension EventShard {
         return (former + (coldOrders.laterOrders[index] ?? [])).filter { orders.contains($0) }
     }
 
-    private func coldOrder(_ index: OrderIndex) -> ColdOrder {
+    func coldOrder(_ index: OrderIndex) -> ColdOrder {
         var cold = ColdOrder(orders[index].row)
         for payment in orders[index].payments {
             cold.payments.append(payments[payment].row)

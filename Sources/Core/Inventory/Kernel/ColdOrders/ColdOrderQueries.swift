@@ -73,7 +73,8 @@ extension Inventory {
         mayEndEarly: Bool = true
     ) -> [ColdOrderQuery] {
         queries(in: id.shard) { shard in
-            guard let event = shard.eventIndex(id) else { return nil }
+            // Pending orders are never cold.
+            guard let event = shard.eventIndex(id), status != .pending else { return nil }
             let count = shard.events[event].orderCount
             let first = min(skipped, count)
             let end = min(count, first + max(limit, EventShard.ordersScannedMax))
@@ -240,7 +241,7 @@ extension EventShard {
     /// or enough.
     /// - Parameter isEnough: gets the rank up to which the orders are loaded, and says whether
     ///   those suffice. A *rank* sorts the orders that share a key, for example by creation.
-    fileprivate func query(
+    func query(
         _ key: ColdOrderKey, in organization: String? = nil, from rank: Int64 = .min,
         count: Int = ColdOrderQuery.ordersMax, isEnough: (Int64) -> Bool = { _ in false }
     ) -> ColdOrderQuery.Subject? {

@@ -49,7 +49,7 @@ package struct ColdOrder: Sendable {
         let ids =
             [
                 ColdOrderKey(order.id), ColdOrderKey(order.hold),
-                ColdOrderKey(event: order.eventNumber),
+                ColdOrderKey(number: order.number), ColdOrderKey(event: order.eventNumber),
             ]
             + payments.map { ColdOrderKey($0.id) } + refunds.map { ColdOrderKey($0.id) }
         let seats = order.seats + order.cancelledSeats + order.moves.flatMap(\.seats)
@@ -81,6 +81,10 @@ package struct ColdOrderKey: Hashable, Sendable {
         case seat = 7
         /// Ranked by the times of the order's movements of money. Files have a table for these.
         case movements = 8
+        /// One of the `lookupTexts`.
+        case text = 9
+        /// The order's number in its shard, which a ticket code gives.
+        case number = 10
     }
 
     package static let movements = ColdOrderKey(.movements, 0)
@@ -94,6 +98,12 @@ package struct ColdOrderKey: Hashable, Sendable {
     init(_ id: RefundID) { self.init(.refund, id.bits) }
     init(_ id: HoldID) { self.init(.hold, id.bits) }
     init(holder: String) { self.init(.holder, KeyDigest.of(.holder, holder)) }
+    init(number: UInt64) { self.init(.number, UInt128(number)) }
+    init(text: String) {
+        var hash = StableHash(seed: 83)
+        hash.combine(text)
+        self.init(.text, UInt128(hash.value))
+    }
     package init(event: UInt32) { self.init(.event, UInt128(event) << 32) }
     init(event: UInt32, seat: SeatIndex) {
         self.init(.seat, UInt128(event) << 32 | UInt128(seat.rawValue))
@@ -168,6 +178,8 @@ package struct ColdOrderChanges: Sendable {
     package var addsColdOrders = false
     /// Whether the file should index its cold orders by time, which earlier versions can't read.
     package var needsTimeIndex = false
+    /// The same for the `lookupKeys`.
+    package var needsLookupKeys = false
     package init() {}
 
     package var count: Int { orders.count + events.count }

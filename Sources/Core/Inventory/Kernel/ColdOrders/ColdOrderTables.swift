@@ -79,10 +79,11 @@ extension ColdOrderFile {
 extension ColdOrderTables: ColdOrderFile {
     func cursors(_ search: ColdOrderSearch) -> [ColdOrderCursor] {
         let all = orders.flatMap { number, cold in
+            let keys = search.key.kind == .text ? cold.lookupKeys : cold.keys
             let ranks =
                 search.key == .movements
                 ? cold.movementTimes.map(\.rawValue)
-                : cold.keys.filter { $0.key == search.key }.map(\.rank)
+                : keys.filter { $0.key == search.key }.map(\.rank)
             return ranks.map { ColdOrderCursor(rank: $0, order: number) }
         }
         return Array(all.filter { $0 >= search.first }.sorted().prefix(search.count))

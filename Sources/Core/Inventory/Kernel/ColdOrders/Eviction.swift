@@ -64,6 +64,7 @@ extension EventShard {
         if let row = cold.terms { insertTerms(row, nil) }
         if let row = cold.prices { holdPrices[hold] = row }
         indexSuccessor(index)
+        lookupIndex.add(cold)
         indexExchangeLink(ofOrder: index)
         coldOrders.copies[hold] = ColdOrderCache.Copy(order: index, isWritten: true)
         changeList(ofEvent: cold.order.eventIndex) { list in

@@ -83,6 +83,7 @@ extension EventShard {
         annotate(
             hold: row.holdNumber, of: orders[index].row.holder, eventNumber: row.eventNumber,
             with: change)
+        lookupIndex.didChange(index)
         if row.status == .pending {
             // Only a pay-later order can be changed while it is pending.
             appendToFeed(.orderReserved, ofOrder: index, at: now)

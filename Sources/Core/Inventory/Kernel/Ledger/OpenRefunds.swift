@@ -49,6 +49,9 @@ package struct OpenRefundQuery: Sendable {
     var limit: Int
     /// If set, only the refunds that this seller may pay out.
     var seller: String?
+    /// If set, only the refunds that are owed for this event's seats, or for this order's.
+    package var event: EventID?
+    package var order: OrderID?
     package init(after: OpenRefundPage.Position?, limit: Int, seller: String? = nil) {
         self.after = after
         self.limit = limit
@@ -95,7 +98,7 @@ extension Inventory {
                 let event = read(
                     id.shard,
                     { shard in shard.orderIndex(id).map { shard.view(ofOrder: $0).event } }
-                )
+                ), query.event ?? event.content.event.event == event.content.event.event
             else { return }
             page.rows.append((refund, event.content))
         }
@@ -104,7 +107,7 @@ extension Inventory {
 
     /// Orders with due refunds are never cold, but their creditors' orders may be.
     package func queries(for query: OpenRefundQuery, in organization: String?) -> [ColdOrderQuery] {
-        var found: [ColdOrderQuery] = []
+        var found = query.order.map { queries(forReading: $0) } ?? []
         _ = walkOpenRefunds(query, in: organization) { found += queries(forCreditorOf: $0, in: $1) }
         return found
     }
@@ -116,11 +119,14 @@ extension Inventory {
         var last = query.after
         var count = 0
         var scanned = 0
+        let ofOrder = query.order.map { refunds(owedFor: $0) }
         for id in shards.dropLast() where id >= query.after?.shard ?? id {
             let lastSeenNumber = id == query.after?.shard ? query.after?.number ?? 0 : 0
             // A page ends when it has `limit` refunds, or has looked at too many.
             let isFull = read(id) { shard -> Bool? in
-                let due = shard.dueRefunds.numbers
+                let due =
+                    ofOrder?.filter { $0.shard == id }.map(\.refund).sorted()[...]
+                    ?? shard.dueRefunds(for: query.event)
                 for index in due[due.partitionIndex { $0.number > lastSeenNumber }...] {
                     if count == query.limit || scanned == Self.responseItemsMax { return true }
                     last = (id, index.number)
@@ -147,14 +153,18 @@ extension Inventory {
     }
 
     func openRefunds(of order: OrderView) -> [OpenRefund] {
-        var left = refunds(countedBy: order.id).map { (order.id.shard, $0) }
-        var found: [OpenRefund] = []
+        refunds(owedFor: order.id).compactMap { openRefund($0.refund, in: $0.shard) }
+    }
+
+    private func refunds(owedFor order: OrderID) -> [(shard: ShardID, refund: RefundIndex)] {
+        var left = refunds(countedBy: order).map { (order.shard, $0) }
+        var found: [(ShardID, RefundIndex)] = []
         while let (shard, index) = left.popLast() {
             // A refund that was passed on to another event is replaced by that event's refunds.
             if let others = refunds(making: index, in: shard) {
                 left += others
-            } else if let refund = openRefund(index, in: shard) {
-                found.append(refund)
+            } else {
+                found.append((shard, index))
             }
         }
         return found.reversed()
@@ -180,6 +190,26 @@ extension Inventory {
 }
 
 extension EventShard {
+    /// Keeps the event's `dueRefunds` and `dueRefundsAfterMoves` up to date.
+    mutating func listByEvent(_ row: RefundRow, isDue: Bool) {
+        let index = RefundIndex(number: row.number)
+        let event = orders[orderIndex(ofPayment: row.paymentIndex)].row.eventIndex
+        _ = isDue ? events[event].dueRefunds.insert(index) : events[event].dueRefunds.remove(index)
+        let hasMoved = isDue && !orders[beneficiary(ofRefund: index)].row.moves.isEmpty
+        _ = hasMoved ? dueRefundsAfterMoves.insert(index) : dueRefundsAfterMoves.remove(index)
+    }
+
+    /// The due refunds that may be owed for the event's seats, or all of them. By rising number.
+    fileprivate func dueRefunds(for id: EventID?) -> ArraySlice<RefundIndex> {
+        guard let id else { return dueRefunds.numbers }
+        guard let event = eventIndex(id) else { return dueRefundsAfterMoves.numbers }
+        let own = events[event].dueRefunds.numbers
+        let others = dueRefundsAfterMoves.numbers.filter {
+            orders[orderIndex(ofPayment: refunds[$0].row.paymentIndex)].row.eventIndex != event
+        }
+        return others.isEmpty ? own : (own + others).sorted()[...]
+    }
+
     /// The refund's open amount, and what it waits for. Nil if the buyer has the money.
     func openRefund(_ index: RefundIndex) -> OpenRefund? {
         let row = refunds[index].row

@@ -33,6 +33,19 @@ package struct OrderedSeat: Hashable, Sendable {
     }
 }
 
+/// Narrows an event's orders to a few, without going through the others.
+package struct OrderFilter: Sendable {
+    package var order: OrderID?
+    /// The name of a seat that the order has. At an archived event, cancelled orders count too.
+    package var seat: String?
+    package init(order: OrderID? = nil, seat: String? = nil) {
+        self.order = order
+        self.seat = seat
+    }
+
+    package var isEmpty: Bool { order == nil && seat == nil }
+}
+
 extension Inventory {
     /// The most seats and prices in one response, because encoding them takes time.
     static let responseItemsMax = 10_000
@@ -67,12 +80,13 @@ extension Inventory {
     ///   table.
     package func orders(
         ofEvent id: EventID, skipping skipped: Int, status: OrderStatus?, limit: Int,
-        hasSeats: Bool = true, hasMovements: Bool = false, matching search: OrderSearch? = nil
+        hasSeats: Bool = true, hasMovements: Bool = false, matching search: OrderSearch? = nil,
+        filter: OrderFilter = OrderFilter()
     ) -> (orders: [OrderMoney], next: Int?)? {
         guard let (shardNumber, event) = locate(id) else { return nil }
         var page = eventShards[shardNumber].orders(
             ofEvent: event, skipping: skipped, status: status, limit: limit, hasSeats: hasSeats,
-            matching: search)
+            matching: search, filter: filter)
         for row in page.orders.indices {
             page.orders[row].order = withLinks(page.orders[row].order)
             guard hasMovements else { continue }
@@ -104,7 +118,8 @@ extension EventShard {
     {
         let event = events[index]
         var slots: [UInt64: HoldSlot] = [:]
-        for seat in event.states.indices {
+        for (seat, state) in event.states.enumerated()
+        where state == .held || state == .paymentPending {
             guard let slot = event.claim(of: SeatIndex(UInt32(seat))), holds[slot].row.number > last
             else { continue }
             let status = status(ofHold: slot, at: clock)
@@ -127,23 +142,25 @@ extension EventShard {
     /// See `Inventory.orders`.
     fileprivate func orders(
         ofEvent event: EventIndex, skipping skipped: Int, status: OrderStatus?, limit: Int,
-        hasSeats: Bool, matching search: OrderSearch?
+        hasSeats: Bool, matching search: OrderSearch?, filter: OrderFilter
     ) -> (orders: [OrderMoney], next: Int?) {
-        let all = events[event].orders
+        let all = filter.isEmpty ? events[event].orders : orders(ofEvent: event, with: filter)
         var found: [OrderMoney] = []
-        var next = min(skipped, all.count)
+        // An event is only archived once nothing is pending, and its list may then be incomplete.
+        if status == .pending, events[event].isArchived { return ([], nil) }
+        var offsets = offsets(in: all, from: min(skipped, all.count), status: status)
         // If a status is rare, a single read must not go through a whole stadium's orders.
-        let end = min(all.count, next + max(limit, Self.ordersScannedMax))
+        var ordersLeft = max(limit, Self.ordersScannedMax)
         // A seat with its price takes as long to encode as ten seats that are only named.
         var itemsLeft = hasSeats ? Inventory.responseItemsMax / 10 : Inventory.responseItemsMax
         // Nil without a search. A search has its own limit of work for one page.
         var pass = search?.pass(overEvent: event, in: self)
         var bytesLeft = Self.coldBytesScannedMax
-        while next < end, found.count < limit, itemsLeft > 0, bytesLeft > 0,
-            pass?.effortLeft ?? 1 > 0
+        while ordersLeft > 0, found.count < limit, itemsLeft > 0, bytesLeft > 0,
+            pass?.effortLeft ?? 1 > 0, let offset = offsets.popFirst()
         {
-            let index = all[next]
-            next += 1
+            let index = all[offset]
+            ordersLeft -= 1
             if events[event].isArchived { bytesLeft -= bytes(ofOrder: index) }
             if let status, orders[index].row.status != status { continue }
             if pass?.finds(order: index, in: self) == false { continue }
@@ -151,7 +168,38 @@ extension EventShard {
             itemsLeft -= order.order.seats.count + order.order.payments.count
             found.append(order)
         }
-        return (found, next < all.count ? next : nil)
+        return (found, offsets.first)
+    }
+
+    /// The offsets of the orders that may have the status. A pending order has an open payment.
+    private func offsets(in all: [OrderIndex], from first: Int, status: OrderStatus?)
+        -> AnyRandomAccessCollection<Int>
+    {
+        guard status == .pending, openPayments.numbers.count <= Self.ordersScannedMax else {
+            return AnyRandomAccessCollection(first..<all.count)
+        }
+        let offsets = openPayments.numbers.compactMap { payment -> Int? in
+            let order = orderIndex(ofPayment: payment)
+            let offset = all.partitionIndex { $0 >= order }
+            return (first..<all.count).contains(offset) && all[offset] == order ? offset : nil
+        }
+        return AnyRandomAccessCollection(Set(offsets).sorted())
+    }
+
+    private func orders(ofEvent event: EventIndex, with filter: OrderFilter) -> [OrderIndex] {
+        let seat = filter.seat.flatMap { events[event].content?.layout.index(ofSeat: $0) }
+        guard seat != nil || filter.seat == nil else { return [] }
+        var all = events[event].orders
+        if let id = filter.order {
+            all = rawIndex(of: id).map { [$0] } ?? []
+        } else if let seat, !events[event].isArchived {
+            let hold = events[event].claim(of: seat)
+            all = hold.flatMap { holds.row(at: $0).orderIndex }.map { [$0] } ?? []
+        }
+        return all.filter { index in
+            orders.contains(index) && orders[index].row.eventIndex == event
+                && seat.map(orders[index].row.seats.contains) != false
+        }
     }
 
     private func money(withViewOfOrder index: OrderIndex, hasSeats: Bool) -> OrderMoney {

@@ -67,7 +67,11 @@ extension EventShard {
         // An order has no hold once its event is archived.
         if orders[index].holdSlot == nil { prepareChange(ofArchivedOrder: index) }
         events[event].money -= money(ofOrder: index)
+        let hasSales = events[event].sales != nil
+        if hasSales { addSales(ofOrder: index, times: -1) }
         change(&self)
+        if hasSales { addSales(ofOrder: index, times: 1) }
+        lookupIndex.didChange(index)
         events[event].money += money(ofOrder: index)
     }
 

@@ -43,6 +43,7 @@ struct EventShard: Rules, Sendable {
     var ordersByUser = NumbersByUser<OrderIndex>()
     /// Whether each user's later orders have later times. A restore may set the clock back.
     var areOrdersByTime = true
+    var lookupIndex = LookupIndex()
     /// Orders by their hold's id, for holds that were removed when their event was archived.
     var archivedHolds = IDTable<OrderIndex>()
     /// The payments by the times of their movements of money, for reading the ledger.
@@ -78,6 +79,8 @@ struct EventShard: Rules, Sendable {
     var eventCounts = EventCounts()
     var openPayments = SortedNumbers<PaymentIndex>()
     var dueRefunds = SortedNumbers<RefundIndex>()
+    /// Those that may be owed for another event's seats, because their order has moved some there.
+    var dueRefundsAfterMoves = SortedNumbers<RefundIndex>()
     /// Refunds whose ids a rule has derived, so that no command names them. `takeDerivedRefunds`
     /// collects them.
     var derivedRefunds: [RefundID] = []

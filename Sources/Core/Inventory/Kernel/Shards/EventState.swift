@@ -48,6 +48,10 @@ struct EventState: Sendable {
     var indexesHoldsByUser = false
     /// The free seats by price. Nil unless a feature has asked for them.
     var stock: PriceStock?
+    /// Nil until a client has asked for the event's totals.
+    var sales: CountedSales?
+    /// The shard's `dueRefunds` that belong to this event's payments.
+    var dueRefunds = SortedNumbers<RefundIndex>()
 
     private static let noClaim = UInt32.max
 

@@ -246,6 +246,7 @@ extension EventShard {
         change +=
             isDue && needsPassingOn ? refundsToPassOn.insert(index) : refundsToPassOn.remove(index)
         adjustAwaitedCount(change, payment: row.paymentIndex)
+        listByEvent(row, isDue: isDue && !needsPassingOn)
     }
 
     mutating func updateRefund(_ index: RefundIndex, _ change: (inout RefundRow) -> Void) {

@@ -19,6 +19,7 @@ protocol KernelView {
     func eventIndex(_ id: EventID) -> EventIndex?
     func annotations(ofHold number: UInt64) -> Annotations
     func isArchived(order index: OrderIndex) -> Bool
+    func orders(concerning seat: SeatIndex, ofEvent event: EventIndex) -> [OrderIndex]
 }
 
 /// For features that tell the feed's readers about changes.

@@ -27,10 +27,9 @@ extension NodeCore {
         case .by(let requester, let inner):
             // Check the requester's rights first, which needs only the event and not its orders.
             // Otherwise any API key could make the node load the orders of another organization.
-            if case .eventOrders = inner, refusal(of: inner.traits, to: requester) != nil {
-                return []
-            }
-            return queries(for: inner, in: requester.organization)
+            let queries = queries(for: inner, in: requester.organization)
+            guard !queries.isEmpty, case .event = inner.traits.subject else { return queries }
+            return refusal(of: inner.traits, to: requester) == nil ? queries : []
         case .hold(let id): return inventory.queries(for: id)
         case .order(let id): return inventory.queries(forReading: id)
         // One order more than the limit shows whether there is a next page.
@@ -38,6 +37,9 @@ extension NodeCore {
             return inventory.queries(
                 forOrdersOf: query.user, in: organization, after: query.after,
                 limit: query.limit + 1)
+        case .eventOrders(let query) where !query.filter.isEmpty:
+            return query.filter.order.map { inventory.queries(forReading: $0) }
+                ?? queries(for: .seatHistory(seat: query.filter.seat ?? "", of: query.event))
         // A search may skip most orders, so it needs as many as it may examine, not just one page.
         case .eventOrders(let query):
             return inventory.queries(
@@ -58,6 +60,11 @@ extension NodeCore {
                 forOrdersOf: event, skipping: offset, limit: CertificatePage.ordersMax,
                 mayEndEarly: false)
         case .feature(.ledger(let page)): return inventory.queries(for: page, in: organization)
+        case .feature(.lookup(let lookup)):
+            return inventory.appliedLevel.hasOrderLookup
+                ? inventory.queries(for: lookup, in: organization) : []
+        case .feature(.totals(let event, let latest)):
+            return inventory.queries(forTotalsOf: event, latest: latest)
         case .feature(.openRefunds(let query)):
             return inventory.queries(for: query, in: organization)
         case .feature(.seatHistory(let name, let event)):

@@ -304,6 +304,7 @@ package struct EventOrderQuery: Sendable {
     package var isTable = false
     package var hasMovements = false
     package var search: OrderSearch?
+    package var filter = OrderFilter()
     package init(event: EventID, skipped: Int, status: OrderStatus?, limit: Int) {
         self.event = event
         self.skipped = skipped

@@ -95,14 +95,14 @@ extension ReadOperation {
             .liveHolds(let event, _, _),
             .feature(.allotments(let event)), .feature(.seatHistory(_, let event)),
             .feature(.eventLog(let event, _, _)), .feature(.certificate(_, let event, _)),
-            .feature(.waitingRoom(.drawEntries(let event, _))):
+            .feature(.waitingRoom(.drawEntries(let event, _))), .feature(.totals(let event, _)):
             .init(.event(event), .backOffice)
         case .eventOrders(let query): .init(.event(query.event), .backOffice)
         case .hold(let hold): .init(.hold(hold), .sale)
         case .order(let order): .init(.order(order), .sale)
         case .events, .feature(.keys(.catchUp)), .feature(.shop(nil)): .init(.own, .sale)
         case .orders, .changes, .feature(.venues), .feature(.keys(.list)), .feature(.ledger),
-            .feature(.openRefunds):
+            .feature(.openRefunds), .feature(.lookup):
             .init(.own, .backOffice)
         case .by(_, let operation): operation.traits
         }

@@ -101,13 +101,17 @@ extension NodeCore {
         giveUp(reads.expire(askedBefore: oldest), &effects)
     }
 
-    /// Builds the index of an event's holds by user, if the read needs it. Few events are ever
-    /// asked for a user's holds, so the index is built on first use.
+    /// Builds an index that the read needs, or takes one step of that. Sales don't keep these
+    /// indexes, because few of them are ever used.
     private mutating func buildIndexIfNeeded(_ operation: ReadOperation) {
         if case .userHolds(_, let event) = operation, isOurs(event) {
             inventory.indexHoldsByUser(ofEvent: event)
         }
-        if case .by(let requester, let inner) = operation, case .userHolds = inner,
+        if case .feature(.totals(let event, _)) = operation, isOurs(event) {
+            inventory.countSales(of: event)
+        }
+        if case .feature(.lookup) = operation { inventory.indexOrders() }
+        if case .by(let requester, let inner) = operation, inner.needsIndex,
             refusal(of: inner.traits, to: requester) == nil
         {
             buildIndexIfNeeded(inner)
@@ -157,7 +161,7 @@ extension NodeCore {
                 inventory.orders(
                     ofEvent: query.event, skipping: query.skipped, status: query.status,
                     limit: query.limit, hasSeats: query.isTable, hasMovements: query.hasMovements,
-                    matching: query.search
+                    matching: query.search, filter: query.filter
                 ).map { .eventOrders(EventOrderPage(orders: $0.orders, next: $0.next)) }
             }
         case .changes(let query): changes(query, in: organization)
@@ -187,7 +191,12 @@ extension NodeCore {
     private func page(_ query: OrderQuery, in organization: String?) -> OrderPage {
         let found = inventory.orders(
             ofUser: query.user, in: organization, after: query.after, limit: query.limit + 1)
-        let orders = firstPage(of: found, query.limit) { $0.seats.count }
+        return page(of: found, query.limit)
+    }
+
+    /// - Parameter found: has more than `limit` orders if there is a next page.
+    func page(of found: [OrderView], _ limit: Int) -> OrderPage {
+        let orders = firstPage(of: found, limit) { $0.seats.count }
         guard orders.count < found.count else { return OrderPage(orders: found, next: nil) }
         return OrderPage(
             orders: orders,
@@ -237,5 +246,14 @@ extension NodeCore {
                 defer { partsLeft -= parts(element) }
                 return partsLeft > 0
             })
+    }
+}
+
+extension ReadOperation {
+    fileprivate var needsIndex: Bool {
+        if case .userHolds = self { return true }
+        if case .feature(.totals) = self { return true }
+        if case .feature(.lookup) = self { return true }
+        return false
     }
 }

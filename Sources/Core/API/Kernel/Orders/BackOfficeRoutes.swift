@@ -1,0 +1,95 @@
+import HTTPProtocol
+import Inventory
+import NodeCore
+import Primitives
+
+extension RouteGroup {
+    /// The reads that spare a back office from going through all orders.
+    static let backOffice = RouteGroup(
+        routes: [
+            Route(
+                .searchOrders, .get, "/orders/search", for: .seller, "Find orders in all events",
+                [.read, .largeResponse],
+                query: [
+                    DescribedParameter(
+                        "q", .text(bytesMin: 1, bytesMax: lookupBytesMax), isRequired: true),
+                    .limit(QueryParameters.pageSizes), .cursor,
+                ], answers: [.json(.ok, .orderPage)]
+            ) { request, _ throws(Problem) in
+                let query = try request.query()
+                guard let text = try query.text("q"), 1...lookupBytesMax ~= text.utf8.count else {
+                    throw .invalid("q", "must have 1 to \(lookupBytesMax) bytes")
+                }
+                let lookup = OrderLookup(
+                    text, after: try query.cursor(OrderCursor.position),
+                    limit: try query.limit(QueryParameters.pageSizes) ?? 100)
+                return try request.read(.feature(.lookup(lookup)), query, byDefault: .linearizable)
+            },
+            Route(
+                .readEventTotals, .get, "/events/{id}/totals", for: .seller, limit: .orders,
+                "Sum an event's sales", [.read, .largeResponse],
+                query: [DescribedParameter("latest", .integer(latestCounts))],
+                answers: [.json(.ok, .eventTotals)]
+            ) { request, _ throws(Problem) in
+                let query = try request.query()
+                let totals = FeatureRead.totals(
+                    try request.id(.event), latest: try query.integer("latest", latestCounts) ?? 0)
+                return try request.read(.feature(totals), query, byDefault: .linearizable)
+            },
+        ],
+        documents: [.eventTotals, .sectionTotals],
+        response: { answer, rendering in
+            guard case .feature(.totals(let totals)) = answer else { return nil }
+            return rendering.uncached(.eventTotals, totals, isForSeller: true)
+        })
+
+    /// More than any reference or address may have.
+    private static let lookupBytesMax = 1_024
+    private static let latestCounts = 0...100
+}
+
+extension NamedSchema {
+    fileprivate static let eventTotals = ResponseBody<EventTotals>("EventTotals") {
+        totals, fields in
+        fields.always("event_id", totals?.event.event.event)
+        fields.always("currency", totals?.event.event.currency, as: .currency)
+        fields.always("order_count", totals?.orderCount)
+        fields.always("sold", totals?.sections.reduce(0) { $0 + $1.sold.count })
+        fields.always("revenue", totals?.sections.reduce(0) { $0 + $1.sold.revenue })
+        fields.list("sections", totals?.sections, .sectionTotals)
+        fields.list("latest_orders", totals?.latestOrders, .order)
+    }
+
+    fileprivate static let sectionTotals = ResponseBody<(id: String, sold: SoldSeats)>(
+        "SectionTotals"
+    ) { section, fields in
+        fields.always("section_id", section?.id)
+        fields.always("sold", section?.sold.count)
+        fields.always("revenue", section?.sold.revenue)
+    }
+}
+
+extension DescribedParameter {
+    static let orderFilter = DescribedParameter("order_id", .string)
+}
+
+extension QueryParameters {
+    /// The id in a parameter that narrows a released list. Nil if it is missing or invalid.
+    func filter<Kind>(_ name: StaticString) -> ResourceID<Kind>? {
+        (try? text(name)).flatMap { ResourceID($0) }
+    }
+}
+
+extension Request {
+    /// The same, with a warning for an invalid value. That is no error, because a program that is
+    /// older than the parameter may use its name for something else.
+    mutating func filter<Kind>(_ name: StaticString, _ query: QueryParameters) -> ResourceID<Kind>?
+    {
+        let id: ResourceID<Kind>? = query.filter(name)
+        if id == nil, query.parameters.contains(where: { $0.name == "\(name)" }) {
+            incoming.decoding.ignored.addInvalid(
+                "\(name)", .invalid("\(name)", "must be one id"), wasAccepted: true)
+        }
+        return id
+    }
+}
