@@ -1,6 +1,7 @@
 // Keeps unsaved work in the browser, and brings a hall to the cluster exactly once.
 import { call, newKey, NoAnswer, Refusal } from "../common/api.js";
 import { allGroups, eachGroup, inGroup } from "../common/groups.js";
+import { withinLimits } from "../common/progress.js";
 import { hallFrom } from "./reading.js";
 import { drawingOf, isSameDrawing, venueOf } from "./writing.js";
 
@@ -27,8 +28,10 @@ export class Conflict extends Error {
 }
 
 /** @param {string} key @param {AbortSignal} signal @returns {Ask} */
-export const asker = (key, signal) => (method, path, options) =>
-  call(method, path, { ...options, key, signal });
+export const asker = (key, signal) => (method, path, options) => {
+  const attempt = () => call(method, path, { ...options, key, signal });
+  return method === "GET" ? withinLimits(attempt, signal) : attempt();
+};
 
 /** @param {string} slot a venue's id, or "new" */
 const placeOf = (slot) => `holdfast-editor-1-${slot}`;

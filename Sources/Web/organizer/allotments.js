@@ -1,6 +1,7 @@
 // A show's presales, which the API calls allotments, and the seats that are held back.
 import { blocked, free, Seats } from "../buyer/seats.js";
 import { pause } from "../common/api.js";
+import { withinLimits } from "../common/progress.js";
 import { venueOf } from "./seating.js";
 import { ask, isCashier, isRefusal, keep, kept, key, read, readAll } from "./session.js";
 import { isAhead } from "./zones.js";
@@ -90,8 +91,9 @@ export async function block(event, ids, how) {
 export async function heldBackSeats(event, signal) {
   /** @type {Map<string, string>} */
   const owners = new Map();
-  for (const { type, changes } of await readAll(`/events/${event}/log`, signal)) {
-    for (const id of type === "seats.blocked" ? changes.seat_ids : []) {
+  const log = await readAll(`/events/${event}/log`, signal, { type: "seats.blocked" });
+  for (const { changes } of log) {
+    for (const id of changes.seat_ids) {
       if (changes.blocked) owners.set(id, changes.allotment ?? "");
       else owners.delete(id);
     }
@@ -121,6 +123,6 @@ export async function loadPresaleSeats(staged, { allotment, code }, signal) {
       if (!document.hidden) await seats.load(signal).then(tell, () => {});
     }
   };
-  await seats.load(signal);
+  await withinLimits(() => seats.load(signal), signal);
   return /** @type {import("./types.js").Seats} */ (seats);
 }

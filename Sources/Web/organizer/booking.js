@@ -5,6 +5,7 @@ import { Refusal } from "../common/api.js";
 import { commitAt, isAboutField } from "../common/commit.js";
 import { total } from "./amounts.js";
 import { explain, Mistake } from "./controls.js";
+import { lookUp, ordersWithSeat } from "./finding.js";
 import { ask, isRefusal, keep, kept, read, readAll } from "./session.js";
 import { nameAndDate } from "./zones.js";
 
@@ -99,14 +100,18 @@ async function newsOfChange(booking) {
 
 /**
  * Returns the id of the first order.
- * @param {string} place @param {Booking} booking @returns {Promise<string>}
+ * @param {string} place @param {Booking} booking
+ * @param {Hold[]} [holds] the parts' holds, if the cluster has only just sent them
+ * @returns {Promise<string>}
  */
-export async function book(place, booking) {
+export async function book(place, booking, holds = []) {
   store(place, booking, Date.now() + resumeWithinMs);
   try {
     const ids = [];
     if (booking.kind === "payment" && booking.parts.length > 1) await checkAmounts(booking);
-    for (const part of booking.parts) ids.push(await bookPart(part, booking));
+    for (const [index, part] of booking.parts.entries()) {
+      ids.push(await bookPart(part, holds[index] ?? await holdOf(part), booking));
+    }
     forget(place, booking);
     return ids[0];
   } catch (error) {
@@ -139,9 +144,9 @@ const holdOf = async ({ event, hold }) => (typeof hold === "string" ? read(`/res
 const holdsOf = async ({ parts }) => (await Promise.all(parts.map((part) =>
   holdOf(part).catch((error) => (isFinal(error) ? [] : Promise.reject(error)))))).flat();
 
-/** @param {Part} part @param {Booking} booking @returns {Promise<string>} */
-async function bookPart(part, { kind, key, method }) {
-  const hold = await holdOf(part), { amount, currency } = hold;
+/** @param {Part} part @param {Hold} hold @param {Booking} booking @returns {Promise<string>} */
+async function bookPart(part, hold, { kind, key, method }) {
+  const { amount, currency } = hold;
   const order = await orderOf(hold);
   // The order may have been exchanged or refunded since, which is no reason to undo the others.
   if (order?.confirmed_at && (kind !== "payment" || order.payment?.reference === key)) {
@@ -172,8 +177,14 @@ const pricesChanged = ({ amount, currency }) => new Mistake(
 export async function orderOf(hold, signal) {
   if (hold.status === "held") return undefined;
   if (hold.order_id) return read(`/orders/${hold.order_id}`, signal);
-  const orders = await readAll(`/events/${hold.event_id}/orders`, signal, { q: hold.user_id });
-  return orders.find((order) => order.hold_id === hold.hold_id);
+  const { event_id: event, user_id: q } = hold;
+  const isIts = (/** @type {Order} */ order) => order.hold_id === hold.hold_id;
+  const pending = hold.status === "payment_pending"
+    && (await ordersWithSeat(event, hold.seat_ids[0], signal)).find(isIts);
+  if (pending) return pending;
+  const { orders, isComplete } = await lookUp(q, signal, event);
+  return (isComplete || orders.some(isIts) ? orders
+    : await readAll(`/events/${event}/orders`, signal, { q })).find(isIts);
 }
 
 /** @param {Order} order @param {object} body @returns {Promise<Order>} */

@@ -59,6 +59,16 @@ export async function holdBasket(basket) {
 }
 
 /**
+ * Whether the sale's only hold has the chosen seats with their types.
+ * @param {Basket} basket
+ */
+export function isHeldAsChosen(basket) {
+  const held = entryOf(basket.slot(basket.source))?.hold?.seats ?? [], lines = basket.lines();
+  return basket.dates.length === 1 && held.length === lines.length && lines.every(({ id, type }) =>
+    held.some((one) => one.seat_id === id && one.ticket_type === (type?.id ?? null)));
+}
+
+/**
  * Replaces the chosen seats with the best ones, and returns what there is to say about them.
  * @param {Basket} basket @param {{quantity: number}} pick
  */
@@ -97,7 +107,7 @@ function annotations(basket) {
 /**
  * Gives the holds their buyer and their final prices.
  * @param {Basket} basket @param {import("./booking.js").Booking["kind"]} kind
- * @returns {Promise<import("./booking.js").Booking>}
+ * @returns {Promise<{booking: import("./booking.js").Booking, holds: import("./types.js").Hold[]}>}
  */
 export async function checkOut(basket, kind) {
   const { dates, due, returned, venue, fields, show } = basket, loss = await holdBasket(basket);
@@ -115,9 +125,11 @@ export async function checkOut(basket, kind) {
     const amount = total(charges[index]) - worth(returned?.seats ?? []);
     parts.push({ event: slot.event, hold: String(entryOf(slot)?.hold?.hold_id), amount });
   }
+  const holds = dates.flatMap((date) => entryOf(basket.slot(date))?.hold ?? []);
   handOver();
   const about = [
     nameSeats(venue, charges[0].map(({ id }) => id)), ...dates.map((one) => nameAndDate(one.show)),
   ];
-  return { kind, key: newKey(), parts, method: fields.method, currency: show.currency, about };
+  const { method } = fields, { currency } = show;
+  return { booking: { kind, key: newKey(), parts, method, currency, about }, holds };
 }

@@ -28,10 +28,10 @@ export async function expectedAt(show, signal) {
     order.status === "confirmed" || hasReservation(order, "pending");
   if (show.status !== "cancelled") return orders.filter(isLive);
   // The log names the seats that were given back, but not those that went with the show.
-  /** @type {{type: string, order_id: string, seat_ids: string[]}[]} */
-  const log = await readAll(`${path}/log`, signal);
-  const returned = new Set(log.filter(({ type }) => type === "order.cancelled")
-    .flatMap((entry) => entry.seat_ids.map((seat) => `${entry.order_id}/${seat}`)));
+  /** @type {{order_id: string, seat_ids: string[]}[]} */
+  const log = await readAll(`${path}/log`, signal, { type: "order.cancelled" });
+  const returned = new Set(
+    log.flatMap((entry) => entry.seat_ids.map((seat) => `${entry.order_id}/${seat}`)));
   return orders.filter((order) =>
     isLive(order) || order.status === "cancelled" || hasReservation(order, "cancelled"))
     .map((order) => {

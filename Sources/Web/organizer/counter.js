@@ -6,10 +6,11 @@ import { tooMany } from "./checkout.js";
 import {
   button, card, counted, entry, form, hint, input, Mistake, note, select,
 } from "./controls.js";
+import { ordersWithSeat } from "./finding.js";
 import { isReserved } from "./orders.js";
 import { buyerOf } from "./payouts.js";
 import { seatName } from "./seating.js";
-import { isCashier, keep, kept, readAll, refresh } from "./session.js";
+import { isCashier, keep, kept, refresh } from "./session.js";
 import { isAhead, when } from "./zones.js";
 
 /**
@@ -165,13 +166,12 @@ export function bestSeats(sale, seats, source, signal) {
  */
 export async function whoseSeat(show, { venue, states }, seat, signal) {
   const name = seatName(venue, seat), id = venue.id(seat);
-  const isSold = states[seat] === booked, status = isSold ? "confirmed" : "pending";
+  const isSold = states[seat] === booked;
   if (!isSold && states[seat] !== held) {
     return hint(`${name} is blocked, or belongs to another sale.`);
   }
-  /** @type {import("./types.js").Order[]} */
-  const orders = await readAll(`/events/${show.event_id}/orders`, signal, { q: id, status });
-  const order = orders.find((one) => one.seat_ids.includes(id) && (isSold || isReserved(one)));
+  const order = (await ordersWithSeat(show.event_id, id, signal)).find((one) =>
+    one.seat_ids.includes(id) && (isSold ? one.status === "confirmed" : isReserved(one)));
   if (!isSold && !order) return hint(`${name} is in somebody’s basket.`);
   return make("p", {}, `${name} is ${isSold ? "sold" : "reserved"}`,
     order ? [": ", make("a", { href: `#order/${order.order_id}` }, buyerOf(order))] : ".");

@@ -32,9 +32,9 @@ export const byTime = (movements) =>
  * @param {{event_id: string, order_id?: string}} subject @param {AbortSignal} signal
  * @returns {Promise<import("./types.js").MoneyRow[]>}
  */
-export async function moneyOf({ event_id: event, order_id: order }, signal) {
-  const rows = await readAll(`/events/${event}/payments`, signal, order ? { q: order } : {});
-  return rows.filter((row) => !order || row.order_id === order);
+export function moneyOf({ event_id: event, order_id: order }, signal) {
+  // An older node ignores `order_id`, and finds the order by `q`.
+  return readAll(`/events/${event}/payments`, signal, order ? { order_id: order, q: order } : {});
 }
 
 /** @param {{event_id: string}} show @param {AbortSignal} signal */

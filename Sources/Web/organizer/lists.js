@@ -8,8 +8,8 @@ import { downloadMovements, downloadOrders, fileName } from "./downloads.js";
 import { table } from "./figures.js";
 import { byWay, moneyTable, movementsOf, wayOf } from "./ledger.js";
 import { buyerOf, owedAt } from "./payouts.js";
-import { soldBySection } from "./sales.js";
 import { nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
+import { soldBySection } from "./totals.js";
 import { when } from "./zones.js";
 
 /**

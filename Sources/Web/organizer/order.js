@@ -11,8 +11,10 @@ import { byTime, kinds, moneyOf, wayOf } from "./ledger.js";
 import { isReserved, orderBadge } from "./orders.js";
 import { buyerOf, recordedPayouts, refundsOfOrder } from "./payouts.js";
 import { reservationCard } from "./reservations.js";
-import { nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
-import { ask, isCashier, isRefusal, keep, mayUndo, read, refresh, watch } from "./session.js";
+import { hallOf, nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
+import {
+  ask, isCashier, isRefusal, keep, mayUndo, passOn, read, refresh, takePassed, watch,
+} from "./session.js";
 import { datesCard, datesOfSale } from "./subscriptions.js";
 import { Ticks } from "./ticks.js";
 import { admissionsOf, readOrder, usedWarning } from "./used.js";
@@ -61,9 +63,11 @@ function wayBack(orders) {
 /**
  * What is owed and what has moved, for the order and those before it.
  * @param {Order[]} orders from `withOrigins` @param {Show} show @param {AbortSignal} signal
+ * @param {boolean} isAtTill the buyer is still there, so the payments are read only on request
  */
-async function moneyCards(orders, show, signal) {
-  const lists = isCashier() ? [] : await Promise.all(orders.map((one) => moneyOf(one, signal)));
+async function moneyCards(orders, show, signal, isAtTill) {
+  const lists = isCashier() || isAtTill ? []
+    : await Promise.all(orders.map((one) => moneyOf(one, signal)));
   const all = lists.flat();
   // Only an older node names no creditor.
   const owed = new Map(orders.flatMap((order) => (order.open_refunds ?? []).map((one) =>
@@ -80,6 +84,7 @@ async function moneyCards(orders, show, signal) {
     ...await refundsOfOrder([...owed.values()], signal),
     rows.length > 0 && card("Money", table(["Time and reference", "Movement", "Amount"], rows)),
     recordedPayouts(all),
+    isAtTill && !isCashier() && make("div.actions.screen", {}, button("Show payments", refresh)),
   ];
 }
 
@@ -104,13 +109,13 @@ function receipt(orders) {
  * @type {import("./app.js").View}
  */
 export async function showOrder(main, [id, occasion], signal) {
-  const order = await readOrder(id, signal);
+  const { show: tillsShow } = takePassed(), order = await readOrder(id, signal);
+  const isAtTill = tillsShow?.event_id === order.event_id;
   /** @type {Show} */
-  const show = await read(`/events/${order.event_id}`, signal);
-  const [hall, orders] =
-    await Promise.all([read(`/venues/${show.venue_id}`, signal), withOrigins(order, signal)]);
-  const [admitted, dates] =
-    await Promise.all([admissionsOf(order, signal), datesOfSale({ order, show }, signal)]);
+  const show = isAtTill ? tillsShow : await read(`/events/${order.event_id}`, signal);
+  const [hall, orders, admitted, dates] = await Promise.all([hallOf(show, signal),
+    withOrigins(order, signal), admissionsOf(order, show, signal),
+    datesOfSale({ order, show }, signal)]);
   const isValid = order.status === "confirmed", venue = venueOf({ show, hall });
   const [badge, details, accounts] = [make("span"), make("div"), make("div.stack")];
   let shown = "", isRefunding = false;
@@ -127,7 +132,8 @@ export async function showOrder(main, [id, occasion], signal) {
   await watch(accounts, 2_000, signal, async () => {
     if (shown && !isRefunding) return;
     const current = shown ? await withOrigins(await read(`/orders/${id}`, signal), signal) : orders;
-    if (shown !== JSON.stringify(current)) draw(current, await moneyCards(current, show, signal));
+    if (shown === JSON.stringify(current)) return;
+    draw(current, await moneyCards(current, show, signal, isAtTill));
   });
   const sold = dates.map((one) => one.order).filter(({ status }) => status === "confirmed");
   // A subscriber's reservations are corrected together.
@@ -162,6 +168,7 @@ function seatsCard(orders, show, venue, admitted) {
   }
   function exchange() {
     keep(`returned/${order.order_id}`, selected().map((seat) => seat.seat_id));
+    passOn({ show, orders });
     location.hash = `#exchange/${order.order_id}`;
   }
   const lines = order.seats.map((seat) => {

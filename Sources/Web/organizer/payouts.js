@@ -39,9 +39,16 @@ const reasons = {
 /** @param {Pick<OwedRefund, "holder"> | undefined} order */
 export const buyerOf = (order) => order?.holder?.name || order?.holder?.email || "No name";
 
+/** @param {number} countMax @returns {Record<string, string>} */
+const pageFor = (countMax) => (countMax === Infinity ? {} : { limit: String(countMax) });
+
 /** @param {string} event @param {AbortSignal} signal @returns {Promise<OwedRefund[]>} */
-export const owedAt = async (event, signal) =>
-  (await readAll(inGroupOf(event, "/ledger/owed"), signal)).filter((one) => one.event_id === event);
+export const owedAt = (event, signal, countMax = Infinity) => readAll(
+  inGroupOf(event, "/ledger/owed"), signal, { event_id: event, ...pageFor(countMax) }, countMax);
+
+/** @param {AbortSignal} signal @returns {Promise<OwedRefund[]>} */
+export const owedAnywhere = (signal, countMax = Infinity) =>
+  readMerged("/ledger/owed", signal, pageFor(countMax), countMax);
 
 /** @param {OwedRefund} refund */
 const isOurs = ({ waits_for: wait }) => wait === "payout" || wait === "review";
@@ -123,11 +130,32 @@ const list = (heading, refunds, arePayable = false) => refunds.length > 0 && car
     hint(`${counted(rest.length, "more refund")}: ${money(total(rest), currency)}`)));
 
 /** @param {OwedRefund[]} refunds @param {(refund: OwedRefund) => boolean} mayPay */
-export const openRefunds = (refunds, mayPay = () => true) => [
+const openRefunds = (refunds, mayPay = () => true) => [
   list("Refunds for you to pay out", refunds.filter((one) => isOurs(one) && mayPay(one)), true),
   list("Refunds for a manager to pay out", refunds.filter((one) => isOurs(one) && !mayPay(one))),
   list("Refunds that are waiting", refunds.filter((one) => !isOurs(one))),
 ];
+
+/**
+ * A list that begins with the first refunds, because a cancelled stadium owes 20 MB of them. It is
+ * hidden if nothing is owed. Once the user has asked for all, `update` leaves it alone.
+ * @param {(countMax: number) => Promise<OwedRefund[]>} readOwed
+ */
+export function owedList(readOwed) {
+  const element = make("div.stack", { hidden: true });
+  let shown = "", isWhole = false;
+  /** @param {number} countMax */
+  async function draw(countMax) {
+    const owed = await readOwed(countMax), text = JSON.stringify([owed, countMax]);
+    if (text === shown || isWhole) return;
+    [shown, isWhole] = [text, countMax === Infinity];
+    element.hidden = owed.length === 0;
+    fill(element, owed.length >= countMax && make("div.actions", {},
+      hint("These are only the first refunds. Later ones may be for you to pay out."),
+      button("Read all refunds", () => draw(Infinity))), openRefunds(owed));
+  }
+  return { element, update: async () => (isWhole ? undefined : draw(shownMax)) };
+}
 
 /**
  * An order's refunds. A cashier's list of what is owed has exactly those that they may pay out.
@@ -135,9 +163,12 @@ export const openRefunds = (refunds, mayPay = () => true) => [
  */
 export async function refundsOfOrder(refunds, signal) {
   if (!isCashier() || !refunds.some(isOurs)) return openRefunds(refunds);
+  const ids = [...new Set(refunds.filter(isOurs).map((one) => one.order_id))];
   // An older node refuses the list, and decides only when the payout is recorded.
-  const own = await readAll(inGroupOf(refunds[0].event_id, "/ledger/owed"), signal)
-    .catch((error) => (isRefusal(error, "forbidden") ? refunds : Promise.reject(error)));
+  const own = await eachOf(ids,
+    (id) => readAll(inGroupOf(id, "/ledger/owed"), signal, { order_id: id }))
+    .then((lists) => lists.flat(),
+      (error) => (isRefusal(error, "forbidden") ? refunds : Promise.reject(error)));
   return openRefunds(refunds, ({ refund_id: id }) => own.some((one) => one.refund_id === id));
 }
 
@@ -146,8 +177,7 @@ export async function refundsOfOrder(refunds, signal) {
  * @type {import("./app.js").View}
  */
 export async function showRefunds(main, _, signal) {
-  /** @type {OwedRefund[]} */
-  const owed = (await readMerged("/ledger/owed", signal)).filter(isOurs);
+  const owed = (await owedAnywhere(signal)).filter(isOurs);
   const shows = await eachOf([...new Set(owed.map((one) => one.event_id))],
     (id) => read(`/events/${id}`, signal));
   const text = input({ type: "search" }), lists = make("div.stack");

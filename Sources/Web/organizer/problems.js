@@ -8,6 +8,8 @@ import { when } from "./zones.js";
 
 const everyMs = 10_000;
 let shown = "";
+/** @type {string | undefined} */
+let askedWith;
 /** The keys with which the page has learnt the payment providers of all groups. */
 const informed = new Set();
 
@@ -22,7 +24,7 @@ async function showSimulation() {
   document.getElementById("simulated")?.toggleAttribute("hidden", !isSimulated);
 }
 
-export async function showProblems() {
+async function update() {
   showSimulation().catch(() => {});
   const used = key();
   const groups = used && !isCashier() ? await allGroups().catch(() => [0]) : [];
@@ -38,4 +40,10 @@ export async function showProblems() {
   }));
 }
 
-setInterval(() => document.hidden || showProblems(), everyMs);
+/** Asks only after the key has changed, because the timer keeps the list up to date. */
+export function showProblems() {
+  if (key() !== askedWith) update();
+  askedWith = key();
+}
+
+setInterval(() => document.hidden || update(), everyMs);

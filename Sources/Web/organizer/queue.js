@@ -28,9 +28,8 @@ async function readSettings(id, signal) {
     if (!isRefusal(error, "not_found")) throw error;
   });
   if (!queue) return { ...usual, draw: false, rejoin: true, joined: 0 };
-  const log = await readAll(`/events/${id}/log`, signal);
-  return Object.assign(usual,
-    ...log.filter(({ type }) => type === "queue.changed").map(({ changes }) => changes), queue,
+  const log = await readAll(`/events/${id}/log`, signal, { type: "queue.changed" });
+  return Object.assign(usual, ...log.map(({ changes }) => changes), queue,
     { draw: Boolean(queue.draw) }, queue.state === "sold_out" && { state: "open" });
 }
 

@@ -11,7 +11,7 @@ import { whoseSeat } from "./counter.js";
 import { allSeats, seatLines } from "./lines.js";
 import { isReserved } from "./orders.js";
 import { buyerOf } from "./payouts.js";
-import { inOrder, loadSeats, nameSeats, numberOf, seatPicker } from "./seating.js";
+import { hallOf, inOrder, loadSeats, nameSeats, numberOf, seatPicker } from "./seating.js";
 import { ask, isRefusal, keep, read } from "./session.js";
 import { nameAndDate } from "./zones.js";
 
@@ -180,7 +180,7 @@ export async function showReseating(main, [id], signal) {
   if (!isReserved(order)) return location.replace(back);
   const [hold, show] = await Promise.all(
     [read(`/reservations/${order.hold_id}`, signal), read(`/events/${order.event_id}`, signal)]);
-  const staged = { show, hall: await read(`/venues/${show.venue_id}`, signal) };
+  const staged = { show, hall: await hallOf(show, signal) };
   const seats = await seatsFor(staged, hold, signal);
   return fill(main,
     make("div", {}, title("Change seats"), hint(`${buyerOf(order)} · ${nameAndDate(show)}`)),

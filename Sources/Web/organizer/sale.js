@@ -1,7 +1,7 @@
 // The till's form. It names a total only while the seats are held, so no money is taken in vain.
 import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
-import { checkOut, holdBasket, holdBest } from "./checkout.js";
+import { checkOut, holdBasket, holdBest, isHeldAsChosen } from "./checkout.js";
 import {
   bound, button, counted, entry, explain, form, holderEntries, holderOf, Mistake, note, question,
   select,
@@ -14,7 +14,7 @@ import { moneyBack } from "./order.js";
 import { seasonEntries } from "./season.js";
 import { isPast } from "./status.js";
 import { finish } from "./unfinished.js";
-import { usedText } from "./used.js";
+import { readOrder, usedInExchange } from "./used.js";
 
 /** @typedef {import("./basket.js").Basket} Basket */
 
@@ -78,6 +78,7 @@ export class Sale {
     const tell = (/** @type {string} */ text) => text && fill(this.news, note(text));
     if (Date.now() >= renewalTime()) await releaseHolds();
     if (pick) tell(await holdBest(this.basket, pick));
+    if (pick && isHeldAsChosen(this.basket)) return;
     // The last of several quick changes holds for all of them.
     if (this.#waiting === 1) tell(await holdBasket(this.basket));
   }
@@ -146,10 +147,11 @@ export class Sale {
     if (count === 0) throw new Mistake("Choose seats on the map first.");
     till?.setAttribute("inert", "");
     try {
-      await finish(basket.place, await inTurn(async () => {
+      const { booking, holds } = await inTurn(async () => {
         if (basket.chosen.size !== count) throw new Mistake("Check the seats, and try again.");
         return checkOut(basket, kind);
-      }));
+      });
+      await finish(basket.place, booking, { show: basket.show, holds });
     } catch (error) {
       till?.removeAttribute("inert");
       this.changed();
@@ -173,9 +175,8 @@ function whoPays({ due, returned, show, dates }) {
 async function doubtsOf({ returned, chosen }) {
   if (!returned || chosen.size === 0) return [];
   const { orders: [order], seats, venue } = returned;
-  const used = await usedText(order, venue, seats.map((one) => one.seat_id));
   return [
-    used && `${used} A new ticket admits a guest again.`,
+    usedInExchange(await readOrder(order.order_id), venue, seats.map((one) => one.seat_id)),
     chosen.size < seats.length
       ? `The buyer returns ${counted(seats.length, "seat")}, but gets only ${chosen.size}.` : "",
   ].filter(Boolean);

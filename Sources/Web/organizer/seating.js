@@ -4,10 +4,46 @@ import { free, Seats } from "../buyer/seats.js";
 import { Venue } from "../buyer/venue.js";
 import { alone, words } from "../buyer/words.js";
 import { make, onEnter } from "../common/dom.js";
+import { withinLimits } from "../common/progress.js";
 import { button, entry, input, select } from "./controls.js";
 import { isRefusal, key, read } from "./session.js";
+import { isAhead } from "./zones.js";
 
 /** @typedef {{show: import("./types.js").Show, hall: import("./types.js").Hall}} Staged */
+
+const hallsMax = 4;
+
+/** @type {Map<string, import("./types.js").Hall>} the last halls that were read, by id */
+const halls = new Map();
+/** @type {WeakMap<import("./types.js").Hall, Promise<unknown>>} */
+const drawings = new WeakMap();
+
+/** @param {import("./types.js").Show} show @param {AbortSignal} signal */
+export async function readHall({ venue_id: id }, signal) {
+  /** @type {import("./types.js").Hall} */
+  const hall = await read(`/venues/${id}`, signal);
+  halls.delete(id);
+  if (halls.size === hallsMax) halls.delete([...halls.keys()][0]);
+  halls.set(id, hall);
+  return hall;
+}
+
+/**
+ * For views that need only the seats. These never change, and a stadium's are half a megabyte.
+ * @param {import("./types.js").Show} show @param {AbortSignal} signal
+ */
+export const hallOf = async (show, signal) => halls.get(show.venue_id) ?? readHall(show, signal);
+
+/**
+ * Without a drawing, the map shows blocks of seats.
+ * @param {import("./types.js").Hall} hall
+ */
+function drawingOf(hall) {
+  const drawing = drawings.get(hall) ?? read(`/venues/${hall.venue_id}/drawing`)
+    .catch((error) => { if (error.status !== 404) drawings.delete(hall); });
+  drawings.set(hall, drawing);
+  return drawing;
+}
 
 /**
  * The hall's seats by number, with this show's prices. tsc can't infer the type of its sections.
@@ -75,16 +111,16 @@ export const seatsIn = ({ first, count }) => Array.from({ length: count }, (_, a
  */
 export async function loadSeats(staged, signal) {
   const seats = new Seats(staged.show.event_id, venueOf(staged), key());
-  await seats.load(signal, true);
+  await withinLimits(() => seats.load(signal, true), signal);
   return /** @type {import("./types.js").Seats} */ (seats);
 }
 
 /**
  * An event doesn't say that it is archived, but a call for its seats does.
- * @param {string} event @param {AbortSignal} [signal]
+ * @param {import("./types.js").Show} show @param {AbortSignal} signal
  */
-export const checkArchived = (event, signal) =>
-  read(`/events/${event}/seatmap`, signal, { include: "availability" })
+export const checkArchived = async (show, signal) => !isAhead(show.ends_at ?? show.starts_at)
+  && read(`/events/${show.event_id}/seatmap`, signal, { include: "availability" })
     .then(() => false, (error) => isRefusal(error, "event_archived") || Promise.reject(error));
 
 /**
@@ -96,9 +132,7 @@ export const checkArchived = (event, signal) =>
  */
 export function seatPicker(staged, seats, choice, signal) {
   const { chosen, mine = new Set(), changed, seatsMax = Infinity, refused } = choice;
-  const { venue } = seats;
-  // Without a drawing, the map shows blocks of seats.
-  const drawing = read(`/venues/${staged.hall.venue_id}/drawing`, signal).catch(() => undefined);
+  const { venue } = seats, drawing = drawingOf(staged.hall);
   const scene = { venue, seats, drawing, currency: staged.show.currency, chosen, mine };
   const element = make("section.hall");
   const redraw = () => {

@@ -2,10 +2,13 @@
 import { call, pause, Refusal } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
 import { eachGroup, inGroup, isInvalidKey, MergedList, notAnswering } from "../common/groups.js";
+import { withinLimits, withProgress } from "../common/progress.js";
 
 const keyPlace = "holdfast-organizer-key";
 const staleAfterMs = 5_000;
 const callsAtOnceMax = 4;
+/** An older node ignores these parameters of a list, so the page applies them, too. */
+const filters = ["event_id", "order_id", "type"];
 
 export const key = () => sessionStorage.getItem(keyPlace) ?? undefined;
 
@@ -49,26 +52,50 @@ export function keep(name, value) {
 export const kept = (name) =>
   JSON.parse(sessionStorage.getItem(`holdfast-${name}`) ?? "null") ?? undefined;
 
+/** @typedef {{show?: import("./types.js").Show, orders?: import("./types.js").Order[]}} Known */
+
+/** @type {Known} */
+let passed = {};
+
+/**
+ * Saves the next view from reading again what this view has. Call it right before you leave.
+ * @param {Known} known
+ */
+export function passOn(known) {
+  passed = known;
+}
+
+/** Returns it only once, so a view that is shown again reads everything. */
+export function takePassed() {
+  const known = passed;
+  passed = {};
+  return known;
+}
+
 /**
  * @typedef {object} Options
  * @property {unknown} [body]
  * @property {string} [idempotencyKey]
  * @property {Record<string, string>} [headers]
  * @property {AbortSignal} [signal]
+ * @property {number} [patienceMs]
  */
 
 /** @param {string} method @param {string} path @param {Options} [options] */
 export const ask = (method, path, options) => send(method, path, options).catch(checkKey);
 
 /** @param {string} method @param {string} path @param {Options} [options] */
-const send = (method, path, options) => call(method, path, { ...options, key: key() });
+function send(method, path, options) {
+  const attempt = () => call(method, path, { ...options, key: key() });
+  return method === "GET" ? withinLimits(attempt, options?.signal) : attempt();
+}
 
 /**
- * Makes the same call in every group that knows the key.
- * @param {string} method @param {string} path @param {Options} [options]
+ * Makes the same call in every group that knows the key, or in `some`.
+ * @param {string} method @param {string} path @param {Options} [options] @param {number[]} [some]
  */
-export const askEach = (method, path, options) =>
-  eachGroup((group) => send(method, inGroup(group, path), options)).catch(checkKey);
+export const askEach = (method, path, options, some) =>
+  eachGroup((group) => send(method, inGroup(group, path), options), some).catch(checkKey);
 
 /**
  * Asks for a new key if that is what the error calls for, and throws the error.
@@ -101,18 +128,33 @@ export const newest = (path, query) =>
 export const read = async (path, signal, query) =>
   (await ask("GET", newest(path, query), { signal })).body;
 
+/** @param {number} page */
+const readingPage = (page) => `Reading page ${page} of a long list…`;
+
 /**
- * Reads a list page by page, until it ends or has at least `countMax` entries.
- * @param {string} path @param {AbortSignal} [signal] @param {Record<string, string>} [query]
- * @returns {Promise<any[]>}
+ * Reads a list page by page, and shows its progress.
+ * @param {string} path @param {AbortSignal | undefined} signal
+ * @param {Record<string, string>} query
+ * @param {(rows: any[]) => boolean} take returns whether it wants more
  */
-export async function readAll(path, signal, query, countMax = Infinity) {
+export const readPages = (path, signal, query, take) => withProgress(async (tell) => {
+  const isWanted = (/** @type {Record<string, string>} */ row) =>
+    filters.every((name) => !query[name] || !row[name] || row[name] === query[name]);
   let page = await read(path, signal, query);
-  const all = page.data;
-  while (page.has_more && all.length < countMax) {
+  for (let number = 2; take(page.data.filter(isWanted)) && page.has_more; number += 1) {
+    tell(readingPage(number));
     page = await read(path, signal, { ...query, cursor: page.next_cursor });
-    all.push(...page.data);
   }
+});
+
+/**
+ * Reads a list until it ends or has at least `countMax` entries.
+ * @param {string} path @param {AbortSignal} [signal] @param {Record<string, string>} [query]
+ */
+export async function readAll(path, signal, query = {}, countMax = Infinity) {
+  /** @type {any[]} */
+  const all = [];
+  await readPages(path, signal, query, (rows) => all.push(...rows) < countMax);
   return all;
 }
 
@@ -135,30 +177,22 @@ function showGaps() {
 }
 
 /**
- * A year's ledger may have more pages than the key may read in a minute.
- * @param {string} page @param {AbortSignal} signal
- */
-async function readWithinLimits(page, signal) {
-  for (let triesLeft = 60; ; triesLeft -= 1) {
-    try {
-      return (await send("GET", page, { signal })).body;
-    } catch (error) {
-      if (triesLeft === 0 || !isRefusal(error, "rate_limited")) throw error;
-      await pause(1_000);
-    }
-  }
-}
-
-/**
- * Reads a whole list of all groups. A notice above the view names the groups that didn't
+ * Like `readAll`, for a list of all groups. A notice above the view names the groups that didn't
  * answer.
  * @param {string} path @param {AbortSignal} signal @param {Record<string, string>} [query]
  * @returns {Promise<any[]>}
  */
-export async function readMerged(path, signal, query) {
-  const list = new MergedList(newest(path, query), (page) => readWithinLimits(page, signal));
-  do await list.readOn().catch(checkKey);
-  while (list.hasMore);
+export async function readMerged(path, signal, query, countMax = Infinity) {
+  const list = new MergedList(newest(path, query),
+    async (page) => (await send("GET", page, { signal })).body);
+  // Merging the rows takes too long to do it after each page of a year's ledger.
+  const wantsMore = () => list.hasMore && (countMax === Infinity || list.rows.length < countMax);
+  await withProgress(async (tell) => {
+    for (let number = 1; number === 1 || wantsMore(); number += 1) {
+      if (number > 1) tell(readingPage(number));
+      await list.readOn().catch(checkKey);
+    }
+  });
   signal.throwIfAborted();
   gaps.set(path, list.missing);
   showGaps();

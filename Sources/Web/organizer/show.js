@@ -7,17 +7,17 @@ import { explain, hint, link, note, title } from "./controls.js";
 import { showDetails } from "./details.js";
 import { showHolds } from "./holds.js";
 import { showLists } from "./lists.js";
-import { showOrdersOfShow } from "./orders.js";
 import { showPresales, strandedNotices } from "./presales.js";
 import { showQueue } from "./queue.js";
 import { showReservations } from "./reservations.js";
 import { showSales } from "./sales.js";
-import { checkArchived } from "./seating.js";
+import { showOrdersOfShow } from "./search.js";
+import { checkArchived, readHall } from "./seating.js";
 import { ask, isCashier, isRefusal, newest, read } from "./session.js";
 import { badge, isDraft, statusButtons } from "./status.js";
 import { showBoxOffice } from "./till.js";
 import { showWishes } from "./wishes.js";
-import { isAhead, when } from "./zones.js";
+import { when } from "./zones.js";
 
 /**
  * A show as it was read, with the `ETag` that changes of it have to name.
@@ -47,8 +47,8 @@ const cashiersTabs = ["sell", "reservations", "orders"];
 /** @type {import("./app.js").View} */
 export async function showShow(main, [id, wanted, part], signal) {
   const { body: show, headers } = await ask("GET", newest(`/events/${id}`), { signal });
-  const [hall, isArchived, presales] = await Promise.all([read(`/venues/${show.venue_id}`, signal),
-    !isAhead(show.ends_at ?? show.starts_at) && checkArchived(id, signal), presalesOf(id, signal)]);
+  const [hall, isArchived, presales] = await Promise.all(
+    [readHall(show, signal), checkArchived(show, signal), presalesOf(id, signal)]);
   const opened = { show, hall, presales, tag: headers.get("ETag") ?? "" };
   const map = presales.length > 0 && !isArchived
     && await read(`/events/${id}/seatmap`, signal, { include: "availability" });

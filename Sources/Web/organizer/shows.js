@@ -5,11 +5,10 @@ import { inGroupOf } from "../common/groups.js";
 import { presalesOf } from "./allotments.js";
 import { total } from "./amounts.js";
 import { button, card, counted, hint, link, question, title } from "./controls.js";
-import {
-  ask, eachOf, isCashier, isIncomplete, isRefusal, read, readAll, readMerged, refresh,
-} from "./session.js";
+import { ask, isCashier, isIncomplete, read, readAll, readMerged, refresh } from "./session.js";
 import { readShops } from "./shop.js";
 import { badge, isDraft, isOver, isPast } from "./status.js";
+import { readTotals } from "./totals.js";
 import { dayMs, when } from "./zones.js";
 
 /**
@@ -17,7 +16,7 @@ import { dayMs, when } from "./zones.js";
  * @typedef {import("./types.js").Hall} Hall
  */
 
-/** The revenue is the sum of all orders, which for a stadium are too many to read for a list. */
+/** An older node has no totals, and a stadium's orders are too many to read for a list. */
 const summedSeatsMax = 5_000;
 
 /** A show stays current for a day after it began or ended, for the work of the morning after. */
@@ -37,10 +36,11 @@ export const currentShows = (signal) => allShows(signal, { from: yesterday() });
 
 /**
  * The current shows in the group of this show.
- * @param {string} id @param {AbortSignal} signal @returns {Promise<Show[]>}
+ * @param {string} id @param {AbortSignal} signal @param {Record<string, string>} [query]
+ * @returns {Promise<Show[]>}
  */
-export const showsBeside = (id, signal) =>
-  readAll(inGroupOf(id, "/events"), signal, { ...listing(), from: yesterday() });
+export const showsBeside = (id, signal, query, countMax = Infinity) => readAll(
+  inGroupOf(id, "/events"), signal, { ...listing(), from: yesterday(), ...query }, countMax);
 
 /**
  * The dates of one play have the same name and hall.
@@ -48,25 +48,36 @@ export const showsBeside = (id, signal) =>
  */
 export const playOf = (show) => `${show.venue_id}/${show.name}`;
 
+/**
+ * @param {string} event @param {number | undefined} booked @param {number} seatCount
+ * @param {AbortSignal} signal
+ */
+async function sumOfOrders(event, booked, seatCount, signal) {
+  if ((booked ?? seatCount) > summedSeatsMax) return { sold: booked, revenue: undefined };
+  /** @type {import("./types.js").Order[]} */
+  const orders = await readAll(`/events/${event}/orders`, signal, { status: "confirmed" });
+  const seats = orders.flatMap((order) => order.seats);
+  return { sold: seats.length, revenue: total(seats) };
+}
+
 /** @param {Show} show @param {number} seatCount @param {AbortSignal} signal */
 async function salesOf(show, seatCount, signal) {
-  const path = `/events/${show.event_id}`;
-  const map = await read(`${path}/seatmap`, signal, { include: "availability" })
-    .catch((error) => { if (!isRefusal(error, "event_archived")) throw error; });
+  const { event_id: id } = show;
+  // The badge of a show that is over doesn't depend on its seats.
+  const map = isOver(show) || isPast(show) ? undefined
+    : await read(`/events/${id}/seatmap`, signal, { include: "availability" });
   const counts = map?.availability.counts;
-  /** @type {import("./types.js").Order[] | undefined} */
-  const orders = (counts?.booked ?? seatCount) > summedSeatsMax ? undefined
-    : counts?.booked === 0 ? [] : await readAll(`${path}/orders`, signal, { status: "confirmed" });
-  const seats = orders?.flatMap((order) => order.seats);
+  const { sold, revenue } = counts?.booked === 0 ? { sold: 0, revenue: 0 }
+    : await readTotals(id, signal) ?? await sumOfOrders(id, counts?.booked, seatCount, signal);
   return {
-    sold: seats?.length ?? counts?.booked, revenue: seats && total(seats),
+    sold, revenue,
     freeCount: counts && counts.available + counts.held,
     presales: counts?.blocked ? await presalesOf(show.event_id, signal) : [],
   };
 }
 
 /**
- * A date's line, and the function that adds its sales.
+ * A date's line. It reads its sales when it comes into view, because a list may have 1,000 dates.
  * @param {Show} show @param {number} seatCount @param {AbortSignal} signal
  */
 function dateLine(show, seatCount, signal) {
@@ -86,7 +97,14 @@ function dateLine(show, seatCount, signal) {
       make("span.about", {}, make("span.unseen", {}, `${show.name}, `), date), sales, state),
     sells && Object.assign(link("Sell", `#show/${show.event_id}/sell`),
       { ariaLabel: `Sell for ${date}` }));
-  return { element, load };
+  const observer = new IntersectionObserver((entries) => {
+    if (!entries.some((one) => one.isIntersecting)) return;
+    observer.disconnect();
+    // A line whose sales can't be read still leads to its show.
+    load().catch(() => {});
+  }, { rootMargin: "50% 0px" });
+  observer.observe(element);
+  return element;
 }
 
 /** @param {Show[]} drafts of one play */
@@ -107,14 +125,11 @@ function askToSell(drafts) {
 
 /** @param {Show[]} shows @param {Hall[]} halls @param {AbortSignal} signal */
 function plays(shows, halls, signal) {
-  /** @type {(() => Promise<void>)[]} */
-  const loads = [];
-  const sections = Array.from(Map.groupBy(shows, playOf).values(), (dates) => {
+  return Array.from(Map.groupBy(shows, playOf).values(), (dates) => {
     const model = dates.findLast((show) => !isOver(show)) ?? dates[0];
     const hall = halls.find((one) => one.venue_id === model.venue_id);
     const lines = dates.map((show) => dateLine(show, hall?.seat_count ?? 0, signal));
     const drafts = dates.filter((show) => isDraft(show) && !isPast(show));
-    loads.push(...lines.map(({ load }) => load));
     return make("section.play", {},
       make("div.title", {},
         make("div", {}, make("h2", {}, model.name),
@@ -122,11 +137,8 @@ function plays(shows, halls, signal) {
         make("div.actions", {}, link("Add dates", `#new/${model.venue_id}/${model.event_id}`),
           drafts.length > 1
             && button(`Put ${drafts.length} drafts on sale`, () => askToSell(drafts), ".primary"))),
-      make("ul.lines", {}, lines.map(({ element }) => element)));
+      make("ul.lines", {}, lines));
   });
-  // A line whose sales can't be read still leads to its show.
-  eachOf(loads, (load) => load().catch(() => {}));
-  return sections;
 }
 
 /**

@@ -2,6 +2,7 @@
 import { call } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
 import { eachGroup, inGroup } from "../common/groups.js";
+import { withinLimits } from "../common/progress.js";
 import { entry, form, input, Mistake, title } from "./controls.js";
 import { isRefusal, keep, kept, signIn } from "./session.js";
 
@@ -17,7 +18,7 @@ export function showSignIn(main) {
     // Browsers refuse to send other characters in a header.
     if (!/^[ -~]+$/.test(text)) throw new Mistake(unknown, key);
     const probe = (/** @type {string} */ path) =>
-      eachGroup((group) => call("GET", inGroup(group, path), { key: text }));
+      eachGroup((group) => withinLimits(() => call("GET", inGroup(group, path), { key: text })));
     let isSellers = false;
     try {
       // Only organizers and admins may list venues. Sellers may follow changes, too.

@@ -6,7 +6,7 @@ import { button, card, entry, explain, hint, input, note, title } from "./contro
 import { downloadMovements } from "./downloads.js";
 import { figures } from "./figures.js";
 import { byTime, byWay, moneyTable, sellerOf, wayOf } from "./ledger.js";
-import { openRefunds } from "./payouts.js";
+import { owedAnywhere, owedList } from "./payouts.js";
 import { isIncomplete, keep, kept, readMerged } from "./session.js";
 import { allShows } from "./shows.js";
 import { dayMs, nameAndDate, toClock } from "./zones.js";
@@ -83,7 +83,8 @@ const written = (day) => new Date(`${day}T12:00`).toLocaleDateString(locale, { d
 
 /** @type {import("./app.js").View} */
 export async function showTakings(main, [first, last], signal) {
-  const [list, owed] = await Promise.all([allShows(signal), readMerged("/ledger/owed", signal)]);
+  const owed = owedList((countMax) => owedAnywhere(signal, countMax));
+  const [list] = await Promise.all([allShows(signal), owed.update()]);
   /** @type {Shows} */
   const shows = new Map(list.map((show) => [show.event_id, show]));
   // A date that is being typed passes through the years 2, 20 and 202.
@@ -126,7 +127,7 @@ export async function showTakings(main, [first, last], signal) {
   fill(main, title("Takings"),
     make("div.inline.screen", {}, entry("Day", day), entry("Until (optional)", until),
       button("Print", () => print()), button("Download (CSV)", download)), sheet,
-    openRefunds(owed),
-    owed.length > 0 && hint("These refunds count on the day when their money moves."));
+    owed.element,
+    !owed.element.hidden && hint("These refunds count on the day when their money moves."));
   await draw();
 }

@@ -1,5 +1,5 @@
 // Sells seats at the box office, or exchanges an order's seats. Both choose on the same map.
-import { free } from "../buyer/seats.js";
+import { blocked, free } from "../buyer/seats.js";
 import { money } from "../buyer/words.js";
 import { fill, make } from "../common/dom.js";
 import { loadPresaleSeats, presalesOf } from "./allotments.js";
@@ -7,7 +7,7 @@ import { worth } from "./amounts.js";
 import { Basket } from "./basket.js";
 import { unanswered } from "./booking.js";
 import { tooMany } from "./checkout.js";
-import { card, counted, entry, explain, hint, link, note, select, title } from "./controls.js";
+import { button, card, counted, explain, hint, link, note, title } from "./controls.js";
 import {
   bestSeats, chosenPresale, codeEntry, sourceEntry, whoseSeat, whyNotSelling,
 } from "./counter.js";
@@ -15,27 +15,43 @@ import { inTurn, releaseHolds } from "./holding.js";
 import { withOrigins } from "./order.js";
 import { buyerOf } from "./payouts.js";
 import { Sale } from "./sale.js";
-import { loadSeats, nameSeats, numberOf, seatPicker, venueOf } from "./seating.js";
-import { keep, kept, key, mayUndo, read } from "./session.js";
-import { showsBeside } from "./shows.js";
+import { hallOf, loadSeats, nameSeats, numberOf, seatPicker, venueOf } from "./seating.js";
+import { keep, kept, key, mayUndo, read, refresh, takePassed } from "./session.js";
 import { isPast } from "./status.js";
+import { targetChoice } from "./target.js";
 import { finish, unfinishedCard } from "./unfinished.js";
-import { readOrder, usedWarning } from "./used.js";
-import { isAhead, nameAndDate } from "./zones.js";
+import { readOrder, usedInExchange } from "./used.js";
+import { isAhead } from "./zones.js";
 
 /**
  * @typedef {import("./types.js").Presale} Presale
- * @typedef {import("./seating.js").Staged & {presales: Presale[]}} Staged
+ * @typedef {import("./types.js").Show} Show
+ * @typedef {import("./seating.js").Staged & {presales?: Presale[]}} Staged
  */
+
+/**
+ * The seats that the till sells from. Unless the presales are known, they are read only if they
+ * can matter: their free seats are blocked on the general map.
+ * @param {Staged} staged @param {AbortSignal} signal
+ */
+async function loadStock(staged, signal) {
+  const { show } = staged, general = staged.presales ? undefined : await loadSeats(staged, signal);
+  const mayMatter = general?.states.includes(blocked) || isAhead(show.on_sale_at)
+    || kept(`source/${show.event_id}`);
+  const presales = staged.presales ?? (mayMatter ? await presalesOf(show.event_id, signal) : []);
+  const presale = chosenPresale(show, presales);
+  const seats = presale ? await loadPresaleSeats(staged, presale, signal)
+    : general ?? await loadSeats(staged, signal);
+  return { presales, presale, seats };
+}
 
 /**
  * @param {HTMLElement} panel @param {Staged} staged @param {AbortSignal} signal
  * @param {import("./basket.js").Return} [returned]
  */
 async function showTill(panel, staged, signal, returned) {
-  const { show, presales } = staged, presale = chosenPresale(show, presales);
-  const seats = await (presale ? loadPresaleSeats(staged, presale, signal)
-    : loadSeats(staged, signal));
+  const { show } = staged, { presales, presale, seats } = await loadStock(staged, signal);
+  signal.throwIfAborted();
   const basket = new Basket({ show, presale }, seats.venue, returned), { place } = basket;
   const earlier = unanswered(place, show.currency), address = location.hash;
   signal.addEventListener("abort", () => {
@@ -54,7 +70,7 @@ async function showTill(panel, staged, signal, returned) {
     return fill(panel, note(obstacle), show.status === "on_sale" && codeEntry(basket, true));
   }
   return fill(panel, isPast(show) && note("This show is over. Check that you have the right date."),
-    counter(staged, seats, basket, signal));
+    counter({ ...staged, presales }, seats, basket, signal));
 }
 
 /**
@@ -71,7 +87,7 @@ function counter(staged, seats, basket, signal) {
   const isHere = returned?.orders[0].event_id === show.event_id;
   const mine = new Set(isHere ? returned?.seats.map((one) => numberOf(seats.venue, one)) : []);
   const picker = seatPicker(staged, seats, { chosen, mine, changed, seatsMax, refused }, signal);
-  const best = bestSeats(sale, seats, sourceEntry(basket, staged.presales), signal);
+  const best = bestSeats(sale, seats, sourceEntry(basket, staged.presales ?? []), signal);
   changed();
   picker.follow();
   return make("div.picking.till", {}, best, picker.element,
@@ -82,37 +98,59 @@ function counter(staged, seats, basket, signal) {
 export const showBoxOffice = (panel, opened, signal) => showTill(panel, opened, signal);
 
 /**
+ * The order, those that it was exchanged from, and its show. The order's view passes them on, and
+ * the cluster checks the order again when the new seats are held.
+ * @param {string} id @param {AbortSignal} signal
+ * @returns {Promise<{orders: import("./types.js").Order[], show: Show}>}
+ */
+async function orderAndShow(id, signal) {
+  const { orders, show } = takePassed();
+  if (show && orders?.[0].order_id === id) return { orders, show };
+  const order = await readOrder(id, signal);
+  return {
+    orders: await withOrigins(order, signal), show: await read(`/events/${order.event_id}`, signal),
+  };
+}
+
+/**
  * The address names the order, and the show of the new seats if it is another one.
  * @type {import("./app.js").View}
  */
 export async function showExchange(main, [id, otherShow], signal) {
-  const order = await readOrder(id, signal);
-  const stage = async (/** @type {string} */ event) => {
-    const show = await read(`/events/${event}`, signal);
-    const presales = await presalesOf(event, signal);
-    return { show, presales, hall: await read(`/venues/${show.venue_id}`, signal) };
-  };
-  const from = await stage(order.event_id), to = otherShow ? await stage(otherShow) : from;
-  const ids = kept(`returned/${id}`) ?? order.seat_ids, venue = venueOf(from);
-  // An exchange stays within one group.
-  const [shows, orders, warning] = await Promise.all([
-    showsBeside(order.event_id, signal), withOrigins(order, signal),
-    usedWarning(order, venue, ids, "A new ticket admits a guest again."),
-  ]);
-  signal.throwIfAborted();
+  const { orders, show: own } = await orderAndShow(id, signal), [order] = orders;
+  const first = otherShow ? await read(`/events/${otherShow}`, signal) : own;
+  const ids = kept(`returned/${id}`) ?? order.seat_ids;
+  const venue = venueOf({ show: own, hall: await hallOf(own, signal) });
   const seats = order.seats.filter((seat) => ids.includes(seat.seat_id));
   const isGone = order.status !== "confirmed" || seats.length < ids.length;
-  if (isGone && !unanswered(`${to.show.event_id}/${id}`)) return location.replace(`#order/${id}`);
-  const others = shows.filter((show) => show.event_id !== order.event_id
-    && show.currency === order.currency && !whyNotSelling(show));
-  const target = select([from.show, ...others].map((show) =>
-    [show.event_id, nameAndDate(show)]), to.show.event_id);
-  target.onchange = () => location.replace(`#exchange/${id}/${target.value}`);
-  const panel = make("div.stack");
+  const place = make("div");
+  let till = new AbortController();
+  signal.addEventListener("abort", () => till.abort());
+  /** @param {Show} show */
+  async function open(show) {
+    if (isGone && !unanswered(`${show.event_id}/${id}`)) return location.replace(`#order/${id}`);
+    till.abort();
+    till = new AbortController();
+    const panel = make("div.stack"), { signal: leaving } = till;
+    fill(place, panel);
+    try {
+      const staged = { show, hall: await hallOf(show, leaving) };
+      return await showTill(panel, staged, leaving, { orders, seats, venue });
+    } catch (error) {
+      return leaving.aborted || fill(panel, note(explain(error)),
+        make("div.actions", {}, button("Try again", refresh)));
+    }
+  }
+  const target = await targetChoice(own, first, signal, (show) => {
+    history.replaceState(null, "", `#exchange/${id}/${show.event_id}`);
+    open(show);
+  });
+  signal.throwIfAborted();
+  const used = usedInExchange(order, venue, ids);
   fill(main, make("div", {}, title("Exchange seats", link("Back to the order", `#order/${id}`)),
     !isGone && hint(`${buyerOf(order)} returns ${counted(seats.length, "seat")} worth `
       + `${money(worth(seats), order.currency)} (${nameSeats(venue, ids)}).`)),
-  warning, !mayUndo(order) && hint("You didn’t sell this order, so the usual prices apply."),
-  entry("Show for the new seats", target), panel);
-  return showTill(panel, to, signal, { orders, seats, venue });
+  Boolean(used) && note(used),
+  !mayUndo(order) && hint("You didn’t sell this order, so the usual prices apply."), target, place);
+  await open(first);
 }

@@ -4,7 +4,7 @@ import { fill, make } from "../common/dom.js";
 import { total } from "./amounts.js";
 import { abandon, book, Failure, leftBehind, unanswered } from "./booking.js";
 import { button, card, form, hint, toast } from "./controls.js";
-import { keep, kept, key, read, refresh } from "./session.js";
+import { keep, kept, key, passOn, read, refresh } from "./session.js";
 
 /** @typedef {import("./booking.js").Booking} Booking */
 
@@ -26,13 +26,15 @@ export function tell(news) {
 /**
  * Books and shows the order. Without an answer, the view is shown again, and finds it `unanswered`.
  * @param {string} place @param {Booking} booking
+ * @param {{show?: import("./types.js").Show, holds?: import("./types.js").Hold[]}} [known]
  */
-export async function finish(place, booking) {
+export async function finish(place, booking, known) {
   const isRetry = !place || unanswered(place)?.resumeUntil === 0;
   try {
-    const id = await book(place, booking), isExchange = booking.kind === "exchange";
+    const id = await book(place, booking, known?.holds), isExchange = booking.kind === "exchange";
     keep(`basket/${place}`, undefined);
     if (isExchange) toast("Exchanged. The buyer needs the new ticket.");
+    passOn({ show: known?.show });
     go(`#order/${id}${isExchange ? "" : "/sold"}`);
   } catch (error) {
     if (error instanceof Failure) tell(error.message);

@@ -1,7 +1,7 @@
 // Which of an order's tickets have let somebody in.
 import { note } from "./controls.js";
 import { checkArchived, nameSeats } from "./seating.js";
-import { isCashier, isRefusal, read, readAll } from "./session.js";
+import { isCashier, read, readAll } from "./session.js";
 
 /**
  * @typedef {import("./types.js").Order} Order
@@ -16,37 +16,41 @@ import { isCashier, isRefusal, read, readAll } from "./session.js";
 export const readOrder = (id, signal) => read(`/orders/${id}`, signal, { expand: "history" });
 
 /**
- * @param {Order} order from `readOrder` @param {AbortSignal} [signal] @returns {Promise<Admitted>}
+ * @param {Order} order from `readOrder` @param {import("./types.js").Show} show
+ * @param {AbortSignal} signal @returns {Promise<Admitted>}
  */
-export async function admissionsOf({ event_id: event, status, admitted_seat_ids: ids }, signal) {
+export async function admissionsOf(order, show, signal) {
+  const { order_id: id, status, admitted_seat_ids: ids = [] } = order;
   if (status !== "confirmed") return new Map();
-  if (isCashier()) {
-    return await checkArchived(event, signal) ? undefined : new Map(ids?.map((id) => [id, ""]));
-  }
-  const tickets = await readAll(`/events/${event}/admissions/list`, signal)
-    .catch((error) => { if (!isRefusal(error, "event_archived")) throw error; });
-  return tickets ? new Map(tickets.filter((one) => one.last_admitted_at)
-    .map((one) => [one.seat_id, one.last_admitted_at])) : undefined;
+  if (await checkArchived(show, signal)) return undefined;
+  const tickets = isCashier() || ids.length === 0 ? []
+    : await readAll(`/events/${show.event_id}/admissions/list`, signal, { order_id: id });
+  return new Map(ids.map((seat) =>
+    [seat, tickets.find((one) => one.seat_id === seat)?.last_admitted_at ?? ""]));
 }
 
 /**
- * Names the seats whose tickets were used, or is empty. It asks anew, because a guest may have come
- * in since the order was opened.
- * @param {Order} order @param {import("./types.js").Venue} venue @param {string[]} ids
+ * Names the seats whose tickets were used, or is empty.
+ * @param {Order} order from `readOrder`
+ * @param {import("./types.js").Venue} venue @param {string[]} ids
  */
-export async function usedText(order, venue, ids) {
-  const now = await readOrder(order.order_id);
-  // An older node leaves the field out.
-  const admitted = now.admitted_seat_ids ?? [...(await admissionsOf(now))?.keys() ?? []];
-  const used = ids.filter((id) => admitted.includes(id));
+function usedText({ admitted_seat_ids: admitted }, venue, ids) {
+  const used = ids.filter((id) => admitted?.includes(id));
   return used.length > 0 ? `Already used at the door: ${nameSeats(venue, used)}.` : "";
 }
 
+/** @type {typeof usedText} */
+export function usedInExchange(order, venue, ids) {
+  const text = usedText(order, venue, ids);
+  return text && `${text} A new ticket admits a guest again.`;
+}
+
 /**
- * Warns before tickets that were used are taken back or replaced. False if none was.
+ * Warns before tickets that were used are taken back or replaced. False if none was. It asks anew,
+ * because a guest may have come in since the order was opened.
  * @param {Order} order @param {import("./types.js").Venue} venue
  */
-export async function usedWarning(order, venue, ids = order.seat_ids, consequence = "") {
-  const text = await usedText(order, venue, ids);
-  return Boolean(text) && note(`${text} ${consequence}`);
+export async function usedWarning(order, venue, ids = order.seat_ids) {
+  const text = usedText(await readOrder(order.order_id), venue, ids);
+  return Boolean(text) && note(text);
 }

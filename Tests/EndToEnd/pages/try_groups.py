@@ -28,7 +28,7 @@ class Site:
 
     def serve(self, request, connection):
         url = urlsplit(request.path)
-        named = re.match(r"/(?:venues|events|reservations|orders|payments)/(\w+)", url.path)
+        named = re.match(r"/(?:venues|events|reservations|orders|payments)/([a-z]+_\w+)", url.path)
         group = group_of(named[1]) if named else int(dict(parse_qsl(url.query)).get("group", 0))
         if group in self.down and re.fullmatch("/|/pages/.*", url.path):
             group = 1 - group

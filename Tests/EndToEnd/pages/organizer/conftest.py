@@ -36,7 +36,7 @@ def till(browser, theatre):
         def open_till(address, name="Cas", key=None):
             page = stack.enter_context(visit(
                 browser, f"{theatre.cluster.url}/organize#{address}",
-                refusals=[401, 403, 404, 409, 410, 422, 503], timezone_id="Europe/London"))
+                refusals=[401, 403, 404, 409, 410, 422, 429, 503], timezone_id="Europe/London"))
             sign_in(page, key or cashier(theatre, name))
             return page
         yield open_till

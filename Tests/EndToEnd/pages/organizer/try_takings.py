@@ -1,17 +1,14 @@
 """A month of a large shop. With `-s`, this also prints how long a page of the ledger takes.
 HOLDFAST_SHOPS=10 makes the shop ten times as large, and leaves out the browser."""
 
-import asyncio
-import json
 import os
-import re
 import statistics
 import time
-from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from calls import in_days
-from cluster import ROOT, wait_until
+from cluster import wait_until
+from large_shops import in_parallel, limit_like_a_new_cluster
 from metrics import gauge
 from organizers_page import downloaded, figure, sign_in
 from playhouse import new_key
@@ -21,38 +18,6 @@ SCALE = int(os.environ.get("HOLDFAST_SHOPS", "1"))
 SHOWS, ORDERS = 1_100 * SCALE, 100_000 * SCALE
 HALL = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": {"from": 1, "to": 100}}]}]
 CASH = {"method": "cash", "reference": "R", "amount": 100, "currency": "EUR"}
-
-
-def in_parallel(cluster, things, work):
-    """Runs `work(ask, thing)` on many connections, because the client would take an hour."""
-    things, key = iter(things), cluster.key
-
-    async def serve():
-        reader, writer = await asyncio.open_connection("127.0.0.1", cluster.base_port + 1)
-
-        async def ask(line, name, /, **body):
-            text = json.dumps(body)
-            writer.write(
-                f"{line} HTTP/1.1\r\nHost: h\r\nAuthorization: Bearer {key}\r\n"
-                f"Idempotency-Key: {name}\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode())
-            head = await reader.readuntil(b"\r\n\r\n")
-            answer = await reader.readexactly(int(re.search(rb"Length: (\d+)", head)[1]))
-            if head[9:12] == b"503":
-                await asyncio.sleep(0.5)
-                return await ask(line, name, **body)
-            assert head[9:10] == b"2", answer
-            return json.loads(answer)
-
-        for thing in things:
-            await work(ask, thing)
-        writer.close()
-
-    async def serve_all():
-        await asyncio.gather(*(serve() for _ in range(100)))
-
-    # Playwright has an event loop on this thread.
-    with ThreadPoolExecutor() as pool:
-        pool.submit(asyncio.run, serve_all()).result()
 
 
 def fill(cluster):
@@ -104,10 +69,7 @@ def test_a_month_of_1100_shows_is_one_download_within_a_shops_limits(browser, cl
 
 
 def download_month(browser, cluster):
-    template = (ROOT / "Sources/Tools/Sites/NewCluster/NewCluster.swift").read_text()
-    limits = ",".join(re.findall(r'\{ "calls": .*\}', template))
-    assert "back_office" in limits
-    cluster.reconfigure('"data_dir"', f'"limits": [{limits}], "data_dir"')
+    limit_like_a_new_cluster(cluster)
     month = f"{in_days(-29)[:10]}/{in_days(1)[:10]}"
     with visit(browser, f"{cluster.url}/organize#takings/{month}") as page:
         began = time.perf_counter()
