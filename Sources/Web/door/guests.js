@@ -19,15 +19,20 @@ const shownMax = 30;
 /** A search goes through all orders, which in a larger show is too much work for every scan. */
 const searchedTicketsMax = 5_000;
 
-/** @param {string} event @param {string} name */
-async function find(event, name) {
+/**
+ * At a stadium, a search has over 100 pages.
+ * @param {string} event @param {string} name
+ * @param {(page: number) => boolean} goesOn is asked before each page after the first
+ */
+async function find(event, name, goesOn = () => true) {
   const query = new URLSearchParams({ q: name });
   /** @type {Found[]} */
   const tickets = [];
-  for (;;) {
+  for (let next = 2; ; next += 1) {
     const page = await ask("GET", `/events/${event}/admissions/search?${query}`);
     tickets.push(...page.data);
-    if (!page.has_more || tickets.length >= shownMax) return { tickets, hasMore: page.has_more };
+    const isDone = !page.has_more || tickets.length >= shownMax || !goesOn(next);
+    if (isDone) return { tickets, hasMore: page.has_more };
     query.set("cursor", page.next_cursor);
   }
 }
@@ -110,8 +115,15 @@ export function guestList(event, scan, isLeaving) {
     wanted = name;
     if (!name) return fill(element);
     const say = (/** @type {string} */ text) => fill(element, make("p.note", {}, text));
+    const progress = make("p.hint", { ariaHidden: "true" });
+    function goesOn(/** @type {number} */ page) {
+      if (own !== turn) return false;
+      progress.textContent = `Searching part ${page} of the guest list…`;
+      element.prepend(progress);
+      return true;
+    }
     try {
-      const { tickets, hasMore } = await find(event, name);
+      const { tickets, hasMore } = await find(event, name, goesOn).finally(() => progress.remove());
       if (own !== turn) return;
       if (tickets.length === 0) {
         return isComplete ? say(`No ticket for “${name}” at this show. Try the buyer’s last name `

@@ -192,3 +192,25 @@ def test_the_camera_uses_an_installed_decoder_even_offline(browser, cluster, cam
         film(camera, (second, 640))
         page.reload()
         expect(page.locator(".verdict")).to_contain_text("AdmitStalls, row A, seat 2")
+
+
+@pytest.mark.slow
+def test_a_long_search_by_name_shows_progress_and_ends_when_the_name_changes(browser, cluster):
+    event, _, _ = show_with_tickets(cluster, "Stadium", 1)
+    with scanner(browser, cluster, event, "North", link_key(cluster, event)) as (page, network):
+        asked = []
+
+        def never_end(path, body):
+            asked.append(path)
+            return b'{"data":[],"has_more":true,"next_cursor":"x"}' if "q=smith" in path else body
+
+        network.edit, network.reroute = never_end, lambda path: path.removesuffix("&cursor=x")
+        find(page, "smith")
+        see(page, "of the guest list…")
+        find(page, "zoe")
+        see(page, "Zoë")
+        expect(page.get_by_text("of the guest list…")).to_have_count(0)
+        count = sum("q=smith" in path for path in asked)
+        find(page, "nobody")
+        see(page, "No ticket for")
+        assert sum("q=smith" in path for path in asked) <= count + 1
