@@ -18,6 +18,15 @@ let following = new AbortController();
 
 export const chosen = () => byID("event").value;
 
+/** The list begins with the oldest events. If they don't all fit, it begins yesterday instead. */
+async function readEvents() {
+  const read = async (query) =>
+    (await call("GET", inShownGroup(`/events?limit=200${query}`), { key: key() })).body;
+  const all = await read(""), yesterday = new Date(Date.now() - 86_400_000).toISOString();
+  const current = all.has_more ? (await read(`&from=${yesterday}`)).data : [];
+  return current.length > 0 ? current : all.data;
+}
+
 /**
  * Fills in the list of events. Calls `changed` when another one is chosen, and `queueIs` with news
  * of its waiting room.
@@ -28,7 +37,7 @@ export async function showEvents({ changed, queueIs }) {
   const named = location.hash.slice(1);
   let events = [];
   try {
-    events = (await call("GET", inShownGroup("/events?limit=200"), { key: key() })).body.data;
+    events = await readEvents();
     write(byID("event-answer"), events.length === 0 && !named ? words.noEvent : "");
   } catch (refusal) {
     write(byID("event-answer"), why(refusal));

@@ -7,6 +7,8 @@ import re
 import threading
 
 import pytest
+from calls import in_days
+from large_shops import in_parallel
 from operators_page import fits, sign_in
 from playwright.sync_api import expect
 from visit import check_accessibility, visit
@@ -299,3 +301,15 @@ test_a_whole_day_tells_of_peaks_leaders_and_gaps = pytest.mark.slow(see_a_whole_
 test_the_waiting_room_is_opened_paused_and_closed = lead_a_queue
 test_a_seats_history_is_shown = ask_for_a_seat
 test_killing_the_leader_asks_first_and_shows_the_failover = pytest.mark.slow(kill_the_leader)
+
+
+@pytest.mark.slow
+def test_the_next_event_is_offered_after_200_past_ones(browser, start_cluster):
+    cluster = start_cluster(node_count=1)
+    venue = cluster.ask("POST", "/venues", {"name": "Hall", "sections": SECTIONS})["venue_id"]
+    show = {"venue_id": venue, "currency": "EUR", "prices": {"*": 100}}
+    in_parallel(cluster, range(200), lambda ask, number: ask(
+        "POST /events", number, name="Past", starts_at=in_days(-3), **show))
+    cluster.ask("POST", "/events", show | {"name": "Tonight", "starts_at": in_days(0.01)})
+    with visit(browser, f"{cluster.url}/operate", refusals=[404]) as page:
+        expect(page.locator("#event option:checked")).to_contain_text("Tonight")
