@@ -179,7 +179,8 @@ let package = Package(
             name: "PaymentProtocolTests", dependencies: ["PaymentProtocol"],
             path: "Tests/Core/PaymentProtocolTests"),
         .testTarget(
-            name: "NodeCoreTests", dependencies: ["Simulation"], path: "Tests/Core/NodeCoreTests"),
+            name: "NodeCoreTests", dependencies: ["Simulation", "CAllocations"],
+            path: "Tests/Core/NodeCoreTests"),
         .testTarget(
             name: "SeatingPlansTests", dependencies: ["API"], path: "Tests/Core/SeatingPlansTests"),
         .testTarget(name: "APITests", dependencies: ["API"], path: "Tests/Core/APITests"),

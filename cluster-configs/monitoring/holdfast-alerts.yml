@@ -351,7 +351,7 @@ groups:
             complete.
           runbook_url: '{{ $externalLabels.runbook }}/Payments.md#some-payments-fail'
       - alert: HoldfastRefundsDue
-        # Older nodes lack the second metric. It lags by up to two seconds, so while a shop's own
+        # Older nodes lack the second metric. It lags by up to a few seconds, so while a shop's own
         # refunds pile up, the difference alone is always positive.
         expr: |
           (holdfast_refunds_due - holdfast_refunds_due_by_hand or holdfast_refunds_due) > 0

@@ -288,6 +288,7 @@ extension NodeCore {
     private static let ticksPerIterationMax = 3
     /// The most ticks that one iteration counts towards waits that are measured in elapsed time.
     private static let countedTicksMax: Int64 = 200
+    private static let timersDroppedPerTickMax = 1_024
 
     private mutating func tick(_ effects: inout Effects) {
         let elapsed = now.monotonic.milliseconds(since: lastTickAt).rawValue
@@ -324,6 +325,7 @@ extension NodeCore {
         expirePurchases(&effects)
         expireProposals(&effects)
         watchColdOrders(&effects)
+        inventory.dropOutdatedTimers(atMost: Self.timersDroppedPerTickMax)
         proposeExpiries(&effects)
         proposeRetirement(&effects)
         proposeWorkOfFeatures(&effects)

@@ -108,7 +108,7 @@ extension Sale {
         #expect(inventory.eventCounts == EventCounts(live: 1))
         #expect(inventory.orders(ofUser: "u").count == 1)
         #expect(inventory.openPayments().isEmpty && inventory.dueRefunds().isEmpty)
-        #expect(inventory.activeHolds == 0 && inventory.overduePaymentCount == 0)
+        #expect(inventory.activeHolds == 0 && inventory.totals(at: .zero).overduePayments == 0)
         #expect(inventory.changes(after: nil, limit: 9)?.changes.count == 1)
         #expect(inventory.knowsAllVenues)
         let events = inventory.events(from: nil, to: nil, words: [], after: nil, limit: 9)

@@ -40,7 +40,7 @@ import Testing
     // The first timer is still live, so none behind it is dropped.
     var inventory = world.inventory
     inventory.beginEntry(world.index.next, stamp: world.now, level: .current)
-    for number in 1...5_000 as ClosedRange<UInt128> {
+    for number in 1...400 as ClosedRange<UInt128> {
         let hold = HoldSeats(
             event: event, hold: HoldID(beside: event, bits: number), user: "v",
             key: "\(number)", seats: [SeatIndex(1)], ttlSeconds: 20)

@@ -21,6 +21,7 @@ private struct Books {
         return page.entries
     }
 
+    var totals: InventoryTotals { world.inventory.totals(at: world.now) }
     var story: [String] { entries.dropFirst().map { "\($0.kind) \($0.amount)" } }
     var owed: [String] {
         world.inventory.order(payment.order)?.openRefunds.map { "\($0.wait) \($0.amount)" } ?? []
@@ -72,7 +73,9 @@ func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) thro
     books.dispute(.lost)
     books.cancel()
     #expect(books.owed.isEmpty)
-    #expect(books.world.inventory.chargedBackRefunds.count == (level == .v10 ? 1 : 0))
+    var walk = ShardWalk()
+    let reports = books.world.inventory.nextChargedBackRefunds(&walk)
+    #expect(reports.map(\.reference) == (level == .v10 ? ["dp"] : []) && walk.isOver)
     books.report(.paidOut, "dp")
     #expect(books.story == ["disputeLost -1000"])
 }
@@ -81,10 +84,10 @@ func lostDisputeCountsOnceIfItsRefundIsConfirmedByHand(level: FeatureLevel) thro
     var books = try Books()
     books.cancel()
     books.report(.failed, wait: .dispute)
-    #expect(books.owed == ["dispute 1000"] && books.world.inventory.refundsByHand.bounced.isEmpty)
-    #expect(books.world.inventory.refundsByHand.unexplained.count == 1)
+    #expect(books.owed == ["dispute 1000"] && books.totals.ownersOfBouncedRefunds.isEmpty)
+    #expect(books.totals.ownersOfUnexplainedRefunds.count == 1)
     books.dispute(.open)
-    #expect(books.world.inventory.refundsByHand.unexplained.isEmpty)
+    #expect(books.totals.ownersOfUnexplainedRefunds.isEmpty)
     books.dispute(.won)
     #expect(books.owed == ["payout 1000"])
 }

@@ -160,6 +160,14 @@ package struct SeatMapFeatures: Sendable {
     package var queue: QueueView?
 }
 
+/// The features' part of `InventoryTotals`.
+package struct FeatureCounts: Hashable, Sendable {
+    package var queues = QueueCounts()
+    package var waitingWishes = 0
+    /// The lots that wait for the public random value on which their draw depends.
+    package var pendingBallots = 0
+}
+
 /// The state of an event shard's features.
 struct ShardFeatures: Sendable {
     var allotments = Allotments()

@@ -78,7 +78,7 @@ extension EventShard {
     /// When a feature next has timed work, such as a draw. The leader then proposes an expiry step,
     /// which calls `doWorkDue`.
     mutating func nextWorkDue() -> WallTime? {
-        [features.wishes.nextWork(self), features.allotments.nextRelease(self)?.at]
+        [with(\.wishes) { $0.nextWork($1) }, with(\.allotments) { $0.nextReleaseTime($1) }]
             .compactMap(\.self).min()
     }
 
@@ -358,6 +358,13 @@ extension EventShard {
 
     func describe(event index: EventIndex, in map: inout SeatMapFeatures) {
         map.queue = features.waitingRooms.queueView(ofEvent: index, self)
+    }
+
+    func count(event index: EventIndex, in counts: inout FeatureCounts) {
+        if let queue = features.waitingRooms.position(ofEvent: index) {
+            counts.queues.add(features.waitingRooms.rooms[queue])
+        }
+        features.wishes.countWishes(ofEvent: index, in: &counts, self)
     }
 
     func describe(pool: UInt8, ofEvent index: EventIndex, in view: inout HoldTermsView) {

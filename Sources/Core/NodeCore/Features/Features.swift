@@ -103,8 +103,8 @@ extension NodeCore {
 struct FeatureSchedules: Sendable {
     var admission = AdmissionSchedule()
     var moves = MoveSchedule()
-    /// Whether `confirmChargedBack` has run, which it does once in each leadership.
-    var hasConfirmedChargedBack = false
+    /// The progress of `confirmChargedBack`, which sees each due refund once in each leadership.
+    var chargedBackSearch = ShardWalk()
 }
 
 extension NodeCore {

@@ -95,12 +95,15 @@ extension NodeCore {
     /// how much load the cluster can bear. How many buyers are admitted is decided when it is
     /// applied.
     mutating func proposeAdmissions(_ effects: inout Effects) {
-        guard isLeading, features.admission.beginCheck(at: now.monotonic), let clock = clocks.log,
-            raft.hasCommittedInTerm, members.featureLevel.hasWaitingRooms,
+        guard isLeading,
+            let slice = features.admission.nextSlice(
+                of: inventory.waitingRoomCount, at: now.monotonic),
+            let clock = clocks.log, raft.hasCommittedInTerm, members.featureLevel.hasWaitingRooms,
             space.ofCluster != .exhausted
         else { return }
         let due = inventory.dueAdmissions(
-            at: clock.stamp(at: now.monotonic), percent: sparePercent, by: members.featureLevel)
+            at: clock.stamp(at: now.monotonic), percent: sparePercent, by: members.featureLevel,
+            in: slice)
         for command in due { enqueue(command, &effects) }
     }
 
@@ -122,13 +125,21 @@ extension NodeCore {
 /// When the leader checks whom to admit next.
 struct AdmissionSchedule: Sendable {
     static let interval = Milliseconds(250)
-    /// Nil if the leader should check immediately.
+    /// The most rooms that one tick looks at. Up to 3,200 rooms are checked in each interval.
+    private static let roomsPerTickMax = 128
+    /// When the last check began. Nil if the leader should check immediately.
     private var checkedAt: MonotonicTime?
+    /// The rooms that this check has yet to look at.
+    private var rest = 0..<0
 
-    /// Records that a check begins now. Returns false instead if none is due.
-    mutating func beginCheck(at now: MonotonicTime) -> Bool {
-        if let checkedAt, now.milliseconds(since: checkedAt) < Self.interval { return false }
-        checkedAt = now
-        return true
+    /// The rooms to look at now. Nil if the last check is over, and the next isn't due.
+    mutating func nextSlice(of roomCount: Int, at now: MonotonicTime) -> Range<Int>? {
+        if rest.isEmpty {
+            if let checkedAt, now.milliseconds(since: checkedAt) < Self.interval { return nil }
+            checkedAt = now
+            rest = 0..<roomCount
+        }
+        defer { rest = rest.dropFirst(Self.roomsPerTickMax) }
+        return rest.prefix(Self.roomsPerTickMax)
     }
 }

@@ -7,9 +7,6 @@ import Telemetry
 
 /// Copies the node's current state into its metrics, once in each iteration.
 extension Node {
-    /// How often the money of all events is added up.
-    private static let moneyInterval = Milliseconds.seconds(1)
-
     func updateGauges(_ core: inout NodeCore) {
         metrics.raft.term.set(Int64(core.raft.term.rawValue))
         metrics.raft.commitIndex.set(Int64(core.raft.commitIndex.rawValue))
@@ -21,8 +18,6 @@ extension Node {
         metrics.activeHolds.set(Int64(core.inventory.activeHolds))
         metrics.memory.endedHoldsBytes.set(Int64(core.inventory.endedHoldBytes))
         metrics.attention.refundsDue.set(Int64(core.inventory.dueRefundCount))
-        updateWaitingRoomGauges(core.inventory)
-        updateWishGauges(core.inventory)
         let events = core.inventory.eventCounts
         metrics.events[.live].set(Int64(events.live))
         metrics.events[.archived].set(Int64(events.archived))
@@ -33,23 +28,6 @@ extension Node {
         if isMember {
             day.observe(leader: core.raft.leader, confirmedAt: core.freshAsOf, at: loop.instant)
         }
-        guard loop.now.milliseconds(since: moneyCountedAt) >= Self.moneyInterval else { return }
-        moneyCountedAt = loop.now
-        countMoney(&core)
-        countOrders(&core)
-    }
-
-    /// Updates the gauges for money, overdue payments and the feed of changes. This visits every
-    /// event, so it runs only once a second.
-    private func countMoney(_ core: inout NodeCore) {
-        metrics.attention.paymentsOverdue.set(Int64(core.inventory.overduePaymentCount))
-        metrics.feedChanges.set(Int64(core.inventory.feedCount))
-        let ledger = core.inventory.ledger()
-        metrics.money[.captured].set(ledger.total.captured)
-        metrics.money[.refunded].set(ledger.total.refunded)
-        metrics.money[.refundDue].set(ledger.total.due)
-        metrics.money[.sold].set(ledger.total.sold)
-        metrics.unbalancedEvents.set(Int64(ledger.unbalancedEvents))
     }
 }
 
@@ -69,22 +47,5 @@ extension PeerMetrics {
         connectionsLost.setTotal(counters.connectionsLost)
         dialsFailed.setTotal(counters.dialsFailed)
         peersRejected.setTotal(counters.peersRejected)
-    }
-}
-
-extension Node {
-    func updateWaitingRoomGauges(_ inventory: Inventory) {
-        let people = inventory.queueCounts
-        metrics.waitingRooms[.waiting].set(Int64(people.waiting))
-        metrics.waitingRooms[.admitted].set(Int64(people.admitted))
-        metrics.pendingDraws.set(Int64(people.pendingDraws))
-    }
-}
-
-extension Node {
-    func updateWishGauges(_ inventory: Inventory) {
-        let counts = inventory.wishCounts
-        metrics.waitingWishes.set(Int64(counts.waiting))
-        metrics.pendingBallots.set(Int64(counts.pendingDraws))
     }
 }

@@ -68,7 +68,7 @@ extension Node {
         let own = HealthReport(
             from: .init(program: "node", name: "\(core.raft.id)"),
             checks.findings.incidents(among: findings, at: now))
-        let organizations = core.inventory.sellingOrganizations
+        let organizations = Self.organizations(of: totals.ownersOfLiveEvents)
         let board = health.use { board in
             board.organizations = organizations
             board.post(own, isFirstHand: true, at: now)
@@ -147,7 +147,7 @@ extension Node {
     }
 
     private func findingsOfEventsInPast() -> [Finding] {
-        core.inventory.eventsMovedIntoPast().map { show in
+        totals.eventsInPast.map { show in
             Finding(
                 code: HealthCode.showInPast.rawValue, organization: Owner(show.owner).organization,
                 detail: "\"\(show.name)\" (\(show.id.text)) has buyers, and was moved into the "
@@ -156,19 +156,12 @@ extension Node {
     }
 
     private func findingsOfRefunds() -> [Finding] {
-        // These refunds need a person: `sellersCount` are for money that a seller took, `bounced`
-        // were sent back by the provider or a bank, and `unexplained` were refused because of a
-        // dispute that the provider hasn't reported.
-        let byHand = core.inventory.refundsByHand
-        metrics.attention.refundsDueByHand.set(Int64(byHand.sellersCount + byHand.bounced.count))
-        let overdue = core.inventory.overduePayoutCount(at: SystemClock.wallNow())
-        metrics.attention.payoutsOverdue.set(Int64(overdue))
-        return findings(
-            about: byHand.bounced,
+        findings(
+            for: totals.ownersOfBouncedRefunds,
             "A refund has come back. Pay the buyer another way, and record that in the order."
         )
             + findings(
-                about: core.blockedRefunds,
+                for: totals.ownersOfBlockedRefunds,
                 provider == nil
                     ? "Refunds wait for the former provider, which may have made some of them "
                         + "already. Pay nothing before you have read \"Change the provider\" in "
@@ -176,19 +169,22 @@ extension Node {
                     : "The payment provider is delaying refunds. Top up your balance there, or "
                         + "follow \"Refunds due\" in the runbook.")
             + findings(
-                about: byHand.unexplained,
+                for: totals.ownersOfUnexplainedRefunds,
                 "A refund waits for a dispute that the payment provider hasn't reported. Pay "
                     + "nothing, and check that the provider's webhook sends disputes.")
     }
 
     /// Returns one finding for each organization that has such refunds. A finding for each refund
     /// would be too many, because a cancelled event may have thousands.
-    private func findings(about refunds: some Sequence<RefundID>, _ detail: String) -> [Finding] {
-        Set(refunds.compactMap { core.inventory.owner(of: $0) }).sorted().map {
-            Finding(
-                code: HealthCode.refundsBlocked.rawValue, organization: Owner($0).organization,
-                detail: detail)
+    private func findings(for owners: Set<String>, _ detail: String) -> [Finding] {
+        Self.organizations(of: owners).map {
+            Finding(code: HealthCode.refundsBlocked.rawValue, organization: $0, detail: detail)
         }
+    }
+
+    /// The organizations of these API keys, sorted. Nil stands for keys without one.
+    private static func organizations(of owners: Set<String>) -> [String?] {
+        Set(owners.map { Owner($0).organization }).sorted { $0 ?? "" < $1 ?? "" }
     }
 }
 

@@ -60,8 +60,8 @@ extension Node {
         logger.error("orders of past events can't be read", ["reason": "\(error)"])
     }
 
-    /// Updates the gauges for orders, once a second. If many orders have left memory, asks for the
-    /// freed memory to be returned to the system, because until then it counts as used.
+    /// Updates the gauges for orders, after each census. If many orders have left memory, asks for
+    /// the freed memory to be returned to the system, because until then it counts as used.
     func countOrders(_ core: inout NodeCore) {
         let count = core.inventory.orderCountInMemory
         metrics.memory.orders.set(Int64(count))

@@ -97,8 +97,8 @@ extension Node {
         // payments are an incident here. Refunds aren't, because `findingsOfRefunds` reports them,
         // and a person can pay them.
         if core.takesOwnPayments {
-            let work = core.inventory.workOfProvider
-            let needsCheck = work.payments > 0 || (work.refunds > 0 && provider != nil)
+            let needsCheck =
+                totals.paymentsAtProvider > 0 || (totals.refundsAtProvider > 0 && provider != nil)
             guard needsCheck else { return recordPaymentIncident(nil) }
             guard provider != nil else {
                 return recordPaymentIncident(

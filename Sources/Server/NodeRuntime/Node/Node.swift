@@ -101,8 +101,9 @@ final class Node {
     private var hasNewInput = false
     /// The changed rows that the storage thread has yet to write.
     private var backlogRows = 0
-    /// When the money gauges were last set.
-    var moneyCountedAt = MonotonicTime.zero
+    /// The census in progress, and the result of the last one.
+    var census = Census()
+    var totals = InventoryTotals()
     @exclusivity(unchecked) var day: DayRecorder
     /// The digest of the issued API keys, as last sent to the request handlers.
     var sharedKeysDigest: UInt64 = 0
@@ -166,6 +167,7 @@ final class Node {
         for loop in loops { loop.flush() }
         connect(core.raft.membership)
         resolveProviderAddress()
+        takeFirstCensus()
         pollPaymentForm()
         checkHealth()
         learnBootstrapNode()

@@ -179,7 +179,7 @@ import Testing
     }
 
     private var reportedSince: [WallTime] {
-        get throws { try world.restored().eventsMovedIntoPast().map(\.since) }
+        get throws { try world.restored().totals(at: .zero).eventsInPast.map(\.since) }
     }
 
     @Test(arguments: levels, [37, 52] as [Int64])

@@ -48,7 +48,7 @@ private struct Answers {
         record(ledger.total)
         record(ledger.unbalancedEvents)
         record(inventory.moneyByCurrency().map { "\($0.currency) \($0.money)" })
-        record(inventory.overduePaymentCount)
+        record(inventory.totals(at: .zero).overduePayments)
         record(inventory.eventCounts)
         record(inventory.queueCounts)
         record(inventory.activeHolds)

@@ -75,6 +75,20 @@ struct MoveTests {
         try world.expectSameAfterRestart()
     }
 
+    @Test mutating func newOrderStaysHotWhileTheOldSeatsArePledgedToIt() throws {
+        let hold = try hold([0])
+        try pledge(hold)
+        #expect(world.begin(hold.id, key: hold.key).tag == "order confirmed")
+        world.now = WallTime(20_000_000)
+        _ = world.archive(events[1], after: .zero)
+        for coldCount in [0, 1] {
+            var inventory = try world.restored()
+            _ = inventory.makeOrdersCold(in: events[1].shard, atMost: 10)
+            #expect(inventory.coldOrderCount == coldCount)
+            try settle()
+        }
+    }
+
     @Test mutating func oldEventIsPurgedOnlyOnceTheNewOneKnowsOfItsRefund() throws {
         _ = world.cancel(try move([0]))
         try settle()

@@ -119,12 +119,12 @@ struct SellerPaymentTests {
         var (world, event) = World.withEvent()
         let payment = try checkout(&world, try world.held(event, [1]).id, .report)
         world.pass(.seconds(600))
-        #expect(world.inventory.overduePaymentCount == 1)
+        #expect(world.inventory.totals(at: .zero).overduePayments == 1)
         #expect(world.state(event, 1) == .paymentPending)
         world.pass(.seconds(86_400))
         #expect(world.feed == ["paymentOverdue pending 500 0"])
         #expect(world.settle(payment.id, isPaid: true).tag == "order confirmed")
-        #expect(world.inventory.overduePaymentCount == 0)
+        #expect(world.inventory.totals(at: .zero).overduePayments == 0)
     }
 
     @Test func sellerCannotSettleAProvidersPayment() throws {

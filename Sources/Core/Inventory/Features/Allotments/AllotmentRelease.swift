@@ -17,14 +17,24 @@ extension Allotments {
         }
     }
 
+    /// When the leader next has to propose a step that releases seats.
+    mutating func nextReleaseTime(_ kernel: some AllotmentKernel) -> WallTime? {
+        let events = eventsToRelease.numbers
+        var search = releaseSearch
+        defer { releaseSearch = search }
+        return search.soonestTime(among: events.count) {
+            nextRelease(of: events.dropFirst($0).prefix(1), kernel)?.at
+        }
+    }
+
     /// The first allotment to close, among those whose free seats then go on general sale. Paused
     /// sales are skipped, because the organizer may yet extend the presale, or may be selling seats
     /// again whose orders were lost when a backup was restored.
-    func nextRelease(_ kernel: some AllotmentKernel) -> (
+    private func nextRelease(of events: ArraySlice<EventIndex>, _ kernel: some AllotmentKernel) -> (
         at: WallTime, allotment: UInt8, event: EventIndex
     )? {
         var next: (at: WallTime, allotment: UInt8, event: EventIndex)?
-        for index in eventsToRelease.numbers {
+        for index in events {
             guard kernel.events[index].content?.status == .onSale else { continue }
             for row in self[index].rows where row.afterClosing == .public {
                 guard let at = row.closesAt, at < next?.at ?? WallTime(.max),
@@ -42,9 +52,8 @@ extension Allotments {
     func dueReleaseCommand(
         _ budget: StepBudget, at now: WallTime, _ kernel: inout some AllotmentKernel
     ) -> (SetBlocked, EventIndex)? {
-        guard let (closesAt, number, index) = nextRelease(kernel), closesAt <= now else {
-            return nil
-        }
+        let next = nextRelease(of: eventsToRelease.numbers, kernel)
+        guard let (closesAt, number, index) = next, closesAt <= now else { return nil }
         // A ballot (a lottery among buyers' wishes) gives out the seats that were free when the
         // sale opened. If this allotment closed after that, its seats must stay out of the ballot.
         // So `prepareBlocking` records the ballot's seats first.

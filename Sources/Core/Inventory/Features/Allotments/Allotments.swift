@@ -9,6 +9,8 @@ struct Allotments: Feature {
     private var byEvent: [EventIndex: EventAllotments] = [:]
     /// The events that have an allotment whose seats go on general sale.
     var eventsToRelease = SortedNumbers<EventIndex>()
+    /// The leader's search for the next of those releases.
+    var releaseSearch = SoonestSearch()
     var changes = AllotmentChanges()
     var digestChange: UInt64 = 0
 

@@ -54,6 +54,7 @@ extension WaitingRooms {
             // Derive what isn't stored: the draw's order, and the users who joined again but then
             // paid for a hold from their earlier turn, which costs them the new place.
             rooms[queue].settleLobby()
+            placeCount += rooms[queue].joinedCount
             loadForfeits(queue, kernel)
         }
     }

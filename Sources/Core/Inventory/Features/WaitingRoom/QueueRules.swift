@@ -17,7 +17,9 @@ extension WaitingRooms {
         _ queue: QueueIndex, _ change: (inout WaitingRoom, inout QueueChanges) -> Void
     ) {
         digestChange &-= rooms[queue].digest
+        placeCount -= rooms[queue].joinedCount
         change(&rooms[queue], &changes)
+        placeCount += rooms[queue].joinedCount
         digestChange &+= rooms[queue].digest
     }
 

@@ -198,14 +198,21 @@ extension Inventory {
     }
 
     /// The next step for each waiting room in which a turn is due to begin or end.
-    /// - Parameter percent: how much of the rate the cluster can serve.
+    /// - Parameters:
+    ///   - percent: how much of the rate the cluster can serve.
+    ///   - slice: the rooms to look at, counted through all shards.
     package mutating func dueAdmissions(
-        at now: WallTime, percent: UInt32, by level: FeatureLevel
+        at now: WallTime, percent: UInt32, by level: FeatureLevel,
+        in slice: Range<Int> = 0..<Int.max
     ) -> [Command] {
         var due: [Command] = []
-        for shard in eventShards.indices
-        where !eventShards[shard].features.waitingRooms.rooms.isEmpty {
-            for queue in eventShards[shard].features.waitingRooms.rooms.indices {
+        var roomsBefore = 0
+        for shard in eventShards.indices {
+            let count = eventShards[shard].features.waitingRooms.rooms.count
+            let rooms = roomsBefore..<roomsBefore + count
+            roomsBefore = rooms.upperBound
+            for room in rooms.clamped(to: slice) {
+                let queue = QueueIndex(position: room - rooms.lowerBound)
                 let row = eventShards[shard].features.waitingRooms.rooms[queue].row
                 let event = eventShards[shard].events[EventIndex(number: row.eventNumber)].row
                     .content.event
@@ -218,14 +225,15 @@ extension Inventory {
         return due
     }
 
+    package var waitingRoomCount: Int {
+        eventShards.indices.reduce(0) { $0 + eventShards[$1].features.waitingRooms.rooms.count }
+    }
+
     /// The totals over all events.
     package var queueCounts: QueueCounts {
         eventShards.indices.reduce(into: QueueCounts()) { counts, shard in
             for queue in eventShards[shard].features.waitingRooms.rooms.indices {
-                let room = eventShards[shard].features.waitingRooms.rooms[queue]
-                counts.waiting += room.joinedCount - Int(room.row.serving)
-                counts.admitted += room.admissions.activeCount
-                if room.isDrawPending { counts.pendingDraws += 1 }
+                counts.add(eventShards[shard].features.waitingRooms.rooms[queue])
             }
         }
     }
@@ -248,4 +256,10 @@ package struct QueueCounts: Hashable, Sendable {
     /// Closed lobbies whose draws are waiting for a public value.
     package var pendingDraws = 0
     package init() {}
+
+    mutating func add(_ room: WaitingRoom) {
+        waiting += room.joinedCount - Int(room.row.serving)
+        admitted += room.admissions.activeCount
+        if room.isDrawPending { pendingDraws += 1 }
+    }
 }

@@ -11,13 +11,13 @@ struct WaitingRooms: Feature {
     /// them, because such an order is listed only under its new holder. They are also kept for
     /// events without a room, which may get one.
     var buyersWhoHandedOver: [EventIndex: Set<UInt128>] = [:]
+    /// The places in all rooms together.
+    var placeCount = 0
     var changes = QueueChanges()
     var digestChange: UInt64 = 0
 
     /// The memory that the rows of all places take while startup reads them.
-    var loadingBytes: Int {
-        rooms.indices.reduce(0) { $0 + rooms[$1].joinedCount } * MemoryLayout<QueuePlaceRow>.stride
-    }
+    var loadingBytes: Int { placeCount * MemoryLayout<QueuePlaceRow>.stride }
 
     /// The position of the event's room in `rooms`. Nil if it has none.
     func position(ofEvent index: EventIndex) -> QueueIndex? {
@@ -43,6 +43,7 @@ struct WaitingRooms: Feature {
 
     mutating func remove(at queue: QueueIndex) {
         positionsByEvent[rooms[queue].eventIndex] = nil
+        placeCount -= rooms[queue].joinedCount
         let last = rooms.remove(at: rooms.endIndex.advanced(by: -1))
         if queue < rooms.endIndex {
             rooms[queue] = last

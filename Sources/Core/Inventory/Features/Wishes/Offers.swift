@@ -128,8 +128,11 @@ extension WishLists {
     }
 
     /// When `advanceWishes` next has something to do. A *lobby* is the wishes that wait for a draw.
-    func nextWork(_ kernel: some WishKernel) -> WallTime? {
-        lists.indices.compactMap { list in
+    mutating func nextWork(_ kernel: some WishKernel) -> WallTime? {
+        var search = workSearch
+        defer { workSearch = search }
+        return search.soonestTime(among: lists.count) { position in
+            let list = WishListIndex(position: position)
             let row = lists[list].row
             let event = kernel.events[lists[list].eventIndex].row
             let opening = event.content.onSaleAt ?? .zero
@@ -161,7 +164,7 @@ extension WishLists {
                 lists[list].waitingCount > 0 && event.endOfWishes(at: kernel.clock) == nil
             return [next, lists[list].nextLapse, hasWishesToEnd ? event.wishDeadline : nil]
                 .compactMap(\.self).min()
-        }.min()
+        }
     }
 
     /// Does the next part of the timed work: expires wishes, draws, gives out ranks, and continues
@@ -169,14 +172,14 @@ extension WishLists {
     mutating func advanceWishes(
         _ budget: WishBudget, at now: WallTime, _ kernel: inout some WishKernel
     ) {
+        guard !lists.isEmpty else { return }
         // Each step begins with another list, chosen by a hash of the time, so that a long list
         // doesn't hold up the others.
         var budget = budget
         var startHash = StableHash(seed: 74)
         startHash.combine(UInt64(truncatingIfNeeded: now.rawValue))
-        for offset in 0..<lists.count where !budget.isSpent {
-            let list = WishListIndex(
-                position: (Int(startHash.value >> 32) + offset) % lists.count)
+        let first = WishListIndex(position: Int(startHash.value >> 32) % lists.count)
+        for list in dueLists(at: now, from: first) where !budget.isSpent {
             let index = lists[list].eventIndex
             let isOver =
                 kernel.events[index].hasOpened(at: now)

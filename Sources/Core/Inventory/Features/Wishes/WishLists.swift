@@ -10,13 +10,17 @@ struct WishLists: Feature {
     var dirtyLists: [EventIndex] = []
     /// The budget that is left for these searches during the current entry.
     var entryBudget = WishBudget.ofEntry
+    /// The lists in which an expiry step has something to do now or later, earliest first.
+    private var agenda = SortedNumbers<WishAppointment>()
+    /// The leader's search for the list that next needs an expiry step.
+    var workSearch = SoonestSearch()
+    /// The wishes in all lists together.
+    private var wishCount = 0
     var changes = WishRows()
     var digestChange: UInt64 = 0
 
     /// The memory that the rows of all wishes take while startup reads them.
-    var loadingBytes: Int {
-        lists.indices.reduce(0) { $0 + lists[$1].wishes.count } * MemoryLayout<WishRow>.stride
-    }
+    var loadingBytes: Int { wishCount * MemoryLayout<WishRow>.stride }
 
     func position(ofEvent index: EventIndex) -> WishListIndex? {
         let found = lists.partitionIndex { $0.eventIndex >= index }
@@ -26,7 +30,22 @@ struct WishLists: Feature {
     mutating func insert(_ list: WishList) -> WishListIndex {
         let found = lists.partitionIndex { $0.eventIndex >= list.eventIndex }
         lists.insert(list, at: found)
+        reschedule(from: nil, to: list.appointment)
         return found
+    }
+
+    private mutating func reschedule(from old: WishAppointment?, to new: WishAppointment?) {
+        guard old != new else { return }
+        if let old { _ = agenda.remove(old) }
+        if let new { _ = agenda.insert(new) }
+    }
+
+    /// The lists that an expiry step may change at `now`, in their order from `first` on, and then
+    /// from the beginning.
+    func dueLists(at now: WallTime, from first: WishListIndex) -> [WishListIndex] {
+        let due = agenda.numbers.prefix { $0.at <= now }
+            .compactMap { position(ofEvent: $0.event) }.sorted()
+        return due.filter { $0 >= first } + due.filter { $0 < first }
     }
 
     /// Whether the event's wishes have a draw that hasn't taken place yet.
@@ -58,13 +77,35 @@ protocol WishKernel: DrawKernel, FeedKernel {
 struct WishListIndex: TableIndex { let position: Int }
 struct WishIndex: TableIndex { let position: Int }
 
+/// The time before which `advanceWishes` changes nothing in an event's list.
+private struct WishAppointment: Comparable {
+    var at: WallTime
+    var event: EventIndex
+    static func < (a: Self, b: Self) -> Bool { (a.at, a.event) < (b.at, b.event) }
+}
+
+extension WishList {
+    /// Nil if `advanceWishes` has nothing to do until the list changes. The times of a draw, a
+    /// ballot and a search depend on the event, so a list with one of these is always looked at.
+    fileprivate var appointment: WishAppointment? {
+        let isBusy = !isLinedUp || row.isBallotPending || row.search != nil
+        let time = isBusy ? WallTime(.min) : nextLapse
+        return time.map { WishAppointment(at: $0, event: eventIndex) }
+    }
+}
+
 extension WishLists {
-    /// Changes a list, records its changed rows and updates the digest.
+    /// Changes a list, records its changed rows, and updates the digest and the agenda.
     mutating func changeWishes<Result>(
         _ list: WishListIndex, _ change: (inout WishList, inout WishRows) -> Result
     ) -> Result {
         digestChange &-= lists[list].digest
-        defer { digestChange &+= lists[list].digest }
+        let (appointment, count) = (lists[list].appointment, lists[list].wishes.count)
+        defer {
+            digestChange &+= lists[list].digest
+            wishCount += lists[list].wishes.count - count
+            reschedule(from: appointment, to: lists[list].appointment)
+        }
         return change(&lists[list], &changes)
     }
 
@@ -87,6 +128,8 @@ extension WishLists {
     /// Called when the event is archived.
     mutating func forgetWishes(ofEvent index: EventIndex) {
         guard let list = position(ofEvent: index) else { return }
+        wishCount -= lists[list].wishes.count
+        reschedule(from: lists[list].appointment, to: nil)
         digestChange &-= lists.remove(at: list).digest
     }
 
@@ -114,12 +157,16 @@ extension WishLists {
             }
             lists[list].load(row)
         }
+        wishCount = rows.wishes.count
+        // The lists were still empty when `insert` put them on the agenda.
+        agenda = SortedNumbers()
         for list in lists.indices {
             let row = lists[list].row
             guard max(row.linedCount, row.lot?.entries ?? 0) <= lists[list].wishes.count
             else { throw .inconsistent("wishes of event \(row.eventNumber)") }
             lists[list].settleLobby()
             lists[list].extendLine(to: Int(row.linedCount))
+            reschedule(from: nil, to: lists[list].appointment)
         }
     }
 }

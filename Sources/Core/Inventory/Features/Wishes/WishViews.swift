@@ -86,7 +86,16 @@ extension WishLists {
         return view
     }
 
-    fileprivate func waitingWishCount(_ list: WishListIndex, _ kernel: some WishKernel) -> Int {
+    func countWishes(
+        ofEvent index: EventIndex, in counts: inout FeatureCounts, _ kernel: some WishKernel
+    ) {
+        guard let list = position(ofEvent: index) else { return }
+        counts.waitingWishes += waitingWishCount(list, kernel)
+        let lot = lists[list].row.lot
+        if lot?.draw.closedAt != nil, lot?.drawnAt == nil { counts.pendingBallots += 1 }
+    }
+
+    private func waitingWishCount(_ list: WishListIndex, _ kernel: some WishKernel) -> Int {
         let isOver = kernel.events[lists[list].eventIndex].endOfWishes(at: kernel.clock) != nil
         return isOver ? 0 : lists[list].waitingCount
     }
@@ -204,19 +213,5 @@ extension Inventory {
             }
         }
         return (found, rest.dropFirst(wishesPerPageMax).first)
-    }
-
-    /// Over all events: the wishes that wait, and the lots that wait for the public random value on
-    /// which their draw depends.
-    package var wishCounts: (waiting: Int, pendingDraws: Int) {
-        eventShards.indices.reduce(into: (0, 0)) { counts, shard in
-            for list in eventShards[shard].features.wishes.lists.indices {
-                let all = eventShards[shard].features.wishes
-                let lot = all.lists[list].row.lot
-                let isDrawPending = lot?.draw.closedAt != nil && lot?.drawnAt == nil
-                counts.0 += all.waitingWishCount(list, eventShards[shard])
-                if isDrawPending { counts.1 += 1 }
-            }
-        }
     }
 }

@@ -171,6 +171,7 @@ extension EventShard {
         digest &-= RowHash.forgetting(event.row)
         if !event.row.isForgotten { removeFromLists(event: index) }
         _ = forgottenEvents.remove(index)
+        _ = unreferencedEvents.remove(index)
         coldOrders.events[event.row.number] = nil
         forgetCancellation(ofEvent: index)
         forgetPurged(event: index)
@@ -199,14 +200,17 @@ extension EventShard {
 
     /// A forgotten event that the feed no longer mentions.
     var unreferencedEvent: EventIndex? {
-        forgottenEvents.numbers.first {
-            events[$0].feedReferenceCount == 0 && events[$0].awaitedCount == 0
-        }
+        unreferencedEvents.numbers.first { events[$0].awaitedCount == 0 }
     }
 
     /// Adds a change to the count of how often the feed mentions its event, or subtracts it.
     mutating func countFeedReferences(_ change: KeptChange, _ difference: Int) {
-        if let event = event(of: change) { events[event].feedReferenceCount += difference }
+        guard let event = event(of: change) else { return }
+        events[event].feedReferenceCount += difference
+        guard events[event].row.isForgotten else { return }
+        _ =
+            events[event].feedReferenceCount == 0
+            ? unreferencedEvents.insert(event) : unreferencedEvents.remove(event)
     }
 
     /// The index of the event that the change concerns. Nil if its order or event was purged.

@@ -113,27 +113,11 @@ extension EventShard {
         }
     }
 
-    fileprivate func timeOfMoveIntoPast(ofEvent index: EventIndex) -> WallTime? {
+    /// When a sold event was moved into the past. Nil if it has been corrected, ended or cancelled.
+    func timeOfMoveIntoPast(ofEvent index: EventIndex) -> WallTime? {
         guard events[index].counts.booked > 0, events[index].row.terms?.status.isFinal == false,
             events[index].row.content.startsAt <= clock
         else { return nil }
         return dateHistory(ofEvent: index).movedIntoPastAt
-    }
-}
-
-extension Inventory {
-    /// Sold events that were moved into the past before they took place, and aren't ended,
-    /// cancelled or archived. Their dates are probably mistyped.
-    package func eventsMovedIntoPast() -> [(
-        id: EventID, name: String, owner: String, since: WallTime
-    )] {
-        eventShards.indices.flatMap { shard in
-            eventShards[shard].events.presentIndices.compactMap { index in
-                eventShards[shard].timeOfMoveIntoPast(ofEvent: index).map { since in
-                    let content = eventShards[shard].events[index].row.content
-                    return (content.event, content.name, content.owner, since)
-                }
-            }
-        }
     }
 }

@@ -27,6 +27,8 @@ struct ColdOrderCache: Sendable {
 
     /// By event number.
     var events: [UInt32: ColdOrderTotals] = [:]
+    /// The cold orders of all `events` together.
+    fileprivate var orderCount = 0
     /// By the number of the order's hold.
     var copies: [UInt64: Copy] = [:]
     /// Indices of orders that may be ready to become cold.
@@ -70,26 +72,33 @@ extension Inventory {
             eventShards[shardNumber].coldOrders.unwritten.isEmpty
                 || eventShards[shardNumber].journal.changes.coldOrders.addsColdOrders
         else { return false }
-        let pledgedTo = holdsWithPledges
         let before = eventShards[shardNumber].journal.count
-        eventShards[shardNumber].makeOrdersCold(atMost: limit, keeping: pledgedTo)
+        var left = limit
+        while left > 0, let orders = eventShards[shardNumber].takeCandidate() {
+            left -= max(1, orders.count)
+            guard !orders.contains(where: { isPledged(to: $0, in: shard) }) else { continue }
+            eventShards[shardNumber].makeColdIfAtRest(orders)
+        }
         let madeOrdersCold = eventShards[shardNumber].journal.count > before
         if madeOrdersCold { hasColdOrders = true }
         return madeOrdersCold
     }
 
-    /// The holds for which seats of other events are still *pledged*, or locked for an exchange.
-    /// Their orders must stay hot, because `settlement(ofPledgeOf:)` reads them to unlock those
-    /// seats, and doesn't load cold orders.
-    private var holdsWithPledges: Set<HoldID> {
-        var holds: Set<HoldID> = []
-        for shardNumber in eventShards.indices {
-            for order in eventShards[shardNumber].pledgedOrders.numbers {
-                let moves = eventShards[shardNumber].orders[order].row.moves
-                holds.formUnion(moves.lazy.filter(\.isPledge).map(\.hold.id))
+    /// Whether seats of another event are still *pledged* to the order's hold, or locked for an
+    /// exchange. The order must then stay hot, because `settlement(ofPledgeOf:)` reads it to unlock
+    /// those seats, and doesn't load cold orders.
+    private func isPledged(to order: OrderIndex, in id: ShardID) -> Bool {
+        read(id) { shard -> Bool? in
+            let hold = shard.orders[order].row.hold
+            guard
+                let source = shard.moveSource(ofHold: shard.orders[order].row.holdNumber)?.order.id
+            else { return nil }
+            return read(source.shard) { other in
+                other.rawIndex(of: source).map { former in
+                    other.orders[former].row.moves.contains { $0.isPledge && $0.hold.id == hold }
+                }
             }
-        }
-        return holds
+        } ?? false
     }
 
     /// Called when a write that `addsColdOrders` is in the file.
@@ -99,9 +108,7 @@ extension Inventory {
 
     /// Orders that are cold in this node's files.
     package var coldOrderCount: Int {
-        eventShards.indices.reduce(0) { count, shardNumber in
-            eventShards[shardNumber].coldOrders.events.values.reduce(count) { $0 + $1.orderCount }
-        }
+        eventShards.indices.reduce(0) { $0 + eventShards[$1].coldOrders.orderCount }
     }
 
     /// Orders in memory, whether or not they are cold.
@@ -142,27 +149,25 @@ extension EventShard {
         }
     }
 
-    fileprivate mutating func makeOrdersCold(atMost limit: Int, keeping pledgedTo: Set<HoldID>) {
-        var left = limit
-        while left > 0, let candidate = coldOrders.candidates.popFirst() {
-            left -= 1
-            guard orders.contains(candidate),
-                coldOrders.copies[orders[candidate].row.holdNumber] == nil
-            else { continue }
-            // Orders that exchanges connect become cold together, or not at all.
-            let all = withLinked(candidate)
-            left -= all.count - 1
-            guard all.allSatisfy({ isAtRest($0) && !pledgedTo.contains(orders[$0].row.hold) })
-            else { continue }
-            for index in all {
-                let hold = orders[index].row.holdNumber
-                coldOrders.copies[hold] = ColdOrderCache.Copy(order: index, isWritten: false)
-                coldOrders.unwritten.append(hold)
-                record(.makeCold(coldOrder(index)), ofOrder: index)
-                journal.changes.coldOrders.addsColdOrders = true
-            }
-        }
+    /// The next candidate with the orders that exchanges connect with it, because they become cold
+    /// together or not at all. Empty if the candidate is gone or cold, and nil if there is none.
+    fileprivate mutating func takeCandidate() -> [OrderIndex]? {
+        guard let candidate = coldOrders.candidates.popFirst() else { return nil }
         if coldOrders.candidates.isEmpty { coldOrders.candidates = Ring() }
+        guard orders.contains(candidate), coldOrders.copies[orders[candidate].row.holdNumber] == nil
+        else { return [] }
+        return withLinked(candidate)
+    }
+
+    fileprivate mutating func makeColdIfAtRest(_ linked: [OrderIndex]) {
+        guard linked.allSatisfy({ isAtRest($0) }) else { return }
+        for index in linked {
+            let hold = orders[index].row.holdNumber
+            coldOrders.copies[hold] = ColdOrderCache.Copy(order: index, isWritten: false)
+            coldOrders.unwritten.append(hold)
+            record(.makeCold(coldOrder(index)), ofOrder: index)
+            journal.changes.coldOrders.addsColdOrders = true
+        }
     }
 
     /// Whether nothing about the order is pending, so that only a command that names the order, its
@@ -228,6 +233,7 @@ extension EventShard {
             totals.digest &-= cold.digest
             totals.money -= money(ofOrder: index)
         }
+        coldOrders.orderCount += totals.orderCount - (coldOrders.events[number]?.orderCount ?? 0)
         coldOrders.events[number] = totals
         // Only the latest totals need to be written.
         if journal.changes.coldOrders.events.last?.number == number {
@@ -256,6 +262,7 @@ extension EventShard {
                 throw .inconsistent("shelved orders of event \(row.number)")
             }
             coldOrders.events[row.number] = row
+            coldOrders.orderCount += row.orderCount
             events[index].money += row.money
             events[index].unlistedOrderCount = row.orderCount
         }

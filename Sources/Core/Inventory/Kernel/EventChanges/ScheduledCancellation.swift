@@ -69,15 +69,16 @@ extension EventRow {
 }
 
 extension EventShard {
-    /// Keeps `eventsToCancel` up to date. Called when the event is loaded or changed.
+    /// Keeps `eventsToCancel` and `nextCancellation` up to date. Called when the event is loaded or
+    /// changed.
     mutating func indexScheduledCancellation(ofEvent index: EventIndex) {
-        _ =
-            events[index].row.scheduledCancellation == nil
-            ? eventsToCancel.remove(index) : eventsToCancel.insert(index)
+        let wasScheduled = eventsToCancel.remove(index) < 0
+        let isScheduled = events[index].row.scheduledCancellation != nil
+        if isScheduled { _ = eventsToCancel.insert(index) }
+        if wasScheduled || isScheduled { nextCancellation = earliestCancellation }
     }
 
-    /// The earliest scheduled cancellation. At equal times, that of the oldest event.
-    var nextCancellation: (at: WallTime, event: EventIndex)? {
+    private var earliestCancellation: (at: WallTime, event: EventIndex)? {
         var next: (at: WallTime, event: EventIndex)?
         for index in eventsToCancel.numbers {
             guard let at = events[index].row.scheduledCancellation?.at else { continue }

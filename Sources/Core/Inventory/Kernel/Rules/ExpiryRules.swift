@@ -20,7 +20,7 @@ extension EventShard {
             ShardTimer(
                 time: holds[slot].row.expiresAt, kind: .holdExpiry,
                 number: holds[slot].row.number, slot: slot))
-        dropOutdatedTimers()
+        dropOutdatedTimers(atMost: 2)
     }
 
     mutating func schedule(payment index: PaymentIndex) {
@@ -31,17 +31,19 @@ extension EventShard {
             ShardTimer(
                 time: row.deadline, kind: .paymentDeadline, number: row.number,
                 slot: HoldSlot(position: 0)))
-        dropOutdatedTimers()
+        dropOutdatedTimers(atMost: 2)
     }
 
-    /// Drops up to two outdated timers for each new one. A leader also drops them when it looks for
-    /// the next timer. On other nodes nothing else would, if all holds are paid for or released in
-    /// time.
-    private mutating func dropOutdatedTimers() {
-        for _ in 0..<2 {
-            guard let due = timers.min, !isCurrent(due) else { return }
+    /// Drops the outdated timers before the first valid one, which affects no outcome. Each new
+    /// timer drops up to two, so that they don't pile up during a sale.
+    /// - Returns: how many were dropped.
+    @discardableResult mutating func dropOutdatedTimers(atMost limit: Int) -> Int {
+        var count = 0
+        while count < limit, let due = timers.min, !isCurrent(due) {
             _ = timers.removeMin()
+            count += 1
         }
+        return count
     }
 
     /// Whether the row that the timer refers to still ends at that time.
@@ -75,14 +77,11 @@ extension EventShard {
     /// When something ends next, or an earlier time. After a sell-out, a million timers may be
     /// outdated, so only some are dropped at a time.
     private mutating func nextTimer() -> WallTime? {
-        for _ in 0..<Self.droppedTimersMax {
-            guard let next = timers.min, !isCurrent(next) else { break }
-            _ = timers.removeMin()
-        }
+        dropOutdatedTimers(atMost: Self.droppedTimersMax)
         return timers.min?.time
     }
 
-    private static let droppedTimersMax = 4_096
+    private static let droppedTimersMax = 256
 
     /// When something next ends or has to be forgotten. It is `.zero` if work is already waiting.
     mutating func nextDue(for step: ExpireDue) -> WallTime? {
@@ -171,6 +170,17 @@ extension EventShard {
             // A restarted node derives the next hold's number from the newest row. If that row is
             // the one that goes, its number is stored, so that it isn't used again.
             if row.number == holds.lastNumber { retire { $0.hold = row.number } }
+        }
+    }
+}
+
+extension Inventory {
+    /// Drops some outdated timers. Every node does this by itself, because an expiry step would
+    /// otherwise have to drop all that a sell-out has left.
+    package mutating func dropOutdatedTimers(atMost limit: Int) {
+        var left = limit
+        for index in eventShards.indices {
+            left -= eventShards[index].dropOutdatedTimers(atMost: left)
         }
     }
 }

@@ -71,6 +71,13 @@ extension EventShard {
         events[event].money += money(ofOrder: index)
     }
 
+    /// Whether the event's money balances. `carried` only adds up to zero while the event has all
+    /// of its orders, and an archived event's orders are purged one by one.
+    func isBalanced(event index: EventIndex) -> Bool {
+        let money = events[index].money
+        return money.isBalanced && (events[index].isArchived || money.carried == 0)
+    }
+
     /// Computes the order's money from its row, its payments and their refunds.
     func money(ofOrder index: OrderIndex) -> EventMoney {
         var money = EventMoney()
@@ -151,14 +158,8 @@ extension Inventory {
         var ledger = (total: EventMoney(), unbalancedEvents: 0)
         for shard in eventShards.indices {
             for event in eventShards[shard].events.presentIndices {
-                let money = eventShards[shard].events[event].money
-                ledger.total += money
-                // `carried` only adds up to zero while the event has all of its orders, and an
-                // archived event's orders are purged one by one.
-                let isWhole = !eventShards[shard].events[event].isArchived
-                if !money.isBalanced || isWhole && money.carried != 0 {
-                    ledger.unbalancedEvents += 1
-                }
+                ledger.total += eventShards[shard].events[event].money
+                if !eventShards[shard].isBalanced(event: event) { ledger.unbalancedEvents += 1 }
             }
         }
         return ledger
@@ -174,15 +175,5 @@ extension Inventory {
             }
         }
         return sums.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
-    }
-
-    /// Payments that their seller has left open for a long time.
-    package var overduePaymentCount: Int {
-        eventShards.indices.reduce(0) { count, shard in
-            count
-                + eventShards[shard].openPayments.numbers.count { payment in
-                    eventShards[shard].payments[payment].row.deadlineRule == .reported
-                }
-        }
     }
 }

@@ -69,11 +69,15 @@ struct EventShard: Rules, Sendable {
     var feed = ChangeFeed()
     /// Events that only the feed still mentions.
     var forgottenEvents = SortedNumbers<EventIndex>()
+    /// Those of them that the feed no longer mentions either.
+    var unreferencedEvents = SortedNumbers<EventIndex>()
     var features = ShardFeatures()
     /// Cancelled events that may still have holds or orders to end, by rising event number.
     var cancellations: [Cancellation] = []
     /// Events with a scheduled cancellation.
     var eventsToCancel = SortedNumbers<EventIndex>()
+    /// The earliest scheduled cancellation. At equal times, that of the oldest event.
+    var nextCancellation: (at: WallTime, event: EventIndex)?
     /// The number of `events`, without purged ones.
     var eventCounts = EventCounts()
     var openPayments = SortedNumbers<PaymentIndex>()

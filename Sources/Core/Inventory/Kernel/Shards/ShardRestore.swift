@@ -89,6 +89,8 @@ extension EventShard {
             let event = EventState(row: row, layout: nil)
             if row.isForgotten {
                 _ = forgottenEvents.insert(index)
+                // Loading the feed removes the event again if a change mentions it.
+                _ = unreferencedEvents.insert(index)
             } else {
                 eventsByID.insert(row.content.event.bits, at: index)
                 if event.isArchived { eventCounts.archived += 1 } else { eventCounts.live += 1 }

@@ -1,3 +1,5 @@
+import Primitives
+
 // Cursors for jobs that are too long for one step, and continue in the next.
 
 /// A search that continues where it stopped. A stadium has a million seats, so starting from the
@@ -20,6 +22,26 @@ package struct ResumedSearch: Sendable {
 
     /// Called when this position may match again.
     package mutating func goBack(to position: Int) { self.position = min(self.position, position) }
+}
+
+/// A search for the earliest of many times that may change at any moment. Each call looks at some
+/// of them in turn, and at the earliest so far. So a time is found a few calls late if there are
+/// many, but the result is never earlier than the truth. It depends on the earlier calls, so only
+/// the leader may use it, to decide when to propose a command.
+struct SoonestSearch: Sendable {
+    private static let examinedMax = 128
+    private var next = 0
+    private var soonest = 0
+
+    mutating func soonestTime(among count: Int, _ timeAt: (Int) -> WallTime?) -> WallTime? {
+        var found = soonest < count ? timeAt(soonest) : nil
+        for _ in 0..<min(count, Self.examinedMax) {
+            next = (next + 1) % count
+            guard let time = timeAt(next), time <= found ?? time else { continue }
+            (found, soonest) = (time, next)
+        }
+        return found
+    }
 }
 
 /// A cursor over a list that each shard has, such as its open payments. It takes one row from each

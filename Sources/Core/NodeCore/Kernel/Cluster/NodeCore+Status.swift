@@ -58,14 +58,11 @@ extension NodeCore {
         clocks.peers.silence(of: id, at: now.monotonic).map { $0 <= .seconds(1) } ?? false
     }
 
-    /// The due refunds that the provider has refused to this leader, or lacks the money for.
-    /// Refunds that wait for the result of a dispute are left out.
-    package var blockedRefunds: Set<RefundID> {
-        guard isLeading else { return [] }
-        return payments.blockedRefunds.filter {
-            guard let wait = inventory.openRefund($0)?.wait else { return false }
-            return wait != .dispute
-        }
+    /// Takes the next step of a census. Only a leader calls the provider, so only a leader knows
+    /// which refunds are blocked.
+    package func advance(_ census: inout Census, at now: WallTime, rowsMax: Int) -> InventoryTotals?
+    {
+        census.advance(in: inventory, at: now, rowsMax: rowsMax) { payments.isBlocked($0) }
     }
 
     package var impairments: [Impairment] {

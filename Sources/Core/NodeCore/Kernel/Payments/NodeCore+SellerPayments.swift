@@ -13,13 +13,12 @@ import Raft
 extension NodeCore {
     /// Marks due refunds as paid if the buyer already has the money, because their bank took it
     /// back in a dispute (a chargeback). Below feature level 11, such refunds stayed due, so each
-    /// leadership looks for leftovers once.
+    /// leadership looks for leftovers once, among some of the due refunds at each tick.
     mutating func confirmChargedBack(_ effects: inout Effects) {
-        guard !features.hasConfirmedChargedBack, members.featureLevel.keepsLedger,
+        guard !features.chargedBackSearch.isOver, members.featureLevel.keepsLedger,
             raft.hasCommittedInTerm, appliedIndex >= raft.commitIndex
         else { return }
-        features.hasConfirmedChargedBack = true
-        for report in inventory.chargedBackRefunds {
+        for report in inventory.nextChargedBackRefunds(&features.chargedBackSearch) {
             enqueue(.shard(report.refund.shard, .observeRefund(report)), &effects)
         }
     }

@@ -66,6 +66,8 @@ package struct PaymentDriver: Sendable {
     private var resumption = ShardWalk()
     /// Payments resumed per iteration.
     private static let resumedMax = 256
+    /// Alarms handled per iteration. After a pause of the process, thousands are due together.
+    private static let alarmsMax = 1_024
     private var lastCall = ProviderCallID(0)
     private var lastAlarm: UInt64 = 0
 
@@ -140,7 +142,10 @@ package struct PaymentDriver: Sendable {
 
     func isRefused(_ refund: RefundID) -> Bool { refunds.refused.contains(refund) }
 
-    var blockedRefunds: Set<RefundID> { refunds.refused.union(refunds.unfunded) }
+    /// Whether the provider has refused the refund, or lacks the money for it.
+    func isBlocked(_ refund: RefundID) -> Bool {
+        isRefused(refund) || refunds.unfunded.contains(refund)
+    }
 
     /// Called when the buyer is back, or the provider has sent a webhook. Brings the next call
     /// forward to 250 ms from now.
@@ -190,7 +195,8 @@ package struct PaymentDriver: Sendable {
     /// gets each call's content from `request(of:)`.
     package mutating func dueCalls(at now: MonotonicTime) -> [ProviderCallID] {
         var due: [ProviderCallID] = []
-        while let alarm = alarms.min, alarm.at <= now {
+        for _ in 0..<Self.alarmsMax {
+            guard let alarm = alarms.min, alarm.at <= now else { break }
             _ = alarms.removeMin()
             guard let conversation = conversations[alarm.payment],
                 case .resting(let until, let next) = conversation.state, until <= now
