@@ -289,6 +289,7 @@ extension NodeCore {
     private static let ticksPerIterationMax = 3
     /// The most ticks that one iteration counts towards waits that are measured in elapsed time.
     private static let countedTicksMax: Int64 = 200
+    private static let timersDroppedPerTickMax = 1_024
 
     private mutating func tick(_ effects: inout Effects) {
         let elapsed = now.monotonic.milliseconds(since: lastTickAt).rawValue
@@ -326,6 +327,7 @@ extension NodeCore {
         expireProposals(&effects)
         watchColdOrders(&effects)
         indexOrdersIfIdle()
+        inventory.dropOutdatedTimers(atMost: Self.timersDroppedPerTickMax)
         proposeExpiries(&effects)
         proposeRetirement(&effects)
         proposeWorkOfFeatures(&effects)

@@ -75,22 +75,6 @@ extension Inventory {
         read(id.shard) { $0.refundIndex(id) }.flatMap { openRefund($0, in: id.shard) }
     }
 
-    /// A confirming report for each due refund whose money the buyer already has through lost
-    /// disputes.
-    package var chargedBackRefunds: [ObserveRefund] {
-        shards.dropLast().flatMap { id in
-            read(id) { shard in
-                shard.dueRefunds.numbers.filter { shard.openRefund($0) == nil }.map { index in
-                    let refund = shard.refunds[index].row
-                    let lost = shard.payments[refund.paymentIndex].row.disputes
-                        .last { $0.status == .lost }
-                    return ObserveRefund(
-                        refund: refund.id, reference: lost?.reference ?? "", status: .paidOut)
-                }
-            } ?? []
-        }
-    }
-
     package func openRefunds(_ query: OpenRefundQuery, in organization: String?) -> OpenRefundPage {
         var page = OpenRefundPage()
         page.next = walkOpenRefunds(query, in: organization) { index, shard in
