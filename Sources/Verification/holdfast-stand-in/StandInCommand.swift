@@ -22,7 +22,7 @@ enum StandInCommand {
                                       may follow on a second line
           --webhook-url URL           URL that receives webhooks
           --misbehave SEED            lose requests and answers, reject calls, fail, and send
-                                      webhooks twice, late and out of order
+                                      webhooks twice, late, out of order or never
           --calls-per-second N        limit for one kind of call. The total for all kinds is four
                                       times as high, as if Stripe had raised your limits
 

@@ -74,7 +74,7 @@ def check_stripe(program, folder, address):
 
     client = stripe.StripeClient("sk_test_check", base_addresses={"api": address})
     intent = client.v1.payment_intents.create(
-        {"amount": 4500, "currency": "eur", "payment_method_types": ["card"]})
+        {"amount": 4500, "currency": "eur", "allowed_payment_method_types": ["card"]})
     paid = client.v1.payment_intents.confirm(intent.id, {"payment_method": "pm_card_visa"})
     expect(paid.status == "succeeded", "Stripe's library pays at the stand-in")
     client.v1.refunds.create({"payment_intent": intent.id, "amount": 100})

@@ -22,16 +22,18 @@ from dev import dev_node
 from ports import free_port
 
 STRIPE_KEY, STRIPE_SECRET = "sk_test_demo", "whsec_demo"
+SHOP_URL = "http://localhost"
 
 
 @contextlib.contextmanager
-def stand_in(folder, webhook_url):
+def stand_in(folder, webhook_url=None):
     """Writes the shop's two files for Stripe, and yields the stand-in's URL."""
     (folder / "stripe-key").write_text(STRIPE_KEY)
     (folder / "stripe-secret").write_text(STRIPE_SECRET)
+    webhooks = ["--webhook-url", webhook_url] if webhook_url else []
     with running(PROGRAMS / "holdfast-stand-in", "stripe", "--listen", "127.0.0.1:0",
                  "--dir", "stripe", "--key-file", "stripe-key", "--calls-per-second", 10_000,
-                 "--webhook-secret-file", "stripe-secret", "--webhook-url", webhook_url,
+                 "--webhook-secret-file", "stripe-secret", *webhooks,
                  cwd=folder, stderr=subprocess.PIPE) as process:
         yield f"http://{json.loads(process.stderr.readline())['address']}"
 
@@ -61,6 +63,7 @@ class Site:
     def __init__(self, folder, stack):
         self.folder, self.stack, self.port = folder, stack, free_port()
         self.notices, self.is_lost, self.loses_notice = [], {}, lambda: False
+        self.lead_seconds = 0
         self.start_node(folder)
         mailbox = stack.enter_context(Mailboxes(("127.0.0.1", 0), Mailbox))
         mailbox.site = self
@@ -77,7 +80,7 @@ class Site:
     def start_server(self):
         environment = os.environ | {
             "PYTHONPATH": os.pathsep.join(sys.path), "SHOP_FOLDER": str(self.folder),
-            "SHOP_NODES": self.node.url, "SHOP_URL": "http://localhost",
+            "SHOP_NODES": self.node.url, "SHOP_URL": SHOP_URL,
             "SHOP_STRIPE_URL": self.stripe_url}
         with (self.folder / "shop.log").open("a") as log:
             server = self.stack.enter_context(running(
@@ -87,10 +90,10 @@ class Site:
 
     def post(self, path, data=None, browser=requests, server=0, lines=0, headers=()):
         """Returns None if the server has died, as `lines` told it to."""
+        own = {"Die-After": str(lines), "Clock-Lead": str(self.lead_seconds)}
         try:
             return browser.post(self.servers[server] + path, data, allow_redirects=False,
-                                headers={"Die-After": str(lines), **dict(headers)},
-                                timeout=PATIENCE_SECONDS)
+                                headers=own | dict(headers), timeout=PATIENCE_SECONDS)
         except requests.ConnectionError:
             assert lines
             return None
@@ -110,6 +113,10 @@ class Site:
         assert answer.ok
         return answer
 
+    def land(self, browser, payment):
+        """Follows the answer of `pay` back to the shop."""
+        return browser.get(self.servers[0] + payment.headers["Location"].removeprefix(SHOP_URL))
+
     def stripe(self, path, form=None):
         return requests.request("POST" if form else "GET", self.stripe_url + path, data=form,
                                 auth=(STRIPE_KEY, "")).json()
@@ -127,6 +134,7 @@ class Site:
         self.stripe(f"/v1/disputes/{dispute['id']}", {"evidence[uncategorized_text]": evidence})
 
     def advance(self, seconds):
+        self.lead_seconds += seconds
         self.node.advance(seconds)
         assert self.stripe("/dashboard/clock", {"advance_seconds": seconds})["now"]
 

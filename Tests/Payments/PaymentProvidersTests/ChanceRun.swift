@@ -74,14 +74,31 @@ struct ChanceRun<Account: ProviderAccount> {
             // The program is killed, and another takes over.
             if random.next(below: 40) == 0 { kill() }
         }
+        let hasLostWebhook = standIn.misbehaviour.hasLostWebhook
         standIn.misbehaviour = .none
         while !conversations.isEmpty { advanceOneConversation() }
         for _ in 0..<20 {
-            now = now + .seconds(30)
+            now = now + .seconds(300)
             readWebhooks()
             while !conversations.isEmpty { advanceOneConversation() }
         }
+        // In the other runs, webhooks alone must tell the nodes everything.
+        if hasLostWebhook { pollEverything() }
         checkCharges()
+    }
+
+    private mutating func pollEverything() {
+        for (index, payment) in payments.enumerated() {
+            guard let reference = payment.reference else { continue }
+            let id = payment.terms.id
+            begin(.fetch(id: id, reference: reference), "", index)
+            guard payment.refund != nil else { continue }
+            let terms = RefundTerms(
+                id: "ref_\(id)", paymentReference: reference, amount: payment.terms.amount,
+                currency: payment.terms.currency)
+            begin(.refund(terms), "ref_\(id):refund", index)
+        }
+        while !conversations.isEmpty { advanceOneConversation() }
     }
 
     private mutating func kill() {

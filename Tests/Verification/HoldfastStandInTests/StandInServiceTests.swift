@@ -61,7 +61,7 @@ struct StandInServiceTests {
         let shop = try ServiceFixture(in: directory, webhookURL: url, loop: loop)
         try shop.pay("pay_1")
         try shop.iterate {
-            clock.advance(by: Milliseconds(100))
+            clock.advance(by: .seconds(1))
             return receiver.requests.count == 3
         }
         #expect(receiver.requests.allSatisfy { $0.path == "/stripe" })

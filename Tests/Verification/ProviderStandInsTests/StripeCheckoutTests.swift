@@ -101,6 +101,47 @@ struct StripeCheckoutTests {
         #expect(signature?.hasPrefix("t=1800000001,") == true)
     }
 
+    /// Creates a session as a library does, which always names its version.
+    private mutating func create(_ more: String, version: String) -> StripeReply {
+        var request = StripeShop.request("POST", Self.sessions, Self.form + more)
+        request.headers["stripe-version"] = version
+        return StripeReply(shop.stripe.respond(to: request, at: shop.now))
+    }
+
+    @Test(arguments: ["2026-05-27.dahlia", "2026-12-16.endive"])
+    mutating func aSessionMustTurnManagedPaymentsOff(version: String) {
+        #expect(create("", version: version).status == 400)
+        #expect(create("&managed_payments[enabled]=true", version: version).status == 400)
+        let session = create("&managed_payments[enabled]=false", version: version)
+        #expect(session.status == 200)
+        #expect(session.headers["stripe-version"] == version)
+    }
+
+    @Test mutating func endiveRenamesPaymentMethodTypesAlsoAfterARestart() throws {
+        let endive = "2026-12-16.endive"
+        let old = "&managed_payments[enabled]=false&payment_method_types[]=card"
+        let new = "&managed_payments[enabled]=false&allowed_payment_method_types[]=card"
+        #expect(create(old, version: endive).code == "payment_method_types_no_longer_supported")
+        #expect(create(new, version: "2026-05-27.dahlia").code == "parameter_unknown")
+        let second = try #require(create(new, version: endive)["id"]?.text)
+        let inputs = shop.stripe.takeInputs()
+        shop = try StripeShop()
+        for input in inputs { shop.stripe.replay(input) }
+        #expect(StripeReply(get(Self.sessions)).ids == [second, id])
+    }
+
+    @Test(arguments: [
+        ("payment_intent_data[metdata][a]=b", "payment_intent_data[metdata]"),
+        ("payment_intent_data[capture_method]=manul", "payment_intent_data[capture_method]"),
+        ("payment_intent_data[shipping][name]=Ann", "payment_intent_data[shipping][address]"),
+        ("line_items[0][price_data][unit_amont]=1", "line_items[0][price_data][unit_amont]"),
+        ("managed_payments[enabled]=no", "managed_payments[enabled]"),
+        ("automatic_tax[enabled]=true", "automatic_tax"),
+    ])
+    mutating func aMistakeInANestedParameterIsNamed(mistake: String, parameter: String) {
+        #expect(post(Self.sessions, "\(Self.form)&\(mistake)").error?["param"]?.text == parameter)
+    }
+
     @Test(arguments: ["-1", "", "1.5", "9223372036854775807"])
     mutating func theClockRejectsBadSteps(seconds: String) {
         #expect(post("/dashboard/clock", "advance_seconds=\(seconds)").status == 400)

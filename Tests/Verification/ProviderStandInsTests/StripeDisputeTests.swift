@@ -30,6 +30,43 @@ struct StripeDisputeTests {
         #expect(shop.refund(intent).status == (end == "won" ? 200 : 400))
     }
 
+    /// Returns the payment, and the path of its inquiry.
+    private mutating func payWithInquiry() throws -> (intent: String, path: String) {
+        let intent = shop.create()
+        #expect(shop.confirm(intent, "pm_card_createDisputeInquiry").state == "succeeded")
+        shop.pass(5)
+        let webhook = try #require(shop.stripe.takeWebhooks(at: shop.now).last)
+        let inquiry = try #require(try JSONValue(parsing: webhook.body)["data"]?["object"])
+        #expect(inquiry["status"]?.text == "warning_needs_response")
+        #expect(inquiry["is_charge_refundable"] == .boolean(true))
+        #expect(shop.charges()?["data"]?[0]?["amount_withheld"] == nil)
+        return (intent, "/v1/disputes/\(inquiry["id"]?.text ?? "")")
+    }
+
+    @Test mutating func onlyAFullRefundSettlesAnInquiry() throws {
+        let (intent, path) = try payWithInquiry()
+        #expect(shop.refund(intent, "&amount=500").state == "succeeded")
+        #expect(shop.call("GET", path).state == "warning_needs_response")
+        #expect(shop.refund(intent).state == "succeeded")
+        #expect(shop.call("GET", path).state == "warning_closed")
+    }
+
+    @Test(arguments: [
+        ("escalate_inquiry_evidence", "needs_response", "charge.dispute.updated"),
+        ("losing_evidence", "warning_closed", "charge.dispute.closed"),
+        ("nothing", "warning_closed", "charge.dispute.closed"),
+    ])
+    mutating func anInquiryBecomesAChargebackOrClosesWithin120Days(
+        evidence: String, end: String, event: String
+    ) throws {
+        let (intent, path) = try payWithInquiry()
+        _ = shop.call("POST", path, "evidence[uncategorized_text]=\(evidence)")
+        shop.pass(120 * 24 * 3_600)
+        #expect(shop.call("GET", path).state == end)
+        #expect(shop.takeEventTypes() == [event])
+        #expect(shop.refund(intent).status == (end == "warning_closed" ? 200 : 400))
+    }
+
     private mutating func setBalance(_ amount: Int) {
         let request = WebRequest(
             "POST", "/dashboard/balance", body: Array("available=\(amount)".utf8))

@@ -33,14 +33,15 @@ struct WebhookTests {
 
     @Test mutating func aWebhookIsResentUntilItIsAccepted() throws {
         pay()
-        for (pause, status) in [(1, 500), (1, nil), (2, 301), (4, 204)] {
+        for (pause, status) in [(60, 500), (120, nil), (240, 301), (480, 204)] {
             let webhook = try #require(shop.stripe.takeWebhooks(at: shop.now).first)
             #expect(
                 webhook.headers["stripe-signature"]?.hasPrefix("t=\(shop.now.rawValue / 1_000),")
                     == true)
             shop.stripe.recordWebhookResponse(status, to: webhook, at: shop.now)
+            shop.pass(Int64(pause) - 1)
             #expect(shop.stripe.takeWebhooks(at: shop.now).isEmpty)
-            shop.pass(Int64(pause))
+            shop.pass(1)
         }
         shop.pass(3_600)
         #expect(shop.stripe.takeWebhooks(at: shop.now).isEmpty)
@@ -76,5 +77,23 @@ struct WebhookTests {
         }
         #expect(Set(ids).count < ids.count)
         #expect(times != times.sorted())
+    }
+
+    @Test mutating func aSeedSendsSomeWebhooksMinutesLateAndSomeNever() throws {
+        shop = try StripeShop(Misbehaviour(seed: 7))
+        for _ in 1...100 {
+            let id = shop.create()
+            if !id.isEmpty { _ = shop.confirm(id) }
+        }
+        shop.stripe.misbehaviour = .none
+        var counts: [Int] = []
+        for seconds: Int64 in [15 * 60, 4 * 24 * 3_600] {
+            shop.pass(seconds)
+            let webhooks = shop.stripe.takeWebhooks(at: shop.now)
+            for one in webhooks { shop.stripe.recordWebhookResponse(200, to: one, at: shop.now) }
+            counts.append(webhooks.count)
+        }
+        #expect(counts[0] > counts[1] && counts[1] > 0)
+        #expect(shop.call("GET", "/v1/events?delivery_success=false").ids != [])
     }
 }

@@ -59,12 +59,16 @@ package struct Misbehaviour: Hashable, Sendable {
     private var seed: UInt64?
     /// How many random decisions have been made.
     private var drawn: UInt64 = 0
+    /// Whether the webhook of some event was never sent.
+    package private(set) var hasLostWebhook = false
 
     /// One in this many requests has a fault.
     private static let requestsPerFault: UInt64 = 10
     private static let webhooksPerRepetition: UInt64 = 8
     private static let webhooksPerDelay: UInt64 = 4
-    private static let delayMax: UInt64 = 20_000
+    private static let webhooksPerLoss: UInt64 = 32
+    /// A short delay changes the order of events, and a long one outlasts a hold.
+    private static let delaysMaxMilliseconds: [UInt64] = [20_000, 3_600_000]
 
     /// Nothing goes wrong.
     package static let none = Misbehaviour()
@@ -74,7 +78,7 @@ package struct Misbehaviour: Hashable, Sendable {
     /// Injects these faults, then no more.
     package init(_ faults: Fault?...) { nextFaults = faults }
 
-    /// One request in ten has a fault, and webhooks arrive twice, late and out of order.
+    /// One request in ten has a fault, and webhooks arrive twice, late, out of order or never.
     package init(seed: UInt64) { self.seed = seed }
 
     mutating func nextFault() -> Fault? {
@@ -88,10 +92,15 @@ package struct Misbehaviour: Hashable, Sendable {
     /// The delay between an event and its webhook, one for each copy that is sent.
     mutating func nextDelays() -> [Milliseconds] {
         guard var random = draw() else { return [.zero] }
+        if random.next(below: Self.webhooksPerLoss) == 0 {
+            hasLostWebhook = true
+            return []
+        }
         let count = random.next(below: Self.webhooksPerRepetition) == 0 ? 2 : 1
         return (0..<count).map { _ in
             let isLate = random.next(below: Self.webhooksPerDelay) == 0
-            return Milliseconds(isLate ? Int64(random.next(below: Self.delayMax)) : 0)
+            let delayMax = Self.delaysMaxMilliseconds[random.next(in: 0...1)]
+            return Milliseconds(isLate ? Int64(random.next(below: delayMax)) : 0)
         }
     }
 

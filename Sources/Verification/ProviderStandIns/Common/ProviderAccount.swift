@@ -9,6 +9,8 @@ package import Primitives
 package protocol ProviderAccount: Sendable {
     /// How long the provider retries a webhook that isn't acknowledged.
     static var webhookPeriod: Milliseconds { get }
+    /// How long it waits before the first retry.
+    static var webhookPauseMin: Milliseconds { get }
 
     /// A static page or script that browsers load without a key.
     static func page(for request: WebRequest) -> WebResponse?

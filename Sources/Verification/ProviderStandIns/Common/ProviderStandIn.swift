@@ -156,7 +156,8 @@ package struct ProviderStandIn<Account: ProviderAccount>: StandIn {
             account.recordDelivery(of: event)
             outbox.acknowledge(event)
         } else {
-            outbox.postpone(event, at: time, period: Account.webhookPeriod)
+            outbox.postpone(
+                event, at: time, pauseMin: Account.webhookPauseMin, period: Account.webhookPeriod)
         }
     }
 

@@ -32,7 +32,9 @@ package enum StandInInput: Hashable, Sendable {
             return failure
         }
 
-        private static let headerNames = ["host", "idempotency-key", "x-refund-idempotency"]
+        private static let headerNames = [
+            "host", "idempotency-key", "stripe-version", "x-refund-idempotency",
+        ]
     }
 
     var time: WallTime {

@@ -16,10 +16,11 @@ struct WebhookOutbox: Sendable {
     private var deliveries: [String: Delivery] = [:]
     private var schedule = Schedule<String>()
 
-    private static let pauseMin: Int64 = 500
+    private static let pauseMax = Milliseconds.seconds(4_096)
     private static let pauseDoublingsMax = 13
 
     mutating func add(_ event: ProviderEvent, delays: [Milliseconds]) {
+        guard !delays.isEmpty else { return }
         deliveries[event.id] = Delivery(event: event, waiting: delays.count)
         for delay in delays { schedule.add(event.id, at: event.time + delay) }
     }
@@ -44,13 +45,15 @@ struct WebhookOutbox: Sendable {
         deliveries[id] = delivery.unanswered + delivery.waiting > 0 ? delivery : nil
     }
 
-    /// Schedules a retry of an unacknowledged copy after 0.5 s, 1 s, 2 s, up to 68 min, until the
-    /// provider's retry period ends.
-    mutating func postpone(_ id: String, at now: WallTime, period: Milliseconds) {
+    /// Schedules a retry of an unacknowledged copy, until the provider's retry period ends. The
+    /// pause doubles each time, up to 68 min.
+    mutating func postpone(
+        _ id: String, at now: WallTime, pauseMin: Milliseconds, period: Milliseconds
+    ) {
         guard var delivery = deliveries[id], delivery.unanswered > 0 else { return }
         delivery.unanswered -= 1
-        let pause = Milliseconds(
-            Self.pauseMin << Int64(min(delivery.failures, Self.pauseDoublingsMax)))
+        let doublings = min(delivery.failures, Self.pauseDoublingsMax)
+        let pause = min(Milliseconds(pauseMin.rawValue << doublings), Self.pauseMax)
         delivery.failures += 1
         if now + pause - delivery.event.time <= period {
             delivery.waiting += 1

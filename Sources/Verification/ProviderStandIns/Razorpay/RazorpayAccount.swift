@@ -48,6 +48,7 @@ package struct RazorpayAccount: ProviderAccount {
 
     /// Razorpay retries a webhook for a day, and then switches the endpoint off.
     package static let webhookPeriod = Milliseconds.seconds(24 * 3_600)
+    package static let webhookPauseMin = Milliseconds(500)
 
     init(key: String) {
         credentials = BasicCredentials.header(key)

@@ -96,8 +96,9 @@ extension StripeAccount {
         at now: WallTime
     ) -> JSONFragment {
         _ = newCharge(of: intent, at: now)
-        if method.behaviour == .isDisputed {
-            schedule.add(.dispute(intent: intent.id), at: now + Self.taskDelay)
+        if case .isDisputed(let isInquiry) = method.behaviour {
+            schedule.add(
+                .dispute(intent: intent.id, isInquiry: isInquiry), at: now + Self.taskDelay)
         }
         return change(
             intent.id, to: intent.capturesManually ? .requiresCapture(method) : .succeeded(method),
@@ -192,7 +193,8 @@ extension StripeAccount {
             change(id, to: .requiresPaymentMethod(.notAuthenticated), because: nil, at: now)
         case .succeedRefund(let id): settleRefund(id, .succeeded, at: now)
         case .failRefund(let id): settleRefund(id, .failed, at: now)
-        case .dispute(let id): openDispute(of: id, at: now)
+        case .dispute(let id, let isInquiry): openDispute(of: id, isInquiry: isInquiry, at: now)
+        case .closeInquiry(let id): closeInquiry(of: id, at: now)
         }
     }
 }

@@ -67,6 +67,7 @@ extension StripeSession {
             <option value="pm_card_threeDSecure2Required">Card with 3-D Secure
             <option value="pm_card_refundFail">Card whose refunds fail
             <option value="pm_card_createDispute">Card with a chargeback
+            <option value="pm_card_createDisputeInquiry">Card with an inquiry
             <option value="pm_debit">Debit that takes three days
             <option value="pm_debitFail">Debit that fails after three days
           </select></label>

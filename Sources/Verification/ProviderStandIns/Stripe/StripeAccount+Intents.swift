@@ -28,7 +28,7 @@ extension StripeAccount {
         let currency = parameters.text("currency") ?? ""
         try StripeAmounts.check(amount, currency)
         let automatic = parameters["automatic_payment_methods"]
-        let types = parameters["payment_method_types"]?.formElements?.compactMap(\.text) ?? []
+        let types = parameters[parameters.version.methodTypes]?.formElements ?? []
         for name in ["confirmation_method", "payment_method_types"]
         where automatic != nil && parameters[name] != nil {
             throw .invalidParameter(
@@ -46,7 +46,8 @@ extension StripeAccount {
         return StripeIntent(
             id: id, secret: "\(id)_\(ids.next("secret", at: call.time))", amount: amount,
             currency: currency, metadata: metadata, createdAt: call.time, isLive: isLive,
-            methodTypes: types, allowsRedirects: automatic?["allow_redirects"]?.text != "never",
+            methodTypes: types.compactMap(\.text),
+            allowsRedirects: automatic?["allow_redirects"]?.text != "never",
             confirmsManually: parameters.text("confirmation_method") == "manual",
             capturesManually: parameters.text("capture_method") == "manual",
             state: method.map { .requiresConfirmation($0, authenticatedAt: nil) }

@@ -56,6 +56,7 @@ extension StripeAccount {
         refunds.append(refund)
         addRefunded(amount, of: intent.id)
         emit(.refundCreated, refund.json, because: call.cause, at: call.time)
+        if amount == rest { closeInquiry(of: intent.id, at: call.time) }
         return refund.json
     }
 

@@ -16,7 +16,8 @@ package struct StripeAccount: ProviderAccount {
         case succeedRefund(String)
         case failRefund(String)
         /// The cardholder disputes the payment with their bank.
-        case dispute(intent: String)
+        case dispute(intent: String, isInquiry: Bool)
+        case closeInquiry(intent: String)
     }
 
     private let apiKey: String
@@ -41,6 +42,8 @@ package struct StripeAccount: ProviderAccount {
 
     /// Stripe retries a webhook for three days (docs.stripe.com/webhooks).
     package static let webhookPeriod = Milliseconds.seconds(3 * 24 * 3_600)
+    /// Stripe doesn't publish its pauses. Its sandbox tries three times within a few hours.
+    package static let webhookPauseMin = Milliseconds.seconds(60)
 
     init(key: String, limits: StripeLimits?) {
         apiKey = key
@@ -140,7 +143,7 @@ package struct StripeAccount: ProviderAccount {
             let call = StripeCall(request, endpoint, parameters, at: now)
             var response = try respond(to: call, failure: failure)
             response.headers["request-id"] = call.id
-            response.headers["stripe-version"] = StripeEvent.version
+            response.headers["stripe-version"] = parameters.version.name
             // The shop's page creates these tokens itself.
             if endpoint == .createConfirmationToken { response.allowAnyPage() }
             return response

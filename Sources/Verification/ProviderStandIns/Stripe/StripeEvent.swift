@@ -15,6 +15,7 @@ struct StripeEvent: Identifiable, Hashable, Sendable {
         case refundUpdated = "refund.updated"
         case refundFailed = "refund.failed"
         case disputeCreated = "charge.dispute.created"
+        case disputeUpdated = "charge.dispute.updated"
         case disputeClosed = "charge.dispute.closed"
         case disputeReinstated = "charge.dispute.funds_reinstated"
         case sessionCompleted = "checkout.session.completed"
@@ -28,8 +29,8 @@ struct StripeEvent: Identifiable, Hashable, Sendable {
             case .intentCreated: false
             case .intentSucceeded, .intentFailed, .intentCanceled, .intentProcessing,
                 .intentRequiresAction, .refundCreated, .refundUpdated, .refundFailed,
-                .disputeCreated, .disputeClosed, .disputeReinstated, .sessionCompleted,
-                .sessionPaidLater, .sessionFailedLater, .sessionExpired:
+                .disputeCreated, .disputeUpdated, .disputeClosed, .disputeReinstated,
+                .sessionCompleted, .sessionPaidLater, .sessionFailedLater, .sessionExpired:
                 true
             }
         }
@@ -51,9 +52,6 @@ struct StripeEvent: Identifiable, Hashable, Sendable {
     /// Whether the shop's endpoint has yet to acknowledge the event.
     var isPending: Bool
 
-    /// The API version of all responses and events, regardless of the version requested.
-    static let version = "2026-05-27.dahlia"
-
     /// The event as it appears in lists and webhooks.
     var json: JSONFragment {
         var bytes: [UInt8] = []
@@ -61,7 +59,8 @@ struct StripeEvent: Identifiable, Hashable, Sendable {
             event.field("id", id)
             event.field("object", "event")
             event.field("type", kind.rawValue)
-            event.field("api_version", Self.version)
+            // An event has its endpoint's version, whichever version the request had.
+            event.field("api_version", StripeLibrary.version)
             event.field("created", createdAt.rawValue / 1_000)
             event.field("livemode", isLive)
             event.field("pending_webhooks", isPending ? 1 : 0)

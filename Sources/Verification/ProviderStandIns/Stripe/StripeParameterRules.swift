@@ -6,7 +6,7 @@ enum StripeParameterKind: Hashable, Sendable {
     case integer
     case boolean
     case choice([String])
-    /// Objects, arrays, and values that can have more than one type.
+    /// Objects, arrays, and values that can have more than one type. `StripeType` checks these.
     case other
 }
 
@@ -112,7 +112,12 @@ extension StripeEndpoint {
         .init(.choice(["hosted_page"]), "ui_mode"),
         .init(
             .text, "cancel_url client_reference_id customer_email locale submit_type success_url"),
-        .init(.other, "expand line_items metadata payment_intent_data payment_method_types"),
+        .init(
+            .other,
+            """
+            automatic_tax expand line_items managed_payments metadata payment_intent_data \
+            payment_method_types
+            """),
     ]
 
     private static let captureMethods = StripeParameterKind.choice([

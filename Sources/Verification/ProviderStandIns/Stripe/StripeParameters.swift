@@ -6,8 +6,10 @@ import Primitives
 /// at this stage isn't stored, even if the request has an idempotency key.
 struct StripeParameters: Hashable, Sendable {
     private let tree: JSONValue
+    let version: StripeVersion
 
     init(of request: WebRequest, _ endpoint: StripeEndpoint) throws(StripeProblem) {
+        version = StripeVersion(request.headers["stripe-version"])
         do throws(FormError) {
             tree = try FormTree(request.method == "POST" ? request.body[...] : request.query).value
         } catch {
@@ -17,16 +19,19 @@ struct StripeParameters: Hashable, Sendable {
         guard case .object(let members) = tree else { return }
         let rules = endpoint.parameters
         for member in members {
-            guard let rule = rules.first(where: { $0.names.contains(member.key) }) else {
-                throw StripeProblem(
-                    code: "parameter_unknown", parameter: member.key,
-                    "This call has no parameter \(member.key).")
+            let name = try version.nameInRules(of: member.key)
+            guard let rule = rules.first(where: { $0.names.contains(name) }) else {
+                throw .unknownParameter(member.key)
             }
             try Self.check(member, rule.kind)
+            if rule.kind == .other, let type = StripeType(of: member.key, in: endpoint),
+                let mistake = type.mistake(in: member.value, named: member.key)
+            {
+                throw mistake
+            }
         }
         for name in endpoint.requiredParameters where tree[name] == nil {
-            throw StripeProblem(
-                code: "parameter_missing", parameter: name, "The parameter \(name) is missing.")
+            throw .missingParameter(name)
         }
     }
 
@@ -102,6 +107,37 @@ struct StripeParameters: Hashable, Sendable {
         case .string(let text): return text.debugDescription
         case .array, .integer, .number, .boolean, .null: return "\(value)"
         }
+    }
+}
+
+/// The API version that a request asks for with the header `Stripe-Version`.
+enum StripeVersion: Hashable, Sendable {
+    /// No header, as from `curl`. The stand-in then plays an older account, which is on `dahlia`.
+    case unnamed
+    /// The version of Holdfast's own adapter, and of `StripeParameterRules.swift`.
+    case dahlia
+    /// The version of Stripe's library, which the example shop uses.
+    case endive
+
+    /// A version's name begins with its date, so names are in order.
+    init(_ header: String?) {
+        self = header.map { $0 < "2026-09-30" ? .dahlia : .endive } ?? .unnamed
+    }
+
+    var name: String { self == .endive ? StripeLibrary.version : "2026-05-27.dahlia" }
+
+    /// The parameter that limits the payment methods (docs.stripe.com/changelog/endive).
+    var methodTypes: String {
+        self == .endive ? "allowed_payment_method_types" : "payment_method_types"
+    }
+
+    /// The name that `dahlia` has for a parameter of this version.
+    func nameInRules(of parameter: String) throws(StripeProblem) -> String {
+        if parameter == methodTypes { return Self.dahlia.methodTypes }
+        guard parameter == Self.dahlia.methodTypes else { return parameter }
+        throw StripeProblem(
+            code: "payment_method_types_no_longer_supported", parameter: parameter,
+            "This version has \(methodTypes) instead of \(parameter).")
     }
 }
 

@@ -67,6 +67,16 @@ extension StripeProblem {
         StripeProblem(parameter: parameter, message)
     }
 
+    static func unknownParameter(_ name: String) -> StripeProblem {
+        StripeProblem(
+            code: "parameter_unknown", parameter: name, "This call has no parameter \(name).")
+    }
+
+    static func missingParameter(_ name: String) -> StripeProblem {
+        StripeProblem(
+            code: "parameter_missing", parameter: name, "The parameter \(name) is missing.")
+    }
+
     static let failure = StripeProblem(500, kind: .api, "Something went wrong at the provider.")
 
     static let wrongKey = StripeProblem(401, "This API key is not valid.")

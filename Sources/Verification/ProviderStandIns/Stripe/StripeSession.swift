@@ -100,6 +100,7 @@ extension StripeAccount {
 
     mutating func createSession(_ call: StripeCall) throws(StripeProblem) -> JSONFragment {
         let parameters = call.parameters
+        try checkTaxes(parameters)
         for name in ["success_url", "cancel_url"] {
             guard let url = parameters.text(name) else { continue }
             guard url.hasPrefix("http://") || url.hasPrefix("https://") else {
@@ -124,6 +125,22 @@ extension StripeAccount {
         sessions.append(session)
         schedule.add(.expireSession(id), at: session.expiresAt)
         return session.json()
+    }
+
+    /// With Managed Payments, Stripe is the seller, and adds taxes. Some accounts that were opened
+    /// since July 2026 have it on by default. It then refuses every item without the tax code of a
+    /// digital product (docs.stripe.com/payments/managed-payments/update-checkout).
+    private func checkTaxes(_ parameters: StripeParameters) throws(StripeProblem) {
+        let managed = parameters["managed_payments"]?["enabled"]?.text
+        if managed.map({ $0 == "true" }) ?? (parameters.version != .unnamed) {
+            throw .invalidParameter(
+                "managed_payments",
+                "Managed Payments is on for this session, and can't sell these items. "
+                    + "Pass managed_payments[enabled]=false.")
+        }
+        if parameters["automatic_tax"]?["enabled"]?.text == "true" {
+            throw .invalidParameter("automatic_tax", "This account can't calculate taxes.")
+        }
     }
 
     /// Also cancels the PaymentIntent, so a buyer who is still at their bank can't pay.

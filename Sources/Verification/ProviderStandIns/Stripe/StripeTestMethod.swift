@@ -13,7 +13,7 @@ struct StripeTestMethod: Hashable, Sendable {
         /// A direct debit, whose outcome is known after three days.
         case debits(fails: Bool)
         /// Succeeds, but the cardholder disputes the payment a few seconds later.
-        case isDisputed
+        case isDisputed(isInquiry: Bool)
     }
 
     enum Refunds: Hashable, Sendable {
@@ -85,7 +85,8 @@ struct StripeTestMethod: Hashable, Sendable {
         "slow": .isSlow,
         "debit": .debits(fails: false),
         "debitFail": .debits(fails: true),
-        "createDispute": .isDisputed,
+        "createDispute": .isDisputed(isInquiry: false),
+        "createDisputeInquiry": .isDisputed(isInquiry: true),
         // The buyer pays at their bank, and the shop sees this as an authentication.
         "ideal": .authenticates(then: nil),
         // The buyer approves in an app, or pays a voucher in a shop.
