@@ -6,7 +6,9 @@ import sqlite3
 import threading
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
+from datetime import datetime
 from pathlib import Path
+from time import time
 from uuid import NAMESPACE_URL, uuid4, uuid5
 
 import holdfast
@@ -19,6 +21,9 @@ FOLDER = Path(os.environ["SHOP_FOLDER"])
 NODES = os.environ["SHOP_NODES"].split()
 SHOP_URL = os.environ["SHOP_URL"]
 SEATS_MAX = 6
+JOB_PAUSE_SECONDS = 60
+# Stripe's page closes this long before the lock ends, so that the job has time to report it.
+CLOSING_MARGIN_SECONDS = 3 * JOB_PAUSE_SECONDS
 # Late money can still confirm an order that has failed.
 STATUSES = {"pending": "not confirmed", "failed": "not confirmed", "confirmed": "confirmed",
             "cancelled": "cancelled"}
@@ -28,7 +33,8 @@ REFUSALS = {
     "not_on_sale": "These seats aren't on sale right now.",
     "amount_changed": "Your seats or their price have changed. Please check, and pay again.",
     "hold_released": "These seats are no longer reserved. Please choose again.",
-    "payment_declined": "This payment was stopped. Please give up the seats, and choose again.",
+    "hold_committed": "You have already paid for these seats.",
+    "payment_pending": "Your payment is under way, so these seats can't change now.",
 }
 
 
@@ -45,6 +51,9 @@ def sql(query: str, *values: object) -> list[sqlite3.Row]:
 sql("CREATE TABLE IF NOT EXISTS hooks (id PRIMARY KEY, body)")
 sql("CREATE TABLE IF NOT EXISTS orders (id PRIMARY KEY, user_id, number, status)")
 sql("CREATE TABLE IF NOT EXISTS guests (id PRIMARY KEY, user_id)")
+# The job asks Stripe about these pages, and doesn't ask about these refunds.
+sql("CREATE TABLE IF NOT EXISTS pages (id PRIMARY KEY, order_id, payment_id, closes_at)")
+sql("CREATE TABLE IF NOT EXISTS pending_refunds (id PRIMARY KEY)")
 client = holdfast.Client(NODES, secret("shop-key"), strict=True)
 cashier = holdfast.Client(NODES, secret("seller-key"), strict=True)
 stripe.api_key = secret("stripe-key")
@@ -55,7 +64,7 @@ if not (FOLDER / "cookie-secret").exists():
 app = Flask(__name__)
 app.config.update(SECRET_KEY=secret("cookie-secret"), SESSION_COOKIE_SAMESITE="Lax")
 app.jinja_env.globals.update(
-    holdfast_url=NODES[0], seats_max=SEATS_MAX, new_key=uuid4, statuses=STATUSES)
+    holdfast_url=NODES[0], seats_max=SEATS_MAX, new_key=uuid4, statuses=STATUSES, price=money.price)
 
 
 @contextmanager
@@ -66,22 +75,52 @@ def logging_errors() -> Iterator[None]:
         app.logger.exception("The job will try this again")
 
 
+def is_final(error: Exception) -> bool:
+    """Whether Holdfast would refuse the same report again. `holdfast reconcile` then finds it."""
+    return isinstance(error, holdfast.Problem) and error.status in (404, 409, 410)
+
+
+def follow_page(page: sqlite3.Row, must_close: bool = False) -> None:
+    try:
+        if not money.check_page(cashier, page["id"], page["payment_id"], must_close):
+            return
+    except (holdfast.Problem, stripe.InvalidRequestError) as error:
+        if isinstance(error, holdfast.Problem) and not is_final(error):
+            raise
+        app.logger.error("Could not report %s: %s", page["id"], error)
+    sql("DELETE FROM pages WHERE id = ?", page["id"])
+
+
+def follow_refund(owed: holdfast.OwedRefund) -> None:
+    """A refund may be pending for days, and a notice announces its end."""
+    is_pending = owed["waits_for"] == "provider"
+    if is_pending and sql("SELECT id FROM pending_refunds WHERE id = ?", owed["refund_id"]):
+        return
+    money.pay_refund(cashier, owed)
+    if is_pending:
+        sql("INSERT OR IGNORE INTO pending_refunds VALUES (?)", owed["refund_id"])
+
+
 def run_job() -> None:
     """Any number of servers may run this at once."""
+    for page in sql("SELECT * FROM pages ORDER BY closes_at"):
+        with logging_errors():
+            follow_page(page, must_close=time() >= page["closes_at"])
+    next_run_at = time() + JOB_PAUSE_SECONDS
     for owed in cashier.owed_refunds():
         with logging_errors():
-            money.pay_refund(cashier, owed)
-    for page in stripe.checkout.Session.list(status="open").auto_paging_iter():
-        with logging_errors():
-            money.close_if_abandoned(cashier, page)
+            follow_refund(owed)
+        if time() >= next_run_at:  # A cancelled show's refunds must not delay the pages.
+            has_news.set()
+            return
 
 
 def keep_working() -> None:
     while True:
-        has_news.wait(60)
         has_news.clear()
         with logging_errors():
             run_job()
+        has_news.wait(JOB_PAUSE_SECONDS)
 
 
 has_news = threading.Event()
@@ -97,7 +136,11 @@ def webhooks() -> None:
 
 @app.cli.command()
 def missed() -> None:
-    """Relays the notices of the last 30 days that Stripe couldn't deliver."""
+    """Relays the notices of the last 30 days that Stripe couldn't deliver.
+
+    It also has the job look at each pending refund once more.
+    """
+    sql("DELETE FROM pending_refunds")
     notices = stripe.Event.list(delivery_success=False).auto_paging_iter()
     if left := [notice.id for notice in notices if not relay(notice)]:
         raise SystemExit(f"Please run this again, for {', '.join(left)}")
@@ -152,13 +195,17 @@ def show_map(event_id: str) -> Response:
     return render_template("event.html", event=client.event(event_id), holds=own_holds(event_id))
 
 
+def key_of_form() -> str:
+    """A form that is sent twice gets the same key. After "Back", other seats get another one."""
+    return str(uuid5(NAMESPACE_URL, repr(list(request.form.lists()))))
+
+
 @app.post("/events/<event_id>")
 def hold_seats(event_id: str) -> Response:
     seat_ids = request.form.getlist("seat")
     if not 0 < len(seat_ids) <= SEATS_MAX:
         abort(400)
-    # A form that is sent twice gets the same hold. After "Back", other seats get another one.
-    key = str(uuid5(NAMESPACE_URL, repr([request.form["key"], seat_ids])))
+    key = key_of_form()
     try:
         hold = client.hold(event_id, key=key, user_id=session["user_id"], seat_ids=seat_ids)
     except holdfast.Problem as problem:
@@ -186,19 +233,62 @@ def show_checkout(hold_id: str) -> Response:
 @app.post("/holds/<hold_id>")
 def pay(hold_id: str) -> Response:
     require_owner(client.read_hold(hold_id))
-    amount = request.form.get("amount", type=int)
-    return redirect(money.open_page(cashier, hold_id, amount, SHOP_URL), 303)
+    order = money.lock_seats(cashier, hold_id, request.form.get("amount", type=int))
+    if order["status"] != "pending":
+        return redirect(f"/orders/{order['order_id']}", 303)
+    try:
+        page = money.open_page(order, SHOP_URL)
+    except (ValueError, stripe.InvalidRequestError) as error:
+        app.logger.error("Could not charge %s: %s", order["payment_id"], error)
+        cashier.report_payment(order["payment_id"], "failed")
+        flash("Sorry, we can't take this amount online. Please ask the box office.")
+        return redirect(request.path, 303)
+    closes_at = datetime.fromisoformat(str(order["pay_by"])).timestamp() - CLOSING_MARGIN_SECONDS
+    sql("INSERT OR IGNORE INTO pages VALUES (?, ?, ?, ?)",
+        page.id, order["order_id"], order["payment_id"], closes_at)
+    return redirect(str(page.url), 303)
+
+
+def stop_payment(hold: holdfast.Hold) -> None:
+    """Unlocks the hold, unless the buyer has paid or a debit is under way."""
+    if hold["status"] != "payment_pending":
+        return
+    if pages := sql("SELECT * FROM pages WHERE payment_id = ?", hold["payment_id"]):
+        follow_page(pages[0], must_close=True)
+    else:
+        cashier.report_payment(hold["payment_id"], "failed")
+
+
+@app.post("/holds/<hold_id>/seats")
+def change_seats(hold_id: str) -> Response:
+    require_owner(hold := cashier.read_hold(hold_id))
+    added, removed = request.form.getlist("seat"), request.form.getlist("remove")
+    if not (added or removed) or len({*hold["seat_ids"], *added}) > SEATS_MAX:
+        abort(400)
+    stop_payment(hold)
+    if added:
+        client.change(hold_id, key=key_of_form(), add_seat_ids=added)
+    else:
+        client.change(hold_id, key=key_of_form(), release_seat_ids=removed)
+    return redirect(f"/holds/{hold_id}")
 
 
 @app.post("/holds/<hold_id>/release")
 def give_up(hold_id: str) -> Response:
     require_owner(hold := cashier.read_hold(hold_id))
-    if hold["status"] == "payment_pending":
-        cashier.report_payment(hold["payment_id"], "failed")
-        has_news.set()
+    stop_payment(hold)
     if client.read_hold(hold_id)["status"] != "expired":
         client.release(hold_id)
     return redirect(f"/events/{hold['event_id']}")
+
+
+@app.get("/orders/<order_id>/paid")
+def land(order_id: str) -> Response:
+    """Stripe sends the buyer here. Its notice may come much later."""
+    require_owner(client.order(order_id))
+    for page in sql("SELECT * FROM pages WHERE order_id = ?", order_id):
+        follow_page(page)
+    return redirect(f"/orders/{order_id}")
 
 
 @app.get("/orders/<order_id>")
@@ -215,7 +305,8 @@ def receive_notice() -> Response:
     signature = request.headers.get("Stripe-Signature", "")
     try:
         notice = stripe.Webhook.construct_event(request.data, signature, secret("stripe-secret"))
-    except (ValueError, stripe.SignatureVerificationError):
+    except (ValueError, stripe.SignatureVerificationError) as error:
+        app.logger.error("Refused a notice: %s", error)
         abort(400)
     return "", 204 if relay(notice) else 503
 
@@ -228,7 +319,7 @@ def relay(notice: stripe.Event) -> bool:
             money.report_charge(cashier, intent_id)
     except (holdfast.HoldfastError, stripe.StripeError) as error:
         app.logger.error("Could not report %s: %s", intent_id, error)
-        return isinstance(error, holdfast.Problem) and error.status in (404, 409, 410)
+        return is_final(error)
     return True
 
 
@@ -236,7 +327,8 @@ def relay(notice: stripe.Event) -> bool:
 def receive_webhook() -> Response:
     try:
         hook = holdfast.verify_webhook(secret("hook-secret"), request.get_data(), request.headers)
-    except holdfast.InvalidWebhook:
+    except holdfast.InvalidWebhook as error:
+        app.logger.error("Refused a webhook: %s", error)
         abort(400)
     sql("INSERT OR IGNORE INTO hooks VALUES (?, ?)", hook["id"], request.get_data(as_text=True))
     if hook["type"] == "refund.due":
@@ -255,7 +347,7 @@ def explain_refusal(problem: holdfast.Problem) -> Response:
     app.logger.warning("Holdfast refused: %s", problem)
     flash(REFUSALS.get(problem.code, "Sorry, that didn't work."))
     if request.method == "POST":
-        return redirect(request.path.removesuffix("/release"))
+        return redirect(request.path.removesuffix("/release").removesuffix("/seats"))
     return render_template("page.html"), problem.status
 
 

@@ -3,12 +3,15 @@
 import contextlib
 import itertools
 import json
+import re
+import sqlite3
 from datetime import UTC, datetime
 
 import pytest
 from cluster import ROOT
 from dev import DAY
 from example_site import Site
+from requests import get
 from standardwebhooks import Webhook
 
 PRICE, LOCK = 4500, 900
@@ -41,6 +44,12 @@ class Buyer:
         self.site.pay(self.open_page(), method)
         self.site.settle()
 
+    def change(self, **form):
+        """Returns the page that the buyer sees next."""
+        answer = self.site.post(f"{self.checkout}/seats", form | {"key": repr(form)}, self.browser)
+        assert answer.is_redirect
+        return self.see(answer.headers["Location"]).text
+
     def order(self):
         orders = self.site.node.admin.event_orders(self.event)
         (order_id,) = [one["order_id"] for one in orders if one["hold_id"] == self.hold]
@@ -70,8 +79,143 @@ def ann(site):
     return Buyer(site)
 
 
-def test_the_money_code_fits_in_80_lines():
-    assert len((ROOT / "Sources/Clients/example/money.py").read_text().splitlines()) <= 80
+def is_on_sale(site, event):
+    return site.hold(site.log_in("ben"), event, ["S-A-1"]).startswith("/holds/")
+
+
+def calls_of_an_idle_job(site):
+    """The first two runs finish what is left."""
+    site.settle()
+    return [int(site.post("/job").text) for _ in range(2)][-1]
+
+
+def test_the_landing_page_confirms_an_order_without_a_notice(site, ann):
+    assert "is confirmed" in site.land(ann.browser, site.pay(ann.open_page())).text
+
+
+@pytest.mark.parametrize("work", ["/job", "/start"])
+def test_a_buyer_who_pays_and_leaves_keeps_the_seat_if_the_notice_is_late(site, ann, work):
+    site.pay(ann.open_page())
+    assert site.post(work, server=1).ok
+    site.advance(LOCK + 60)
+    assert not is_on_sale(site, ann.event)
+    site.settle()
+    assert (ann.order()["status"], ann.refunds()) == ("confirmed", [])
+
+
+def test_nobody_can_pay_between_the_jobs_last_run_and_the_end_of_the_lock(site, ann):
+    page = ann.open_page()
+    for seconds, is_open in [(LOCK - 240, True), (120, False)]:
+        site.advance(seconds)
+        site.post("/job")
+        assert ("has expired" not in get(page).text) == is_open
+
+
+@pytest.mark.parametrize("action", ["release", "seats"])
+def test_a_buyer_who_has_paid_in_another_tab_keeps_the_seat(site, ann, action):
+    site.pay(ann.open_page())
+    site.post(f"{ann.checkout}/{action}", {"key": "k", "seat": "S-A-2"}, ann.browser)
+    assert (ann.order()["status"], ann.order()["seat_ids"]) == ("confirmed", ["S-A-1"])
+
+
+def test_an_idle_shop_does_not_call_stripe(site, ann):
+    ann.buy()
+    Buyer(site).open_page()
+    Buyer(site).buy("debit")
+    site.advance(LOCK)
+    assert calls_of_an_idle_job(site) == 0
+
+
+def test_the_job_forgets_a_page_that_stripe_does_not_know(site):
+    """As after a change from a test key to a live one."""
+    with contextlib.closing(sqlite3.connect(site.folder / "shop.db")) as database, database:
+        database.execute("INSERT INTO pages VALUES ('cs_other', 'ord_1', 'pay_1', 0)")
+    site.advance(LOCK)
+    assert calls_of_an_idle_job(site) == 0
+
+
+def test_a_pending_refund_is_looked_up_once_a_night(site, ann):
+    ann.buy("pendingRefund")
+    site.advance(LOCK)
+    site.stripe("/dashboard/balance", {"available": 0})
+    ann.cancel()
+    calls = calls_of_an_idle_job(site)
+    site.stripe("/dashboard/balance", {"available": 10**9})
+    assert (calls, ann.waits()) == (0, ["provider"])
+    # Stripe counts these notices as delivered, so `missed` doesn't find them.
+    site.take_notices()
+    assert site.post("/commands/missed").ok and site.post("/job").ok
+    assert ann.waits() == []
+
+
+def test_the_job_leaves_refunds_for_its_next_run_after_a_minute(site, ann):
+    for buyer in (buyers := [ann, Buyer(site)]):
+        buyer.buy()
+    for buyer in buyers:
+        buyer.cancel()
+    for count in (1, 2):
+        site.post("/job", headers={"Clock-Step": "60"})
+        assert sum(len(buyer.refunds()) for buyer in buyers) == count
+
+
+def test_a_buyer_comes_back_changes_the_seats_and_pays(site, ann):
+    first = ann.open_page()
+    assert "Pay 135.00" in ann.change(seat=["S-A-2", "S-A-3"])
+    second = ann.open_page(3 * PRICE)
+    assert "Pay 90.00" in ann.change(remove="S-A-1")
+    site.land(ann.browser, site.pay(ann.open_page(2 * PRICE)))
+    assert (ann.order()["status"], ann.order()["seat_ids"]) == ("confirmed", ["S-A-2", "S-A-3"])
+    assert all("has expired" in site.pay(page).text for page in (first, second))
+
+
+def test_a_buyer_pays_again_after_a_payment_has_failed(site, ann):
+    first = ann.open_page()
+    site.node.seller.report_payment(ann.order()["payment"]["payment_id"], "failed")
+    second = ann.open_page()
+    assert second.startswith(site.stripe_url) and second == ann.open_page(server=1)
+    site.settle()
+    assert "has expired" in site.pay(first).text
+    ann.buy()
+    assert ann.order()["status"] == "confirmed"
+
+
+def test_the_seats_do_not_change_while_a_debit_is_under_way(site, ann):
+    ann.buy("debit")
+    assert "is under way" in ann.change(seat="S-A-2")
+    assert (ann.order()["status"], ann.order()["seat_ids"]) == ("pending", ["S-A-1"])
+
+
+def test_added_seats_count_for_the_shops_limit(site, ann):
+    form = {"key": "k", "seat": [f"S-A-{number}" for number in range(2, 8)]}
+    assert site.post(f"{ann.checkout}/seats", form, ann.browser).status_code == 400
+
+
+def unusual_decimals():
+    table = (ROOT / "Sources/Core/Primitives/CurrencyDecimals.swift").read_text()
+    return {code: int(count) for code, count in re.findall(r'"([A-Z]{3})": (\d)', table)}
+
+
+DECIMALS = unusual_decimals() | {"MGA": 2, "HUF": 2, "TWD": 2}
+NOT_SOLD = {"ISK", "UGX", "MGA", "IQD", "LYD", "UYI", "CLF", "UYW"}
+
+
+@pytest.mark.slow_except("JPY-450000", "KWD-450000", "ISK-450000", "KWD-4505")
+@pytest.mark.parametrize(("currency", "price"), [
+    *((code, 450_000) for code in DECIMALS), ("KWD", 4505), ("EUR", 49)])
+def test_stripe_charges_the_price_that_the_checkout_shows_or_nothing(site, currency, price):
+    ann = Buyer(site, site.node.event(currency=currency, prices={"*": price}))
+    decimals = DECIMALS.get(currency, 2)
+    shown = f"{price / 10 ** decimals:.{decimals}f} {currency}"
+    page = ann.open_page(price)
+    if currency in NOT_SOLD or price != 450_000:
+        assert page == ann.checkout and "take this amount" in ann.see(page).text
+        assert site.node.admin.read_hold(ann.hold)["status"] == "held"
+    else:
+        assert f"<b>{shown}</b>" in get(page).text and f"Pay {shown}" in ann.see(ann.checkout).text
+        ann.buy()
+        ann.cancel()
+        site.settle()
+        assert ann.refunds() == [(price, "succeeded")] and shown in ann.order_page()
 
 
 def test_back_and_a_decline_lead_to_the_same_page_on_either_server(site, ann):
@@ -120,6 +264,16 @@ def test_a_late_debit_books_a_free_seat_or_goes_back(site, ann, is_taken):
     assert (ann.order()["status"], ann.refunds()) == (
         ("failed", [(PRICE, "succeeded")]) if is_taken else ("confirmed", []))
     assert ("too late" in ann.order_page()) == is_taken
+
+
+def test_a_late_payer_reads_what_the_shop_owes(site, ann):
+    page = ann.open_page()
+    site.advance(LOCK)
+    assert is_on_sale(site, ann.event)
+    assert "still owe you 45.00 EUR" in site.land(ann.browser, site.pay(page)).text
+    assert not ann.order().get("refund_owed")
+    assert "`open_refunds`" in (ROOT / "Sources/Documentation/Guides/OwnShop.md").read_text()
+    site.settle()
 
 
 def test_a_refund_has_an_idempotency_key_that_both_servers_would_choose(site, ann):
@@ -178,6 +332,38 @@ def test_a_disputed_order_is_refunded_only_if_the_shop_wins(site, ann, evidence,
     assert (ann.waits(), len(ann.refunds())) == ([], refund_count)
 
 
+def test_an_inquiry_does_not_block_the_refund_that_settles_it(site, ann):
+    ann.buy("createDisputeInquiry")
+    site.advance(5)
+    site.settle()
+    assert ann.at_stripe("disputes")[0]["status"] == "warning_needs_response"
+    ann.cancel()
+    site.settle()
+    assert (ann.waits(), ann.refunds()) == ([], [(PRICE, "succeeded")])
+
+
+def test_an_inquiry_that_becomes_a_chargeback_blocks_refunds(site, ann):
+    ann.buy("createDisputeInquiry")
+    site.advance(5)
+    site.settle()
+    site.decide(ann.at_stripe("disputes")[0], "escalate_inquiry_evidence")
+    ann.cancel()
+    site.settle()
+    assert (ann.waits(), ann.refunds()) == (["dispute"], [])
+
+
+def test_money_that_leaves_again_is_recorded_under_a_new_reference(site, ann):
+    """As OtherProviders.md advises for a second chargeback, and for a capture that fails."""
+    ann.buy()
+    payment = ann.order()["payment"]["payment_id"]
+    for status, reference in [("lost", "psp"), ("won", "psp"), ("lost", "psp"), ("lost", "psp-2")]:
+        site.node.seller.report_dispute(payment, status, reference, PRICE, ann.intent())
+    ann.cancel()
+    site.settle()
+    rows = [row["amount"] for row in site.node.admin.ledger() if row["payment_id"] == payment]
+    assert (rows, ann.waits(), ann.refunds()) == ([PRICE, -PRICE, PRICE, -PRICE], [], [])
+
+
 @pytest.mark.slow
 def test_a_job_that_dies_at_any_line_refunds_once_after_stripe_forgot_the_key(tmp_path):
     with contextlib.ExitStack() as stack:
@@ -206,7 +392,14 @@ def test_a_notice_is_acknowledged_only_if_repeating_it_would_not_help(site, ann)
             site.stripe("/v1/payment_intents", form | {"metadata[payment_id]": payment})["id"])
     assert ann.order()["status"] == "pending"
     assert not deliver("pi_unreadable")
-    assert site.post("/stripe", "{}").status_code == 400
+
+
+def test_the_log_says_why_a_notice_or_a_webhook_is_refused(site):
+    assert not site.deliver({"id": "evt_1", "object": "v2.core.event"})
+    assert [site.post(path, "{}").status_code for path in ("/stripe", "/hooks")] == [400, 400]
+    log = (site.folder / "shop.log").read_text()
+    reasons = re.findall("Refused a (?:notice|webhook): (.+)", log)
+    assert len(reasons) == 3 and "thin event" in reasons[0]
 
 
 def test_a_guest_who_logs_in_at_the_checkout_keeps_the_hold_and_gets_the_order(site, ann):

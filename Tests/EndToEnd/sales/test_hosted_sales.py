@@ -1,8 +1,11 @@
 """Random sales through two servers of the example shop and the stand-in for Stripe.
 
 Servers die at random lines, notices are lost, late and repeated, debits take three days, refunds
-fail, and banks take money back. Even seeds add refunds from the dashboard and one restore. At the
-end, `holdfast reconcile` must name exactly the charges on which Stripe and the ledger disagree.
+fail, buyers change their seats, and banks send inquiries and take money back. Even seeds add
+refunds from the dashboard and one restore.
+
+A buyer who pays in time must keep the seats without any notice. At the end, `holdfast reconcile`
+must name exactly the charges on which Stripe and the ledger disagree.
 
 HOLDFAST_SALES=FIRST-LAST chooses other seeds. A seed fixes the steps, but not who wins a race.
 """
@@ -27,7 +30,8 @@ from holdfast import Problem
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("HOLDFAST_SALES", "1-20").split("-"))
 PRICE, GOODWILL = 4500, 300
 METHODS = ["visa", "debit", "debit", "refundFail", "refundFail", "createDispute", "pendingRefund",
-           "debitFail", "chargeDeclined"]
+           "debitFail", "chargeDeclined", "createDisputeInquiry"]
+EVIDENCE = ["winning_evidence", "losing_evidence", "escalate_inquiry_evidence"]
 
 
 class Sale:
@@ -41,6 +45,8 @@ class Sale:
         self.seats = [f"S-A-{number}" for number in range(1, 41)]
         self.methods = []
         self.counts = Counter()
+        # The orders that were paid during their locks, since time has last passed.
+        self.paid_in_time = []
         # Seats whose money may come late, and which other buyers therefore try to take.
         self.wanted = []
         # By charge: the goodwill that was promised for each seat, and staff's transfers.
@@ -77,24 +83,49 @@ class Sale:
         checkout = self.site.hold(browser, self.event, seats)
         if not checkout.startswith("/holds/"):
             return
-        post = partial(self.site.post, checkout, {"amount": PRICE * len(seats)}, browser)
-        answers = self.on_servers(post, 25) or [post()]
-        (page,) = {answer.headers["Location"] for answer in answers}
-        self.open_pages.append(page)
+        self.open_page(browser, checkout)
+        if self.random.random() < 0.2:
+            form = {"key": "back", "seat": self.random.choice(self.seats)}
+            self.on_servers(partial(self.site.post, f"{checkout}/seats", form, browser), 50)
+            self.open_page(browser, checkout)
+            self.counts["changes of seats"] += 1
         if self.random.random() < 0.15:
-            self.on_servers(partial(self.site.post, f"{checkout}/release", None, browser), 15)
+            self.on_servers(partial(self.site.post, f"{checkout}/release", None, browser), 50)
             self.wanted.append(seats)
         if self.random.random() < 0.15 or self.pay() == "debit":
             self.wanted.append(seats)
+
+    def open_page(self, browser, checkout):
+        amount = self.admin.read_hold(checkout.removeprefix("/holds/"))["amount"]
+        post = partial(self.site.post, checkout, {"amount": amount}, browser)
+        answers = self.on_servers(post, 45) or [post()]
+        (page,) = {answer.headers["Location"] for answer in answers}
+        if (browser, page) not in self.open_pages:
+            self.open_pages.append((browser, page))
 
     def pay(self):
         # Like cards from a deck, so that even a short sale has them all.
         self.methods = self.methods or self.random.sample(METHODS, len(METHODS))
         method = self.methods.pop()
         if self.open_pages:
-            page = self.open_pages[-1] if method == "chargeDeclined" else self.open_pages.pop()
-            self.counts["debits"] += self.site.pay(page, method).is_redirect and method == "debit"
+            browser, page = self.open_pages[-1]
+            if method != "chargeDeclined":
+                self.open_pages.pop()
+            if (payment := self.site.pay(page, method)).is_redirect:
+                self.counts["debits"] += method == "debit"
+                self.leave_page(browser, payment, is_paid=not method.startswith("debit"))
         return method
+
+    def leave_page(self, browser, payment, is_paid):
+        """Half of the buyers never reach the shop's landing page."""
+        order_id = re.search(r"ord_\w+", payment.headers["Location"])[0]
+        locked = [one["order_id"] for one in self.admin.event_orders(self.event, status="pending")]
+        is_in_time = is_paid and order_id in locked
+        if self.random.random() < 0.5:
+            landing = self.site.land(browser, payment)
+            assert "is confirmed" in landing.text or not is_in_time
+        elif is_in_time:
+            self.paid_in_time.append(order_id)
 
     # Stripe, the shop and time
 
@@ -108,18 +139,28 @@ class Sale:
                 (self.delivered if is_done else self.notices).append(notice)
 
     def run_job(self):
-        self.on_servers(partial(self.site.post, "/job"), 70)
+        self.on_servers(partial(self.site.post, "/job"), 150)
+
+    def advance(self, seconds):
+        """Unless both servers are down for all that time, the job runs first."""
+        is_up = self.random.random() < 0.6
+        assert not is_up or self.site.post("/job").ok
+        self.site.advance(seconds)
+        for order_id in self.paid_in_time * is_up:
+            assert self.admin.order(order_id)["confirmed_at"]
+            self.counts["kept their seats"] += 1
+        self.paid_in_time = []
 
     def pass_minutes(self):
-        self.site.advance(self.random.choice([10, 1000]))
+        self.advance(self.random.choice([10, 750, 1000]))
 
     def pass_days(self):
-        self.site.advance(self.random.choice([1, 3]) * DAY + 1)
+        self.advance(self.random.choice([1, 3]) * DAY + 1)
         assert self.site.post("/commands/missed").ok
 
     def decide_a_dispute(self):
         for dispute in self.some(self.site.stripe_list("disputes")):
-            self.site.decide(dispute, self.random.choice(["winning_evidence", "losing_evidence"]))
+            self.site.decide(dispute, self.random.choice(EVIDENCE))
 
     # Staff
 
@@ -176,6 +217,7 @@ class Sale:
         site, old, new = self.site, self.site.folder, self.site.folder / "restored"
         self.lost_payments = {payment for payment, history in self.histories().items()
                               if history != self.saved.get(payment)}
+        self.paid_in_time = []
         changes = self.changes()
         stored = changes[:self.random.randint(self.saved_change_count, len(changes))]
         (old / "changes.json").write_text(json.dumps(stored))

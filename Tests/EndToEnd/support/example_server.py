@@ -1,12 +1,19 @@
 """Serves the example shop, and prints its port.
 
 Each request gets a new process, which dies after as many lines of the shop's code as the header
-`Die-After` says. The job runs only on `POST /job`, and a command on `POST /commands/NAME`.
+`Die-After` says. `Clock-Lead` sets the shop's clock ahead, in seconds. With `Clock-Step`, it also
+gains that much whenever the shop reads it.
+
+The job runs only on request. `POST /job` runs it once, and answers how often it has called Stripe.
+`POST /start` does what a new server does before it first waits. `POST /commands/NAME` is a command.
 """
 
+import contextlib
+import itertools
 import os
 import socketserver
 import sys
+import time
 from unittest import mock
 from wsgiref.simple_server import WSGIServer, make_server
 
@@ -31,8 +38,19 @@ def die_after(line_count):
 def respond(environment, start_response):
     if line_count := int(environment.get("HTTP_DIE_AFTER", 0)):
         die_after(line_count)
+    leads = itertools.count(*(int(environment.get(f"HTTP_CLOCK_{name}", 0))
+                              for name in ("LEAD", "STEP")))
+    shop.time = lambda: time.time() + next(leads)
     if environment["PATH_INFO"] == "/job":
-        shop.run_job()
+        client = stripe.default_http_client
+        with mock.patch.object(client, "request", wraps=client.request) as calls:
+            shop.run_job()
+        start_response("200 OK", [])
+        return [b"%d" % calls.call_count]
+    if environment["PATH_INFO"] == "/start":
+        shop.has_news.wait = sys.exit
+        with contextlib.suppress(SystemExit):
+            shop.keep_working()
         start_response("200 OK", [])
         return []
     if name := environment["PATH_INFO"].partition("/commands/")[2]:
