@@ -8,7 +8,7 @@ package enum OrderCommand {
         Subcommand(
             "order", "list, cancel and correct orders; find lost orders after a restore",
             verbs: verbs + OrderRepairs.verbs + [
-                OrderImport.verb, OrderUnimport.verb, OrderComparison.verb,
+                OrderPayout.verb, OrderImport.verb, OrderUnimport.verb, OrderComparison.verb,
             ])
     }
 

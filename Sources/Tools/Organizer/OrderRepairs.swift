@@ -75,7 +75,7 @@ enum OrderRepairs {
             if let method = arguments.value("--method") { object.field("method", method) }
             if let text = arguments.value("--reference") { object.field("reference", text) }
         }
-        _ = try client.sendWrite(.post, payment(of: order), body)
+        try client.report(body, to: payment(of: order))
     }
 
     /// Reports the order's payment as failed. That gives the hold back to its buyer, so the hold is
@@ -98,12 +98,22 @@ enum OrderRepairs {
             throw CommandError.misused("STATUS must be open, lost or won")
         }
         let amount = try order.currency.minorUnits(of: positionals[4])
+        let payment = order.payments.first { $0.id == positionals[1] }
         // A lost dispute can't be corrected. Exchange rates may put it a little above its payment.
-        if let paid = order.payments.first(where: { $0.id == positionals[1] })?.amount,
-            amount / 2 > paid
+        if let paid = payment?.amount, amount / 2 > paid {
+            throw CommandError(
+                "AMOUNT is far more than the payment, which is \(order.money(paid)). If the charge "
+                    + "has paid for several orders, record each order's share")
+        }
+        // The nodes take these reports for late notices, and answer as if they had recorded them.
+        if let known = payment?.disputes.first(where: { $0.id == positionals[2] }),
+            !status.isLater(than: known.status), (status, amount) != (known.status, known.amount)
         {
-            let payment = "\(order.currency.text(paid)) \(order.currency.code)"
-            throw CommandError("AMOUNT is far more than the payment, which is \(payment)")
+            let text =
+                "\(known.id) stays \(known.status.rawValue), with \(order.money(known.amount)). "
+                + "A second chargeback needs a new reference, such as \(known.id)-2"
+            if status == .lost, known.status == .won { throw CommandError(text) }
+            warn(text)
         }
         try report(
             Dispute(id: positionals[2], status: status, amount: amount), of: positionals[1],
@@ -126,8 +136,7 @@ enum OrderRepairs {
                 object.field("status", known.status.rawValue)
                 object.field("amount", known.amount)
             }
-            _ = try client.sendWrite(.post, path("/payments", payment, "/disputes"), body)
-            return
+            return try client.report(body, to: path("/payments", payment, "/disputes"))
         }
         guard let secretFile else {
             throw CommandError.misused("a payment through \(paid.provider) needs --secret-file")
@@ -153,3 +162,14 @@ enum OrderRepairs {
         path("/payments", order.payments.last?.id ?? "")
     }
 }
+
+extension OrganizerClient {
+    /// Sends a report about money, and shows the node's warning, such as that it kept another
+    /// reference.
+    func report(_ body: [UInt8], to path: String) throws(CommandError) {
+        let answer = try sendWrite(.post, path, body)
+        if let warning = answer.fields.text("holdfast-warning") { warn(warning) }
+    }
+}
+
+func warn(_ text: String) { writeToStandardError("warning: \(text)\n") }

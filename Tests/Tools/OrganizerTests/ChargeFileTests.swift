@@ -79,7 +79,7 @@ struct ChargeFileTests {
     }
 
     @Test func aSpreadsheetsSemicolonsAreRead() throws {
-        let file = try read("id;amount;amount_refunded;currency;order_id\na;45,00;0,00;eur;b\n")
+        let file = try read("id;amount;amount_refunded;currency;order_id\npay_1;45,00;0,00;eur;\n")
         #expect(file.charges.map(\.amount) == [4_500])
     }
 
@@ -103,6 +103,51 @@ struct ChargeFileTests {
         #expect(file.charges.map(\.net) == [8_000])
     }
 
+    @Test func aShopsChargeThatIsMarkedAsRefundedHasGoneBack() throws {
+        let file = try read(
+            """
+            reference,amount,currency,refund_of,status
+            ch_1,80,EUR,,refunded
+            ch_2,80,EUR,,refunded
+            re_2,30,EUR,ch_2,refunded
+            """)
+        #expect(file.charges.map(\.net) == [0, 5_000])
+    }
+
+    /// The exports overlap, and the status has changed in between.
+    @Test func aKnownStatusDoesNotHideAnUnknownOneOfTheSameCharge() throws {
+        let exports = [
+            "reference,amount,currency,refund_of,status\nch_1,8,EUR,,paid\nch_1,8,EUR,,reversed",
+            "id,amount,amount_refunded,currency,status\nch_1,8,0,eur,paid\nch_1,8,0,eur,reversed",
+        ]
+        for export in exports {
+            let charges = try read(export, for: .reconciliation).charges
+            #expect(charges.flatMap(\.unknownStatuses).map(\.word) == ["reversed"])
+        }
+    }
+
+    /// Otherwise the repair would have the refund paid again.
+    @Test func aRefundWithoutAnIDStillCounts() throws {
+        let file = try read(Self.ownHead + "ch_1,80,EUR,\n,30,EUR,ch_1\n,Total,,")
+        #expect(file.charges.map(\.net) == [5_000] && file.warnings.count == 2)
+    }
+
+    @Test(arguments: [
+        "id,amount,currency,status,order_id\ntr_1,45.00,EUR,paid,ord_1",
+        "payment_id,amount,currency,status,order_id\npay_1,4500,EUR,succeeded,ord_1",
+        "id,amount,amount_refunded,currency,status\ntr_1,45.00,0,EUR,paid",
+    ])
+    func anotherProvidersExportIsNotReadAsStripesOrRazorpays(_ text: String) {
+        let error = #expect(throws: CommandError.self) { try read(text, for: .reconciliation) }
+        #expect(error?.reason.contains("neither Stripe's nor Razorpay's") == true)
+    }
+
+    @Test(arguments: ["expired", "expired=lost", "=failed"])
+    func aStatusWithoutItsMeaningIsAMisuse(_ setting: String) {
+        let error = #expect(throws: CommandError.self) { try StatusWords([setting]) }
+        #expect(error?.isMisuse == true)
+    }
+
     /// Otherwise a charge would be misread.
     @Test(
         arguments: [
@@ -111,7 +156,7 @@ struct ChargeFileTests {
             (head + "a,1.00,0,eur,b\nc,\"1,200\",0,eur,d", "line 3"),
             (head + "a,1.00,0,eur,\"b\nc,1.00,0,eur,d", "line 2"), (head + "a,,0,eur,b", "line 2"),
             (#"{"data":[{"payment_id":"a"}]}"#, "without an amount"),
-            (#"{"data":[{"amount":1}]}"#, "or an id"), (head + ",1.00,0,eur,b", "no id"),
+            (#"{"data":[{"amount":1}]}"#, "or an id"),
             (#"{"data":[{"payment_id":"a","amount":1,"amount_refunded":"1"}]}"#, "an amount"),
             (#"{"data":[],"has_more":true}"#, "first page"),
             (ownHead + "re_1,1.00,EUR,ch_1", "not that charge"),

@@ -93,7 +93,7 @@ struct ReconciliationTests {
         var books = Books(random: PRNG(seed: seed))
         for number in 0..<200 { try books.sell(number) }
         let charges = seed.isMultiple(of: 2) ? books.charges : books.charges.reversed()
-        let found = Reconciliation.differences(
+        let found = try Reconciliation.differences(
             between: charges, and: books.ledger.payments, expecting: .init())
         #expect(Set(books.planted.values).count == 5)
         #expect(
@@ -103,6 +103,7 @@ struct ReconciliationTests {
 
     @Test(arguments: [
         ["method": "cash"], ["method": "import"], ["seller": "desk"],
+        ["method": "transfer"], ["provider": "stripe"],
         ["at": "2026-12-31T23:59:59.999Z"], ["at": "2027-02-01T00:00:00Z"],
     ])
     func aPaymentThatIsNotExpectedIsStillCompared(_ fields: [String: String]) throws {
@@ -117,16 +118,36 @@ struct ReconciliationTests {
         let found = try Reconciliation.differences(
             between: [Self.charge("1", for: "", amount: 9)], and: books.ledger.payments,
             expecting: .init(
-                seller: "shop", from: WallTime(typed: "2027-01-01T00:00Z", for: ""),
+                names: [(.seller, "shop"), (.method, "card"), (.provider, "external")],
+                from: WallTime(typed: "2027-01-01T00:00Z", for: ""),
                 to: WallTime(typed: "2027-02-01T00:00Z", for: "")))
         #expect(found.map(\.reference) == ["ch_1", "ch_3"])
+    }
+
+    /// Below level 15, the first payment doesn't get the reference.
+    @Test(arguments: [true, false])
+    func moneyThatWasRecordedTwiceIsComparedOnce(isReferenceStored: Bool) throws {
+        var books = Books(random: PRNG(seed: 1))
+        try books.post("payment", 900, "pay_1")
+        try books.post("payment", 900, "pay_2", ["reference": "pi_1"])
+        try books.post("payout", -900, "pay_2", ["method": "same_money"])
+        books.ledger.add(
+            present: .fields([
+                "payment_id": .string("pay_1"), "provider": .string("external"),
+                "status": .string("succeeded"),
+                "reference": isReferenceStored ? .string("pi_1") : .null,
+            ]))
+        let found = try Reconciliation.differences(
+            between: [Self.charge("1", for: "pay_1", amount: 900)],
+            and: books.ledger.distinctPayments, expecting: .init())
+        #expect(found.isEmpty)
     }
 
     @Test(arguments: [("card", 0), ("cash", 1)])
     func aChargeIsNotTheCashThatStaffTookForItsPayment(method: String, count: Int) throws {
         var books = Books(random: PRNG(seed: 1))
         try books.post("payment", 900, "pay_1", ["method": method])
-        let found = Reconciliation.differences(
+        let found = try Reconciliation.differences(
             between: [Self.charge("1", for: "pay_1", amount: 900)], and: books.ledger.payments,
             expecting: .init())
         #expect(found.count == count)

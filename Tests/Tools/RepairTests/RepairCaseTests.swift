@@ -186,6 +186,21 @@ struct RepairCaseTests {
         #expect(try theatre.owed().map { $0.number("amount") } == [1500])
     }
 
+    /// Version 0.6.0 has accepted such a dispute. Its line must not hold up the other steps.
+    @Test func disputeOfCashGetsALineAndIsNotRepeated() throws {
+        let order = try sell(["S-A-1", "S-A-2"], by: .cash)
+        try lose { try theatre.ask("POST \(path(order))/cancel", #""seat_ids":["S-A-2"]"#) }
+        let dispute = #""disputes":[{"reference":"dp_1","status":"lost","amount":1500}]"#
+        theatre.records = try theatre.records.map { change in
+            let text = String(decoding: change.bytes, as: UTF8.self)
+                .replacing(#""method":"cash""#, with: #""method":"cash",\#(dispute)"#)
+            return try JSONValue(parsing: Array(text.utf8))
+        }
+        let lines = try repair()
+        #expect(lines.count == 1 && lines[0].contains("the payment was cash"), "\(lines)")
+        #expect(try theatre.read(path(order)).seatIDs == ["S-A-1"])
+    }
+
     // MARK: refunds that only the export shows
 
     /// Goodwill may return all of the money, and still leave the buyer their seats.

@@ -126,7 +126,7 @@ struct Round {
     private func chargesThatReconcileFinds() throws -> Set<String> {
         var totals = LedgerTotals()
         for row in try theatre.read("/ledger").list("data") { try totals.add(entry: row) }
-        let differences = Reconciliation.differences(
+        let differences = try Reconciliation.differences(
             between: before.charges.filter { !$0.isOwn }, and: totals.payments,
             expecting: Reconciliation.Expectation())
         return Set(differences.filter { $0.kind == .unknown }.map(\.reference))

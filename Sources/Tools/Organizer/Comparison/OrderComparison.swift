@@ -45,7 +45,7 @@ enum OrderComparison {
             "must be on sale. With --apply, after a restore that undoes a mistake: repeat only",
             "those orders, and payments"),
         .option("--event ID", "include an event that isn't listed").repeatable,
-        OrderRepairs.secretFile,
+        OrderRepairs.secretFile, StatusWords.option,
     ]
 
     static var verb: Subcommand {
@@ -118,7 +118,10 @@ enum OrderComparison {
             (arguments.has("--unlock") && !applies, "--unlock needs --apply"),
         ]
         if let misuse = misuses.first(where: \.0) { throw CommandError.misused(misuse.1) }
-        let export = try arguments.positionals.first.map { try ChargeFile($0) }
+        let export = try arguments.positionals.first.map {
+            try ChargeFile($0, statuses: arguments.values("--status"))
+        }
+        export?.warnings.forEach(warn)
         let files = try paths.map(ChangeFile.init)
         // A download that has failed leaves an empty file.
         guard export?.isBlank == false || files.contains(where: { !$0.isBlank }) else {
@@ -156,9 +159,9 @@ enum OrderComparison {
             unknown > 0 ? "\(unknown) of unknown types skipped" : nil,
         ]
         let input = Comparison.Input(
-            shop: ShopRecords(changes), charges: charges,
+            shop: ShopRecords(changes), charges: charges.filter(\.unknownStatuses.isEmpty),
             unreadFiles: zip(paths, files).filter { $0.1.isUnread }.map { $0.0 },
-            allotment: allotment)
+            allotment: allotment, unknownStatuses: charges.flatMap(\.unknownStatuses))
         let scopeWithoutHonour: Comparison.Scope = applies ? .everything : .none
         let repair = try Repair(
             client, input, scope: honours ? .lostOrders : scopeWithoutHonour,

@@ -35,6 +35,7 @@ struct ChargeFile {
     }
 
     private let purpose: Purpose
+    private let words: StatusWords
     private(set) var charges: [Charge] = []
     /// The number of charges that don't come from a Holdfast cluster.
     private(set) var foreignCount = 0
@@ -46,9 +47,13 @@ struct ChargeFile {
     private(set) var hasUnknownOutcome = false
     /// The charges that the file lacks although it has their refunds, as a month's export does.
     private(set) var chargesWithOnlyRefunds: [String] = []
+    /// One for each row without an id.
+    private(set) var warnings: [String] = []
 
-    init(_ path: String, for purpose: Purpose = .repair) throws {
+    /// - Parameter statuses: the values of `--status`.
+    init(_ path: String, for purpose: Purpose = .repair, statuses: [String] = []) throws {
         self.purpose = purpose
+        words = try StatusWords(statuses)
         let bytes = try readFile(path == "-" ? "/dev/stdin" : path)
         // Text that isn't Unicode is read as Latin-1.
         let text = bytes.decodedText ?? bytes.flatMap { Unicode.Scalar($0).utf8 }
@@ -61,7 +66,7 @@ struct ChargeFile {
             let isShopsOwnList = Set(Self.shopColumns).isSubset(of: table.names)
             try isShopsOwnList ? readShopsList(table, path) : readExport(table, path)
         } else {
-            throw ChargeColumns.error(missing: "amount", path)
+            throw DashboardColumns.error(missing: "amount", path)
         }
         if purpose == .reconciliation { try removeRepetitions(path) }
     }
@@ -70,6 +75,7 @@ struct ChargeFile {
     private mutating func removeRepetitions(_ path: String) throws {
         var nets: [String: Int64] = [:]
         charges = try charges.filter { charge in
+            guard charge.unknownStatuses.isEmpty else { return true }
             guard let first = nets.updateValue(charge.net, forKey: charge.id) else { return true }
             if first == charge.net { return false }
             throw CommandError("\(path) has the charge \(charge.id) twice, with different sums")
@@ -92,10 +98,15 @@ struct ChargeFile {
     }
 
     private mutating func readExport(_ table: ChargeTable, _ path: String) throws(CommandError) {
-        let columns = try ChargeColumns(table.names, path, for: purpose)
+        let columns = try DashboardColumns(table.names, path, for: purpose, words)
         missingColumns = columns.missing
+        // One id of theirs is enough, because the export may also have a line with totals.
+        var isTheirs: Bool?
         try table.forEachRow(of: path) { row in
-            guard let charge = try columns.charge(row) else { return }
+            guard columns.meaning(of: row) != .failed else { return }
+            guard let id = row["id", "payment_id"] else { return warnOfMissingID(row, path) }
+            isTheirs = isTheirs == true || columns.isTheirs(id, row)
+            let charge = try columns.charge(id, row)
             if row.status == "disputed", row["dispute_status"] == nil { hasUnknownOutcome = true }
             if purpose == .repair, columns.identifiesForeignCharges, !charge.isOurs {
                 foreignCount += 1
@@ -103,6 +114,14 @@ struct ChargeFile {
                 charges.append(charge)
             }
         }
+        guard isTheirs != false else {
+            throw DashboardColumns.error("\(path) has neither Stripe's nor Razorpay's ids")
+        }
+    }
+
+    private mutating func warnOfMissingID(_ row: ChargeTable.Row, _ path: String) {
+        let effect = row["refund_of"].map { "counts as a refund of \($0)" } ?? "isn't compared"
+        warnings.append("\(path), line \(row.line) has no id, and \(effect)")
     }
 
     // MARK: the shop's own provider
@@ -115,147 +134,73 @@ struct ChargeFile {
         let refundOf: String?
         let currency: Currency
         let amount: Int64
+        let status: String
 
-        init(_ row: ChargeTable.Row) throws(CommandError) {
-            reference = row["reference"] ?? ""
+        init(_ row: ChargeTable.Row, reference: String) throws(CommandError) {
+            self.reference = reference
             refundOf = row["refund_of"]
             currency = row.currency
             amount = try row.amount()
-            guard !reference.isEmpty, currency.code.count == 3, !row.isTooLong else {
-                throw CommandError("this line lacks its reference or currency, or has more cells")
+            status = row.status
+            guard currency.code.count == 3, !row.isTooLong else {
+                throw CommandError("this line lacks its currency, or has more cells")
             }
         }
     }
 
-    private mutating func readShopsList(_ table: ChargeTable, _ path: String) throws(CommandError) {
+    private mutating func shopRows(_ table: ChargeTable, _ path: String) throws(CommandError)
+        -> [ShopRow]
+    {
         var rows: [ShopRow] = []
         var listed: Set<[String?]> = []
         let furtherColumns = table.names.filter { !Self.shopColumns.contains($0) && $0 != "status" }
-        try table.forEachRow(of: path) { [purpose] line in
-            let row = try ShopRow(line)
-            guard !ChargeColumns.hasFailed(line) else { return }
+        try table.forEachRow(of: path) { line in
+            guard words[line.status] != .failed else { return }
+            if line["reference"] == nil { warnOfMissingID(line, path) }
+            // If a refund were left out for lack of an id, the repair would have it paid again.
+            guard let reference = line["reference"] ?? line["refund_of"] else { return }
+            let row = try ShopRow(line, reference: reference)
             // Exports that were joined may overlap. But if a further cell differs, such as a date,
             // the provider has done the same thing twice. Only a status may change in between.
             let cells =
                 [row.reference, row.refundOf, row.currency.code, "\(row.amount)"]
-                + furtherColumns.map { line[$0] }
+                + furtherColumns.map { line[$0] } + [words[row.status]?.rawValue ?? row.status]
             if listed.insert(cells).inserted || purpose == .repair { rows.append(row) }
         }
-        var refunds: [String: [ShopRow]] = [:]
-        for row in rows {
-            if let charge = row.refundOf { refunds[charge, default: []].append(row) }
-        }
-        var seen: Set<String> = []
+        return rows
+    }
+
+    private mutating func readShopsList(_ table: ChargeTable, _ path: String) throws(CommandError) {
+        let rows = try shopRows(table, path)
+        var rowsByCharge = Dictionary(grouping: rows) { $0.refundOf ?? $0.reference }
         for row in rows where row.refundOf == nil {
-            guard seen.insert(row.reference).inserted else {
-                throw CommandError("\(path) has the charge \(row.reference) twice")
-            }
-            let own = refunds.removeValue(forKey: row.reference) ?? []
-            guard purpose == .repair || own.allSatisfy({ $0.currency.code == row.currency.code })
-            else {
-                throw CommandError("\(path) has a refund of \(row.reference) in another currency")
-            }
-            charges.append(
-                Charge(
-                    id: row.reference, names: [row.reference], amount: row.amount,
-                    refunded: own.sum(\.amount), currency: row.currency, isOwn: true,
-                    refunds: own.map { ($0.reference, $0.amount) }))
+            guard let own = rowsByCharge.removeValue(forKey: row.reference) else { continue }
+            charges.append(try charge(row, among: own, path))
         }
-        chargesWithOnlyRefunds = refunds.keys.sorted()
+        chargesWithOnlyRefunds = rowsByCharge.keys.sorted()
         if purpose == .repair, let charge = chargesWithOnlyRefunds.first {
             throw CommandError("\(path) has a refund of \(charge), but not that charge")
         }
     }
-}
 
-/// Finds the needed columns in Stripe's or Razorpay's table, and reads a row as a charge.
-private struct ChargeColumns {
-    private let purpose: ChargeFile.Purpose
-    /// Whether a charge without a Holdfast id certainly wasn't made by a cluster.
-    let identifiesForeignCharges: Bool
-    let missing: [String]
-    /// The columns in which a shop's own checkout may have put the payment's id.
-    private let metadata: [String]
-
-    /// The field of Stripe's metadata or Razorpay's notes that has Holdfast's payment id.
-    private static let ourIDField = "holdfast_attempt"
-    private static let ourIDColumn = "\(ourIDField) (metadata)"
-    private static let ourIDKey = ourIDColumn.replacing(" ", with: "_")
-    /// How the statuses begin of a charge whose money hasn't arrived, such as a direct debit.
-    private static let unpaidStatuses = [
-        "pending", "processing", "incomplete", "requires", "expired",
-    ]
-
-    /// The statuses that the two dashboards export, in lower case.
-    private enum Status: String {
-        case paid, succeeded, captured, refunded
-        case failed, canceled, cancelled, blocked, created, authorized, uncaptured
-
-        var hasTakenMoney: Bool { [.paid, .succeeded, .captured, .refunded].contains(self) }
-    }
-
-    static func hasFailed(_ row: ChargeTable.Row) -> Bool {
-        [.failed, .canceled, .cancelled].contains(Status(rawValue: row.status))
-    }
-
-    static func error(missing column: String, _ path: String) -> CommandError {
-        CommandError(
-            "\(path) has no column \(column); export all columns as CSV. Your own provider's list "
-                + "needs the columns reference, amount, currency and refund_of")
-    }
-
-    init(_ names: [String], _ path: String, for purpose: ChargeFile.Purpose) throws(CommandError) {
-        self.purpose = purpose
-        identifiesForeignCharges = names.contains(Self.ourIDKey)
-        metadata = names.filter { $0.hasSuffix("(metadata)") && $0 != Self.ourIDKey }
-        let isFromRazorpay = names.contains("order_id")
-        let useful = isFromRazorpay ? ["Amount Refunded"] : ["PaymentIntent ID", "Dispute Status"]
-        missing = useful.filter { !names.contains($0.lowercased().replacing(" ", with: "_")) }
-        // Razorpay's report says `Payment ID`, and only its status shows what was refunded.
-        let refunds = isFromRazorpay ? [] : [["amount_refunded"]]
-        for choices in [["id", "payment_id"], ["currency"]] + refunds
-        where !choices.contains(where: names.contains) {
-            throw Self.error(missing: choices[0], path)
+    /// - Parameter rows: all rows of the charge and its refunds.
+    private func charge(_ row: ShopRow, among rows: [ShopRow], _ path: String) throws(CommandError)
+        -> Charge
+    {
+        let known = rows.filter { words[$0.status] != nil }
+        let refunds = known.filter { $0.refundOf != nil }
+        guard known.count - refunds.count <= 1 else {
+            throw CommandError("\(path) has the charge \(row.reference) twice")
         }
-        guard identifiesForeignCharges || isFromRazorpay || purpose == .reconciliation else {
-            throw CommandError(
-                "\(path) has no column \(Self.ourIDColumn); export all columns and the metadata. "
-                    + "If you already did, none of the charges came from Holdfast")
-        }
-    }
-
-    /// Nil if no money was taken.
-    func charge(_ row: ChargeTable.Row) throws(CommandError) -> Charge? {
-        let statusText = row["status"]?.lowercased()
-        let status = statusText.flatMap(Status.init)
-        guard let id = row["id", "payment_id"] else {
-            // Stripe lists an attempt that has charged nothing without an id.
-            if statusText != nil, status?.hasTakenMoney != true { return nil }
-            throw CommandError("this charge has no id")
-        }
-        // A charge with an id counts as paid, unless a cell says that it isn't.
-        let isUncaptured = ["false", "0"].contains(row["captured"]?.lowercased())
-        guard !isUncaptured, status?.hasTakenMoney != false else { return nil }
-        let notes = row["notes"].flatMap { try? JSONValue(parsing: Array($0.utf8)) }
-        let holdfastID = (notes?[Self.ourIDField]?.text ?? row[Self.ourIDKey])?.nonEmpty
-        let names = [holdfastID, row["paymentintent_id", "payment_intent_id"], row["order_id"], id]
-        let amount = try row.amount()
-        let refunded = try row.money("amount_refunded") ?? (status == .refunded ? amount : 0)
-        var charge = Charge(
-            id: id, names: names.compactMap(\.self), amount: amount, refunded: refunded,
-            currency: row.currency, isOurs: holdfastID != nil,
-            paidAt: row["created_date_(utc)", "created_(utc)", "created_at"],
-            payer: row["customer_email", "email"])
-        guard purpose == .reconciliation else { return charge }
-        if let statusText, Self.unpaidStatuses.contains(where: statusText.hasPrefix) { return nil }
-        guard charge.currency.code.utf8.count == 3, !row.isTooLong else {
-            throw CommandError("this line lacks a currency such as EUR, or has more cells")
-        }
-        if let session = row["checkout_session_id"] { charge.names.append(session) }
-        charge.names += metadata.compactMap { row[$0] }.filter { $0.hasPrefix("pay_") }
-        if row["dispute_status", "status"]?.lowercased().hasSuffix("lost") == true {
-            charge.chargedBack = try row.money("disputed_amount") ?? amount
-        }
-        return charge
+        guard purpose == .repair || refunds.allSatisfy({ $0.currency.code == row.currency.code })
+        else { throw CommandError("\(path) has a refund of \(row.reference) in another currency") }
+        let isRefundedWithoutRow = row.status == "refunded" && refunds.isEmpty
+        return Charge(
+            id: row.reference, names: [row.reference], amount: row.amount,
+            refunded: isRefundedWithoutRow ? row.amount : refunds.sum(\.amount),
+            currency: row.currency, isOwn: true, refunds: refunds.map { ($0.reference, $0.amount) },
+            unknownStatuses: rows.filter { words[$0.status] == nil }.map {
+                UnknownStatus(row: $0.reference, word: $0.status)
+            })
     }
 }

@@ -10,6 +10,7 @@ struct ChargeTable {
         fileprivate let columns: [String: Int]
         /// Whether it has more cells than the header, as after a decimal comma without quotes.
         let isTooLong: Bool
+        let line: Int
 
         /// The cell in the first of these columns that the table has. Nil if it is blank.
         subscript(names: String...) -> String? {
@@ -21,7 +22,7 @@ struct ChargeTable {
         }
 
         var currency: Currency { Currency(self["currency"] ?? "") }
-        var status: String { self["status"]?.lowercased() ?? "" }
+        var status: String { self["status"]?.asWord ?? "" }
 
         /// Nil if the cell is blank.
         func money(_ name: String) throws(CommandError) -> Int64? {
@@ -57,10 +58,7 @@ struct ChargeTable {
         for _ in 0...Self.titleLinesMax {
             for index in readers.indices {
                 let cells = readers[index].next()?.cells ?? []
-                let names = cells.map {
-                    $0.trimmed.lowercased().split { $0.isWhitespace || $0 == "-" }
-                        .joined(separator: "_")
-                }
+                let names = cells.map(\.asWord)
                 guard names.contains("amount") else { continue }
                 self.names = names
                 header = cells
@@ -82,7 +80,9 @@ struct ChargeTable {
                 // A further header's first cell may begin with a byte order mark.
                 let isHeader = cells.count > 1 && cells.dropFirst() == header.dropFirst()
                 guard !isHeader, cells.contains(where: { !$0.trimmed.isEmpty }) else { continue }
-                try take(Row(cells: cells, columns: columns, isTooLong: cells.count > names.count))
+                let isTooLong = cells.count > names.count
+                try take(
+                    Row(cells: cells, columns: columns, isTooLong: isTooLong, line: record.line))
             } catch {
                 throw CommandError("\(path), line \(record.line): \(error)")
             }
@@ -91,6 +91,11 @@ struct ChargeTable {
 }
 
 extension String {
+    /// A column's name or a status in one spelling: `Charged back` is `charged_back`.
+    var asWord: String {
+        trimmed.lowercased().split { $0.isWhitespace || $0 == "-" }.joined(separator: "_")
+    }
+
     /// An amount without a spreadsheet's formatting: `1 280,50 €` is `1280,50`, and in JPY,
     /// `4500.00` is `4500`.
     fileprivate func unformatted(_ currency: Currency) -> String {

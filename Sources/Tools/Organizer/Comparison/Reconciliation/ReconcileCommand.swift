@@ -14,9 +14,12 @@ package enum ReconcileCommand {
             "the payments export from Stripe's or Razorpay's dashboard, or a CSV with the columns",
             "reference, amount, currency and refund_of"
         ).file,
+        .option("--provider NAME", "expect only this provider's payments, such as stripe"),
+        .option("--method NAME", "expect only the payments that were reported with this method"),
         .option("--seller NAME", "expect only the payments that the key with this name took"),
         .option("--from TIME", "expect only the payments from this time on"),
         .option("--to TIME", "expect only the payments before this time"),
+        StatusWords.option,
     ]
 
     package static var command: Subcommand {
@@ -24,14 +27,17 @@ package enum ReconcileCommand {
             "reconcile", "compare a payment provider's export with the ledger",
             description: "It prints a line for each difference, and then exits with 3.",
             parameters: parameters + Parameter.client,
-            examples: ["holdfast reconcile payments.csv --seller shop --from 2027-01-01T00:00Z"],
+            examples: [
+                "holdfast reconcile payments.csv --provider stripe --from 2027-01-01T00:00Z"
+            ],
             action: run)
     }
 
     private static func run(_ arguments: ParsedArguments) throws -> Int32 {
-        let expected = try expectation(arguments)
+        var expected = try period(arguments)
         let path = arguments.positionals[0]
-        let file = try ChargeFile(path, for: .reconciliation)
+        let file = try ChargeFile(
+            path, for: .reconciliation, statuses: arguments.values("--status"))
         // A download that has failed leaves an empty file.
         guard !file.isBlank else { throw CommandError("\(path): no content") }
         let client = try OrganizerClient(arguments)
@@ -42,16 +48,16 @@ package enum ReconcileCommand {
                 "this address or key reaches only \(groups.numbers.count) of \(groups.count) "
                     + "groups, so the others' charges show as unknown")
         }
-        if let seller = expected.seller, !payments.contains(where: { $0.seller == seller }) {
-            warn("the ledger has no payment that a key named \(seller) took")
-        }
+        narrow(&expected, by: arguments, payments)
+        file.warnings.forEach(warn)
         if let first = file.chargesWithOnlyRefunds.first {
             warn(
                 "\(path) has refunds of charges that it lacks, such as \(first). To compare "
                     + "those, export further back")
         }
-        let found = Reconciliation.differences(
-            between: file.charges, and: payments, expecting: expected)
+        let found = try Reconciliation.differences(
+            between: file.charges, and: payments, expecting: expected
+        ) { try addingOrder(to: $0, client) }
         if arguments.form == .json {
             writeList(found.map(\.json))
         } else {
@@ -63,15 +69,46 @@ package enum ReconcileCommand {
         return found.isEmpty ? ExitCode.success : differenceExitCode
     }
 
-    private static func warn(_ text: String) { writeToStandardError("warning: \(text)\n") }
-
-    private static func expectation(_ arguments: ParsedArguments) throws
-        -> Reconciliation.Expectation
-    {
+    private static func period(_ arguments: ParsedArguments) throws -> Reconciliation.Expectation {
         let from = try arguments.value("--from").map { try WallTime(typed: $0, for: "--from") }
         let to = try arguments.value("--to").map { try WallTime(typed: $0, for: "--to") }
         if let from, let to, from >= to { throw CommandError.misused("--from must be before --to") }
-        return .init(seller: arguments.value("--seller"), from: from, to: to)
+        return .init(from: from, to: to)
+    }
+
+    /// A mistyped name narrows nothing, because otherwise no payment could be found missing.
+    private static func narrow(
+        _ expected: inout Reconciliation.Expectation, by arguments: ParsedArguments,
+        _ payments: [LedgerPayment]
+    ) {
+        for column in Reconciliation.Column.allCases {
+            guard let name = arguments.value("--\(column)") else { continue }
+            if payments.contains(where: { column.name(in: $0) == name }) {
+                expected.names.append((column, name))
+            } else {
+                warn("no payment has a \(column) named \(name), so --\(column) narrows nothing")
+            }
+        }
+        if !expected.names.isEmpty, !payments.contains(where: expected.hasNames) {
+            warn("no payment has all of these names, so none can show as missing")
+        }
+    }
+
+    private static func addingOrder(to payment: LedgerPayment, _ client: OrganizerClient) throws
+        -> LedgerPayment
+    {
+        let orders = path("/events", payment.event, "/orders")
+        var order = try client.list(orders, [("q", payment.orderNumber)]).map(OrderOverview.init)
+            .first { $0.payments.contains { $0.id == payment.id } }
+        let disputes = order?.payments.first { $0.id == payment.id }?.disputes ?? []
+        var payment = payment
+        payment.openDispute = disputes.first { $0.status == .open }
+        payment.hasEndedDispute = disputes.contains { $0.status != .open }
+        while order?.wasExchanged == true, let next = order?.movedTo {
+            order = try client.readIfKnown(path("/orders", next)).map(OrderOverview.init)
+            payment.successorNumber = order?.number
+        }
+        return payment
     }
 
     /// Reads the whole ledger, because a charge is compared over its whole life.
@@ -93,7 +130,12 @@ package enum ReconcileCommand {
             }
             for row in owed { totals.add(owed: row) }
         }
-        return totals.payments
+        for event in totals.eventsWithLaterReferences {
+            for row in try client.list(path("/events", event, "/payments")) {
+                totals.add(present: row)
+            }
+        }
+        return totals.distinctPayments
     }
 }
 
@@ -101,29 +143,14 @@ extension Reconciliation.Difference {
     /// Staff may give thousands of sales the same reference.
     private static let ordersShownMax = 3
 
-    private var advice: String {
-        switch kind {
-        case .unknown:
-            "The charge is unknown to the ledger. Look it up. Unless staff have booked an order "
-                + "with this money, report or refund it"
-        case .missing:
-            "The charge is missing from the file. Look it up at the provider. If it has failed, "
-                + "collect the money or take the seats back"
-        case .otherCurrency: "The currencies differ. Check what the buyer was charged"
-        case .providerHasMore:
-            "The provider has more. Report a failed refund or a won dispute, or else return what "
-                + "was overcharged"
-        case .providerHasLess:
-            "The provider has less. Record its refund or lost dispute without paying again, or "
-                + "else collect what was undercharged"
-        }
-    }
+    private var providersNet: Int64? { kind == .unknownStatus ? nil : charge?.net ?? 0 }
 
     fileprivate var line: String {
         func money(_ amount: Int64, _ currency: Currency?) -> String {
             currency.map { "\($0.text(amount)) \($0.code)" } ?? ""
         }
-        let atProvider = money(charge?.net ?? 0, charge?.currency ?? payments.first?.currency)
+        let currency = charge?.currency ?? payments.first?.currency
+        let atProvider = providersNet.map { money($0, currency) } ?? "unclear"
         let inLedger = money(payments.sum(\.net), payments.first?.currency ?? charge?.currency)
         let others =
             (charge?.names ?? []).filter { $0 != reference }
@@ -136,7 +163,8 @@ extension Reconciliation.Difference {
         .fields([
             "reference": .string(reference), "kind": .string(kind.rawValue),
             "charge_ids": .texts(charge?.names ?? []), "payment_ids": .texts(payments.map(\.id)),
-            "provider_net": .integer(charge?.net ?? 0), "ledger_net": .integer(payments.sum(\.net)),
+            "provider_net": .integer(providersNet ?? 0),
+            "ledger_net": .integer(payments.sum(\.net)),
             "currency": (charge?.currency ?? payments.first?.currency).map { .string($0.code) },
             "advice": .string(advice),
         ])

@@ -8,7 +8,8 @@ import Primitives
 enum Reconciliation {
     /// Which of the ledger's payments the provider's list must have.
     struct Expectation {
-        var seller: String?
+        /// The names that a payment must have in the ledger's columns.
+        var names: [(column: Column, name: String)] = []
         var from: WallTime?
         /// The first time that is left out.
         var to: WallTime?
@@ -17,7 +18,24 @@ enum Reconciliation {
             guard let paidAt = payment.paidAt, payment.mayBeCharge else { return false }
             if let from, paidAt < from { return false }
             if let to, paidAt >= to { return false }
-            return seller == nil || payment.seller == seller
+            return hasNames(payment)
+        }
+
+        func hasNames(_ payment: LedgerPayment) -> Bool {
+            names.allSatisfy { $0.column.name(in: payment) == $0.name }
+        }
+    }
+
+    /// A column of the ledger, and the option of the same name.
+    enum Column: String, CaseIterable {
+        case provider, method, seller
+
+        func name(in payment: LedgerPayment) -> String? {
+            switch self {
+            case .provider: payment.provider
+            case .method: payment.method?.description
+            case .seller: payment.seller
+            }
         }
     }
 
@@ -27,21 +45,28 @@ enum Reconciliation {
             case otherCurrency = "other_currency"
             case providerHasMore = "provider_has_more"
             case providerHasLess = "provider_has_less"
+            case unknownStatus = "unknown_status"
+            case disputeEnded = "dispute_ended"
         }
 
         let kind: Kind
         let reference: String
         let charge: Charge?
-        let payments: [LedgerPayment]
+        var payments: [LedgerPayment]
+
+        /// How much less the provider has than the ledger.
+        var shortfall: Int64 { payments.sum(\.net) &- (charge?.net ?? 0) }
     }
 
     /// The most sums of a charge's possible refunds that are tried. Each refund can double them.
     private static let sumsMax = 100_000
 
     /// The differences in the order of the charges, followed by the missing charges.
+    /// - Parameter addingOrder: adds what only a payment's order shows. Few payments need that.
     static func differences(
-        between charges: [Charge], and payments: [LedgerPayment], expecting expected: Expectation
-    ) -> [Difference] {
+        between charges: [Charge], and payments: [LedgerPayment], expecting expected: Expectation,
+        addingOrder: (LedgerPayment) throws -> LedgerPayment = { $0 }
+    ) throws -> [Difference] {
         var unmatched = UnmatchedPayments(payments)
         var matches = [[LedgerPayment]](repeating: [], count: charges.count)
         // Two charges for one order can share an id. The one that has kept money chooses first,
@@ -55,24 +80,39 @@ enum Reconciliation {
         for index in turns where matches[index].isEmpty {
             matches[index] = unmatched.take(byPaymentIDOf: charges[index])
         }
-        var found = zip(charges, matches).compactMap(difference)
+        var found: [Difference] = []
+        for var one in zip(charges, matches).compactMap(difference) {
+            if [.providerHasLess, .otherCurrency, .disputeEnded].contains(one.kind) {
+                one.payments = try one.payments.map(addingOrder)
+            }
+            // An export has one dispute for each charge, which may be an earlier one.
+            let isOpen = one.payments.contains { $0.openDispute != nil && !$0.hasEndedDispute }
+            if one.kind != .disputeEnded || isOpen { found.append(one) }
+        }
         for payment in payments where expected.includes(payment) {
             guard let reference = payment.reference else { continue }
             let all = unmatched.take(reference: reference)
-            guard !all.isEmpty else { continue }
+            // The provider needn't know a charge of which the ledger expects nothing.
+            guard all.sum(\.net) != 0 else { continue }
             found.append(
                 Difference(kind: .missing, reference: reference, charge: nil, payments: all))
         }
         return found
     }
 
-    private static func difference(_ charge: Charge, _ payments: [LedgerPayment]) -> Difference? {
+    /// A `disputeEnded` is only a difference if the order turns out to have that dispute as open.
+    private static func difference(_ charge: Charge, _ matched: [LedgerPayment]) -> Difference? {
+        let payments = matched.map { $0.asExported(with: charge.dispute) }
         let shortfall = payments.sum(\.net) &- charge.net
         let kind: Difference.Kind
-        if payments.contains(where: { $0.currency.code != charge.currency.code }) {
+        let hasOtherCurrency = payments.contains { $0.currency.code != charge.currency.code }
+        if !charge.unknownStatuses.isEmpty {
+            kind = .unknownStatus
+        } else if hasOtherCurrency, charge.net != 0 {
             kind = .otherCurrency
         } else if isSum(shortfall, ofSome: payments.flatMap(\.possibleRefunds)) {
-            return nil
+            guard [.won, .lost, .prevented].contains(charge.dispute) else { return nil }
+            kind = .disputeEnded
         } else if payments.isEmpty {
             kind = .unknown
         } else {
@@ -119,8 +159,4 @@ private struct UnmatchedPayments {
         }
         return []
     }
-}
-
-extension LedgerPayment {
-    fileprivate var mayBeCharge: Bool { method != .cash && method != .imported }
 }

@@ -38,6 +38,15 @@ extension Comparison {
                 let paid = books.orders[payment.order],
                 !lines.contains(where: { $0.id == dispute.id })
             else { continue }
+            if payment.method == .cash, known == nil {
+                // Earlier versions have accepted such a dispute, but a new one is refused now.
+                let note =
+                    "note that a dispute of \(order.money(dispute.amount)) was recorded as "
+                    + "\(dispute.status.rawValue), although the payment was cash. It can't be "
+                    + "repeated, so ask the box office before you pay a refund of this order"
+                lines.append(Line(id: dispute.id, order: paid, note: note))
+                continue
+            }
             let step: Step =
                 payment.isExternal
                 ? .recordSellersDispute(payment: payment.id, dispute)

@@ -22,6 +22,8 @@ struct Comparison {
         let unreadFiles: [String]
         /// The allotment that keeps the seats of lost orders. Nil if the command only reads.
         let allotment: String?
+        /// The export's rows whose charges are left out of `charges`.
+        var unknownStatuses: [UnknownStatus] = []
         /// The users that this command has erased.
         var erasedUsers: Set<String> = []
     }
@@ -117,6 +119,7 @@ struct Comparison {
         let note =
             "unclear: no change in this file has a known type. Are they as Holdfast sent them?"
         lines += input.unreadFiles.map { Line(id: $0, note: note) }
+        lines += input.unknownStatuses.map { Line(id: $0.row, note: "unclear: \($0.advice)") }
         for index in lines.indices where books.lock.isHeld {
             lines[index].seller = seller(toName: lines[index])
         }

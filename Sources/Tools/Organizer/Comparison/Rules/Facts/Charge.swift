@@ -2,6 +2,17 @@ import CommandSupport
 
 /// Money that a payment provider has taken, as its dashboard exports it.
 struct Charge {
+    /// What the export says about the charge's dispute.
+    enum DisputeOutcome {
+        /// The export can't show disputes.
+        case notShown
+        /// There is no dispute, it is still open, or the export shows only the money that it took.
+        case undecided
+        case won, lost
+        /// Stripe has either blocked the dispute or refunded the buyer, and doesn't export which.
+        case prevented
+    }
+
     /// The provider's id.
     var id: String
     /// Every id that the cluster may know the payment by: Holdfast's own, and the provider's.
@@ -20,6 +31,9 @@ struct Charge {
     var paidAt, payer: String?
     /// What lost disputes have taken. The shop's own list has them among the refunds instead.
     var chargedBack: Int64 = 0
+    var dispute = DisputeOutcome.undecided
+    /// If there are any, the charge can't be compared.
+    var unknownStatuses: [UnknownStatus] = []
 
     var net: Int64 { amount &- refunded &- chargedBack }
 
