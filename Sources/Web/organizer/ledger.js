@@ -11,14 +11,19 @@ export const ways = new Map([
   ["cash", "Cash"], ["card", "Card terminal"], ["transfer", "Bank transfer"],
 ]);
 
+/** The `method` of a payout that takes back the second record of one payment. */
+export const sameMoney = "same_money";
+
 export const kinds = {
   payment: "Payment", refund: "Refund", refund_returned: "Refund came back", payout: "Paid out",
   dispute_lost: "Dispute lost", dispute_won: "Dispute won",
 };
 
 /** @param {{provider: string, method?: string | null}} payment */
-export const wayOf = ({ provider, method }) =>
-  (provider === "external" ? ways.get(method ?? "") ?? method ?? "Other" : "Online");
+export function wayOf({ provider, method }) {
+  if (provider !== "external") return "Online";
+  return method === sameMoney ? "Recorded twice" : ways.get(method ?? "") ?? method ?? "Other";
+}
 
 /** @param {Movement} movement */
 export const sellerOf = (movement) => movement.seller ?? wayOf(movement);

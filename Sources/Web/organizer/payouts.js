@@ -9,7 +9,7 @@ import { isFinal } from "./booking.js";
 import {
   button, card, counted, entry, explain, hint, input, Mistake, note, question, select, title,
 } from "./controls.js";
-import { wayOf, ways } from "./ledger.js";
+import { sameMoney, wayOf, ways } from "./ledger.js";
 import {
   ask, eachOf, isCashier, isRefusal, keep, kept, read, readAll, readMerged,
 } from "./session.js";
@@ -26,6 +26,9 @@ import { nameAndDate } from "./zones.js";
 
 /** A cancelled show can owe thousands. */
 const shownMax = 200;
+
+/** The choice for a payout without a `method`, which then gets the payment's. */
+const atProvider = "at the provider";
 
 const reasons = {
   provider: "The payment provider is working on it. You needn’t do anything.",
@@ -67,7 +70,8 @@ function reasonOf({ waits_for: wait, provider, payout_reference: pending, row })
   if (provider !== "external" || wait === "dispute") return reasons[wait];
   if (wait !== "review") return "";
   return row
-    ? "Two sellers may have recorded the same payment. Pay only if the buyer has paid twice."
+    ? "Two sellers may have recorded the same payment. Pay only if the buyer has paid twice. "
+      + "Otherwise press “Pay out”, and choose “It was the same money”."
     : "A payout has failed, or two sellers may have recorded the same payment. "
       + `${isCashier() ? "Ask a manager" : "Open the order"} to find out before you pay.`;
 }
@@ -236,17 +240,20 @@ const changedNews = "Pay nothing. This refund was paid out or has changed in the
  * @param {Payout} payout @param {boolean} isRecorded by this till or by another
  */
 async function record(payout, isRecorded = false) {
-  const { id, reference, method, what, amount, currency } = payout;
-  let news = `Recorded. Now pay ${what} (${ways.get(method) ?? method}).`;
+  const { id, reference, what, amount, currency } = payout;
+  const method = payout.method === atProvider ? undefined : payout.method;
+  const isToPay = method !== undefined && method !== sameMoney;
+  const way = ways.get(payout.method) ?? method;
+  let news = isToPay ? `Recorded. Now pay ${what} (${way}).` : "Recorded. Pay nothing.";
   /**
    * A cluster that is being upgraded records what is owed by now.
    * @param {object} body
    */
   async function send(body) {
     const { body: answer } = await ask("POST", `/payments/${id}/refunded`, { body });
-    if (!currency || (answer.amount ?? amount) === amount) return;
+    if (!isToPay || !currency || (answer.amount ?? amount) === amount) return;
     news = `Recorded, but the amount has changed. Pay ${money(answer.amount, currency)} `
-      + `instead of ${what} (${ways.get(method) ?? method}).`;
+      + `instead of ${what} (${way}).`;
   }
   keep("payouts", [...besides(payout), payout]);
   try {
@@ -254,7 +261,7 @@ async function record(payout, isRecorded = false) {
       if (!isAboutField(error, "expected_amount")) throw error;
       return send({ reference, method });
     }).catch(async (error) => {
-      if (!isAboutField(error, "method")) throw error;
+      if (!isToPay || !isAboutField(error, "method")) throw error;
       // A cluster that is being upgraded reads the method from a reference that all tills share.
       await send({ reference: `box office: ${method}` });
       if (!isRecorded) return;
@@ -292,15 +299,25 @@ export const unfinishedPayouts = () => unanswered().map((payout) => card("Unfini
     button("Discard", () => resume(payout, false)))));
 
 /**
+ * The ways to pay a refund, and the reasons to settle it without paying.
+ * @param {OwedRefund} refund
+ */
+function waysToSettle({ method, provider, waits_for: wait, row }) {
+  const choices = new Map(ways);
+  if (method !== "cash") choices.set(atProvider, "Already refunded at the provider");
+  if (provider === "external" && wait === "review" && row?.reason === "second_payment") {
+    choices.set(sameMoney, "It was the same money");
+  }
+  return [...choices];
+}
+
+/**
  * A payout is recorded before it is made, because another till may have been faster.
  * @param {OwedRefund} refund
  */
 function askToPay(refund) {
   const { refund_id: id, order_id: order, amount, currency, method } = refund;
-  // A review may find that the money has gone back at the shop's own provider.
-  const choices = new Map(ways);
-  if (method && !ways.has(method) && refund.waits_for === "review") choices.set(method, method);
-  const way = select([...choices], method && ways.has(method) ? method : "transfer");
+  const way = select(waysToSettle(refund), method && ways.has(method) ? method : "transfer");
   const name = refund.holder?.name || refund.holder?.email;
   const what = `${money(amount, currency)} to ${
     name || (refund.former_holder ? "the former holder" : "the buyer")}`;

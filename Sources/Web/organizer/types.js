@@ -122,7 +122,7 @@
  * @typedef {OpenRefund & Pick<Order, "order_id" | "event_id" | "currency">
  *   & {order_number?: string, row?: MoneyRow}} OwedRefund only an order's view reads its `row`
  *
- * @typedef {{refund_id?: string, status: string, reference: string | null,
+ * @typedef {{refund_id?: string, status: string, reference: string | null, reason?: string,
  *   movements?: Movement[]}} MoneyRow a payment or a refund, from `GET /events/{id}/payments`
  *
  * @typedef {object} Movement a row of the ledger

@@ -8,10 +8,10 @@ import subprocess
 from collections import Counter
 
 import pytest
+from box_office import status as status_of
 from calls import rows
 from cluster import ROOT, wait_until
 from commands import PROGRAMS
-from metrics import gauge
 from new_cluster import NewCluster
 
 MANUAL = ROOT / "Sources/Documentation"
@@ -383,7 +383,7 @@ def test_lines_of_an_archived_show_are_settled(start_cluster):
     books = Books(cluster.client(), cluster.client(), event, cluster.folder, cluster.url)
     books.dispute(books.sell(), "open")
     cluster.ask("PATCH", f"/events/{event}", {"starts_at": "2020-01-01T20:00:00Z"})
-    wait_until(lambda: gauge(cluster, cluster.url, "orders_shelved"))
+    wait_until(lambda: status_of(lambda: books.admin.seat_map(event)) == 410)
     books.export(STRIPE, "ch_1,40,0,eur,Paid,$,40,won")
     books.follow("dispute has ended")
     books.export(STRIPE, "ch_1,40,5,eur,Paid,$,40,won")

@@ -1,7 +1,7 @@
 """Staff deal with the payouts and second charges that a shop has reported."""
 
 import pytest
-from box_office import Sale
+from box_office import Office, Sale
 from calls import in_days
 from controls import follow, press, see
 from organizers_page import look, sign_in
@@ -17,7 +17,7 @@ def sale(cluster):
 
 @pytest.fixture
 def page(browser, cluster):
-    with visit(browser, f"{cluster.url}/organize#orders", refusals=[403, 503]) as page:
+    with visit(browser, f"{cluster.url}/organize#orders", refusals=[403, 422, 503]) as page:
         sign_in(page, new_key(cluster, "organizer")["key"])
         yield page
 
@@ -49,6 +49,46 @@ def test_a_stuck_payout_is_failed_and_then_paid_by_hand_twice(page, sale):
         see(page, "Refunded")
     rows = sale.cluster.ask("GET", "/ledger")["data"]
     assert [row["amount"] for row in rows[-4:]] == [8000, -8000, 8000, -8000]
+
+
+def settle(page, choice):
+    press(page, "Pay out")
+    page.get_by_label("Paid out by").select_option(label=choice)
+    press(page, "Record the payout")
+
+
+def last_row(cluster):
+    row = cluster.ask("GET", "/ledger")["data"][-1]
+    return row["type"], row["amount"], row["method"]
+
+
+@pytest.mark.slow_except("stripe")
+@pytest.mark.parametrize("method", ["stripe", "card", None])
+def test_a_refund_from_the_dashboard_is_recorded_with_the_payments_method(page, cluster, method):
+    office = Office(cluster, False)
+    order = office.commit(office.hold(office.old, [1], holder={"name": "Ann"}), paying={})
+    cluster.ask("POST", f"/payments/{order['payment']['payment_id']}",
+                {"status": "succeeded", "method": method})
+    office.act(order, "refunds", amount=1000)
+    find(page, order["number"])
+    settle(page, "Already refunded at the provider")
+    see(page, "Recorded. Pay nothing.")
+    assert last_row(cluster) == ("payout", -1000, method)
+
+
+def test_a_payment_that_was_recorded_twice_is_settled_without_paying(page, sale):
+    find(page, sale.report_charge_with_another_key())
+    see(page, "choose “It was the same money”")
+    # The page must not take this refusal for that of a cluster that doesn't know `method` yet.
+    refusal = {"code": "invalid_field", "errors": [{"field": "method", "message": "is refused"}]}
+    page.route("**/refunded", lambda route: route.fulfill(status=422, json=refusal), times=1)
+    settle(page, "It was the same money")
+    see(page, "Pay nothing.")
+    assert last_row(sale.cluster)[0] == "payment"
+    settle(page, "It was the same money")
+    see(page, "Recorded. Pay nothing.")
+    see(page, "Paid out · Recorded twice")
+    assert last_row(sale.cluster) == ("payout", -8000, "same_money")
 
 
 @pytest.mark.slow
