@@ -40,6 +40,29 @@ import Testing
         return stories[0]
     }
 
+    @Test(arguments: [FeatureLevel.v14, .v15])
+    mutating func anOrderKeepsOnlyItsLatestHandoversFromLevel15(level: FeatureLevel) throws {
+        (world, _) = World.withEvent(level: level)
+        let order = try bought([0, 1], user: "ann")
+        _ = world.cancel(order, seats: [1])
+        for number in 1...102 { hand(order, to: "u\(number)") }
+        let oldest = level == .v14 ? ["u1", "u2"] : ["u2 ?"]
+        let handovers = (oldest + (3...102).map { "u\($0)" }).map { "transferred \($0)" }
+        #expect(try story(0) == ["held ann", "booked ann"] + handovers)
+        #expect(try story(1) == ["booked ann", "cancelled ann"])
+    }
+
+    @Test mutating func aHandoverThatNamesACreditorIsNeverDropped() throws {
+        (world, _) = World.withEvent(level: .v11)
+        let order = try bought([0, 1], user: "ann")
+        _ = world.cancel(order, seats: [1])
+        hand(order, to: "bob")
+        world.level = .current
+        for number in 1...102 { hand(order, to: "u\(number)") }
+        let view = world.inventory.withHistory(try #require(world.inventory.order(order)))
+        #expect(view.history?.refunds.map(\.creditor?.user) == ["ann"])
+    }
+
     @Test mutating func seatHistoryContinuesAfterAnExchange() throws {
         let order = try bought([0, 1], user: "ann")
         try exchange([0], of: order, for: [2], user: "ann")

@@ -111,11 +111,13 @@ extension EventShard {
         ordersByUser.remove(index, for: KeyHash.of(.user, orders[index].row.holder))
         let entry = OrderHistoryEntry(.handedOver(orders[index].row.holder), at: now)
         let history = level.retainsOrderHistory ? [entry] : []
+        let dropped = level.limitsHandoverHistory ? handoversToDrop(ofOrder: index) : RangeSet()
         updateOrder(index) { row in
             let isBuyer = row.user.hasSameUTF8(as: holder)
             row.changeTerms { terms in
                 // Nil means that the buyer has the order.
                 terms.holder = isBuyer ? nil : holder
+                terms.history.removeSubranges(dropped)
                 terms.history += history
             }
         }
@@ -123,4 +125,25 @@ extension EventShard {
         didHandOver(of: orders[index].row)
         endImpossibleExchanges(ofOrder: index, at: now)
     }
+
+    /// The most handovers in an order's history, because each change of the order hashes and writes
+    /// all of them.
+    private static let handoversMax = 100
+
+    /// The positions of the oldest handovers, which make space for a new one. Those from before the
+    /// first `FormerHolder` stay, because below level 12 only they named a refund's creditor.
+    private func handoversToDrop(ofOrder index: OrderIndex) -> RangeSet<Int> {
+        let history = orders[index].row.terms?.history ?? []
+        let since = holdTerms[forRules: orders[index].row.holdNumber]?.formerHolders.first?.until
+        let handovers = history.indices.filter {
+            guard case .handedOver = history[$0].change else { return false }
+            return history[$0].at >= since ?? WallTime(.min)
+        }
+        return RangeSet(handovers.dropLast(Self.handoversMax - 1), within: history)
+    }
+}
+
+extension FeatureLevel {
+    /// Whether an order's history keeps only its latest handovers.
+    fileprivate var limitsHandoverHistory: Bool { self >= .v15 }
 }
