@@ -59,6 +59,8 @@ enum EventChangeTables: TableGroup {
     /// nothing first counts whether this revision is already stored.
     static func saveEvent(_ row: EventRow, _ transaction: WriteTransaction) throws(StoreError) {
         guard let terms = row.terms else { return }
+        // The lists may have moved to `PriceHistoryTable`. Archiving does that without a revision.
+        if terms.formerPrices.isEmpty { try transaction.delete(from: formerPrices, row.number) }
         let matchingRows = try transaction.run(
             "UPDATE event_terms SET revision = revision WHERE event_no = ? AND revision = ?",
             row.number, terms.revision.rawValue)

@@ -9,7 +9,7 @@ struct ShardTables {
         EventTable.self, SeatTable.self, HoldTable.self, OrderTable.self, PaymentTable.self,
         RefundTable.self, RetiredTable.self, CheckoutTables.self, QueueTables.self,
         EventChangeTables.self, AllotmentTables.self, TermsTables.self, ForgottenEventsTable.self,
-        EventLogTable.self, CheckInTable.self, WishTables.self,
+        EventLogTable.self, CheckInTable.self, WishTables.self, PriceHistoryTable.self,
         ScheduledCancellationFormat.self, ColdOrderIndexTables.self, PublicAllotmentTable.self,
         VoidCheckInTable.self, AddedFieldsTable.self, ColdOrderTimesTable.self,
     ]

@@ -13,10 +13,13 @@ extension EventRow {
         return offSaleAt <= time
     }
 
-    /// The event's price list from when the hold was made.
-    func prices(ofHold number: UInt64) -> [SectionPrice] {
-        // Each former list names the last hold that was made while it applied.
-        terms?.formerPrices.first { number <= $0.lastHold }?.prices ?? content.prices
+    /// The seat's price in the event's list when the hold was made.
+    func listedPrice(of seat: SeatIndex, atHold number: UInt64, in layout: Layout) -> Int64? {
+        // Each former version names the last hold that was made while it applied.
+        let versions = terms?.priceHistory.versions[PriceHistory.ofEvent] ?? []
+        let former = versions.lazy.filter { number <= $0.lastHold }.map { $0.steps[seat] }
+        let list = terms?.formerPrices.first { number <= $0.lastHold }?.prices ?? content.prices
+        return former.first { $0 != PriceSteps.unchanged } ?? list.listedPrice(of: seat, in: layout)
     }
 }
 

@@ -10,30 +10,47 @@ struct PriceAudit {
     private var sellersPrices: [UInt64: HoldPricesRow] = [:]
     /// By event number.
     private var layouts: [UInt32: Layout] = [:]
+    /// The last row of each event from before its archiving, by event number.
+    private var liveEvents: [UInt32: EventRow] = [:]
 
-    mutating func record(_ changes: RowChanges, _ facts: EntryFacts) {
-        for row in changes.events where layouts[row.number] == nil {
-            layouts[row.number] = facts.layout(row.content.venue)
-        }
+    /// Records an entry's rows, and checks that archiving leaves the prices of orders as they are.
+    /// - Parameters:
+    ///   - terms: the holds' terms before the entry.
+    ///   - orders: the orders before the entry.
+    mutating func take(
+        _ changes: RowChanges, _ facts: EntryFacts, _ terms: TermsAudit,
+        _ orders: [UInt64: OrderRow]
+    ) -> [Violation] {
         for row in changes.holdPrices { sellersPrices[row.holdNumber] = row }
+        var violations: [Violation] = []
+        for row in changes.events {
+            layouts[row.number] = layouts[row.number] ?? facts.layout(row.content.venue)
+            if row.archivedAt == nil { liveEvents[row.number] = row }
+            guard row.archivedAt != nil, let live = liveEvents[row.number] else { continue }
+            for order in orders.values.sorted(by: { $0.number < $1.number })
+            where order.eventNumber == row.number && order.status == .confirmed {
+                let hold = order.holdNumber
+                let stored = changes.terms.holds.last { $0.holdNumber == hold } ?? terms.holds[hold]
+                let old = price(of: order.seats, hold, at: live, terms.holds[hold])
+                let new = price(of: order.seats, hold, at: row, stored)
+                if new == old { continue }
+                violations.append(Violation(.termsOfSale, "archiving has repriced \(order)"))
+            }
+        }
+        return violations
     }
 
     func flaws(
         of row: HoldRow, at event: EventRow?, _ terms: TermsAudit, _ orders: [UInt64: OrderRow]
     ) -> [Violation] {
-        // The seats' price, by the first source that exists: the prices stored with the hold's
-        // ticket types (fares), the seller's own prices, or the event's price list. A rebate is
-        // money already given back for them.
+        // A rebate is money already given back for the seats.
         func price(of seats: [SeatIndex], _ hold: UInt64) -> (full: Int64, rebate: Int64)? {
-            let sellersFares = sellersPrices[hold].map {
-                zip($0.seats, $0.amounts).map { Fare(seat: $0, amount: $1) }
-            }
-            let fares =
-                terms.holds[hold].flatMap { $0.fares.isEmpty ? nil : $0.fares } ?? sellersFares
-            return (fares?.price(of: seats) ?? listedPrice(of: seats, hold, at: event)).map {
+            self.price(of: seats, hold, at: event, terms.holds[hold]).map {
                 ($0, terms.holds[hold]?.rebates.price(of: seats) ?? 0)
             }
         }
+        // The entry that has ended the hold may also have removed the event's former prices.
+        if event?.archivedAt != nil { return [] }
         if let own = sellersPrices[row.number],
             own.seats.count != own.amounts.count || !row.seats.allSatisfy(own.seats.contains)
         {
@@ -59,9 +76,16 @@ struct PriceAudit {
         ]
     }
 
-    private func listedPrice(of seats: [SeatIndex], _ hold: UInt64, at event: EventRow?) -> Int64? {
+    /// The seats' price, by the first source that exists: the prices stored with the hold's ticket
+    /// types (fares), the seller's own prices, or the event's price list.
+    private func price(
+        of seats: [SeatIndex], _ hold: UInt64, at event: EventRow?, _ terms: HoldTermsRow?
+    ) -> Int64? {
+        if let fares = terms?.fares, !fares.isEmpty { return fares.price(of: seats) }
+        if let own = sellersPrices[hold] {
+            return zip(own.seats, own.amounts).map { Fare(seat: $0, amount: $1) }.price(of: seats)
+        }
         guard let event, let layout = layouts[event.number] else { return nil }
-        let list = event.prices(ofHold: hold)
-        return seats.reduce(0) { $0 + (list.listedPrice(of: $1, in: layout) ?? 0) }
+        return seats.reduce(0) { $0 + (event.listedPrice(of: $1, atHold: hold, in: layout) ?? 0) }
     }
 }

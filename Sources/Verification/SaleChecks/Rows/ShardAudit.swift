@@ -74,7 +74,7 @@ package struct ShardAudit {
         where report.status == .succeeded && amountsTaken[report.payment] == nil {
             amountsTaken[report.payment] = report.amount
         }
-        prices.record(changes, facts)
+        violations += prices.take(changes, facts, terms, orders)
         if !facts.blocksSeats {
             let seats = terms.allotments.unreleased(changes, at: delta.clock)
             expect(seats.isEmpty, .termsOfSale, "nobody has released \(seats)")

@@ -41,6 +41,7 @@ enum RowHash {
                 hash.combine(UInt64(bitPattern: price.amount))
             }
         }
+        if !terms.priceHistory.isEmpty { hash.combine(terms.priceHistory.hash) }
         return hash.value
     }
 

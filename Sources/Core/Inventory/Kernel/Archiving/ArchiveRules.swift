@@ -49,6 +49,7 @@ extension EventShard {
         if !events[index].isArchived {
             digest &-= events[index].seatsHash
             forgetSale(ofEvent: index)
+            compactFormerPrices(ofEvent: index)
             events[index].archive(at: now)
             digest &+= RowHash.archival(events[index].row)
             markEventDirty(index)
@@ -58,10 +59,14 @@ extension EventShard {
         let first = events[index].archivedOrderCount
         let last = min(events[index].orders.count, first + Int(step.limit))
         for offset in first..<last {
+            storeFormerPrices(inOrder: events[index].orders[offset])
             archiveHold(ofOrder: events[index].orders[offset], event: index)
         }
         events[index].archivedOrderCount = last
-        if stage(ofEvent: index) == .archived { didArchive(event: index) }
+        if stage(ofEvent: index) == .archived {
+            forgetPriceHistory(ofEvent: index)
+            didArchive(event: index)
+        }
         return .done
     }
 

@@ -24,7 +24,9 @@ package struct EventTerms: Hashable, Sendable {
     package var isListed = true
     /// The event's revision when it was last changed.
     package var revision: Revision
-    /// The prices that apply to earlier holds, oldest first.
+    /// The prices that apply to earlier holds.
+    package var priceHistory = PriceHistory()
+    /// Levels below 15 keep them as whole lists instead, oldest first.
     package var formerPrices: [FormerPrices] = []
     package init(revision: Revision) { self.revision = revision }
 }

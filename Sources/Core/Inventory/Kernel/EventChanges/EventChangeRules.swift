@@ -17,10 +17,12 @@ extension EventShard {
         let before = events[index].row
         let terms = before.terms
         var row = before
+        // From level 15 on, no hold needs a whole list, because `keepPrices` stores differences.
+        let lastHold = level.keepsPriceDifferences ? 0 : holds.lastNumber
         if let types = command.ticketTypes, level.keepsTypePrices {
-            row.keepTicketTypes(before: types, lastHold: holds.lastNumber)
+            row.keepTicketTypes(before: types, lastHold: lastHold)
         }
-        command.apply(to: &row, lastHold: holds.lastNumber)
+        command.apply(to: &row, lastHold: lastHold)
         let isBeyondRecall = before.isBeyondRecall(at: now)
         // If the scheduled time has passed, the organizer must not be told that the cancellation is
         // taken back.
@@ -64,6 +66,9 @@ extension EventShard {
         // The plan has a copy of the row from before `prepareChange`, which lets features react and
         // may set `closedLateAt`. That value must not be overwritten.
         row.closedLateAt = before.closedLateAt
+        if level.keepsPriceDifferences, let content = events[index].content {
+            row.keepPrices(of: content, lastHold: holds.lastNumber)
+        }
         if level.storesDateHistory {
             row.dateHistory = dateHistory(ofEvent: index).recording(row, after: before, at: now)
         }
@@ -134,7 +139,7 @@ extension EventTerms {
 
 extension AmendEvent {
     /// Copies the command's fields to the row.
-    /// - Parameter lastHold: the number of the shard's latest hold, which keeps its prices.
+    /// - Parameter lastHold: the latest hold that needs the whole former price list, or 0.
     func apply(to row: inout EventRow, lastHold: UInt64) {
         var terms = row.terms ?? EventTerms(revision: .zero)
         terms.status = status ?? terms.status

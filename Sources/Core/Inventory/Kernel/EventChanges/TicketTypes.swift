@@ -17,6 +17,15 @@ package struct TicketType: Hashable, Sendable {
     }
 }
 
+extension TicketType {
+    /// A type's own prices, which may leave some seats to the event's prices. Nil if it has none.
+    typealias OwnPrices = (id: String, prices: SeatPrices?)
+
+    func ownPrices(in layout: Layout) -> OwnPrices {
+        (id, prices.isEmpty ? nil : SeatPrices(prices, in: layout, isPartial: true))
+    }
+}
+
 extension TicketType: FieldValue {
     package static var blank: Self { TicketType(id: "", name: "") }
     package mutating func visit<Visitor: FieldVisitor>(

@@ -6,7 +6,7 @@ import Primitives
 /// The price of each seat of an event, or the prices that a ticket type has of its own.
 struct SeatPrices: Sendable {
     /// Stands for a price that a ticket type leaves to the event.
-    private static let absent: Int64 = -1
+    static let absent: Int64 = -1
 
     /// The price of each section, in the layout's order.
     private let sections: [Int64]

@@ -17,13 +17,11 @@ package final class EventContent: Sendable {
     let prices: SeatPrices
     /// Nil if all seats of each row cost the same with the default ticket type.
     let pricesBySeat: DefaultPrices?
-    private let typePrices: [TypePrices]
-    /// Former prices, which apply to holds up to a number. Oldest first.
+    let typePrices: [TicketType.OwnPrices]
+    let priceHistory: PriceHistory
+    /// The whole lists of levels below 15, which apply to holds up to a number. Oldest first.
     private let formerPrices: [(lastHold: UInt64, prices: SeatPrices)]
-    private let formerTypePrices: [(lastHold: UInt64, types: [TypePrices])]
-
-    /// A ticket type's own prices. Nil if it has none.
-    private typealias TypePrices = (id: String, prices: SeatPrices?)
+    private let formerTypePrices: [(lastHold: UInt64, types: [TicketType.OwnPrices])]
 
     /// - Parameter before: the event until now. Parts that have not changed are reused.
     package init(
@@ -42,21 +40,17 @@ package final class EventContent: Sendable {
         prices =
             hasSamePrices
             ? before?.prices ?? SeatPrices([], in: layout) : SeatPrices(event.prices, in: layout)
-        // A ticket type's own prices, which may leave some seats to the event's prices.
-        func own(_ type: TicketType) -> TypePrices {
-            let prices = type.prices
-            return (type.id, prices.isEmpty ? nil : SeatPrices(prices, in: layout, isPartial: true))
-        }
-        typePrices = event.ticketTypes.map(own)
+        typePrices = event.ticketTypes.map { $0.ownPrices(in: layout) }
         let ofDefaultType = typePrices.first?.prices
         let areBySeat = prices.areBySeat || ofDefaultType?.areBySeat == true
         pricesBySeat = areBySeat ? DefaultPrices(prices, under: ofDefaultType, in: layout) : nil
         formerTypePrices = formerTypes.map { row in
             before?.formerTypePrices.first { $0.lastHold == row.lastHold }
-                ?? (row.lastHold, row.types.map(own))
+                ?? (row.lastHold, row.types.map { $0.ownPrices(in: layout) })
         }
-        // Former prices are only ever added.
-        var former = before?.formerPrices ?? []
+        priceHistory = terms?.priceHistory ?? PriceHistory()
+        // Whole lists are only ever added, until all of them move into the history.
+        var former = terms?.formerPrices.isEmpty == false ? before?.formerPrices ?? [] : []
         for row in (terms?.formerPrices ?? []).dropFirst(former.count) {
             former.append((row.lastHold, SeatPrices(row.prices, in: layout)))
         }
@@ -79,10 +73,14 @@ package final class EventContent: Sendable {
     package func price(of seat: SeatIndex, asType typeIndex: Int?, atHold number: UInt64 = .max)
         -> Int64
     {
-        if let typeIndex,
-            let own = ownPrices(ofType: typeIndex, atHold: number)?.price(of: seat, in: layout)
-        {
-            return own
+        if let typeIndex, typePrices.indices.contains(typeIndex) {
+            let own =
+                priceHistory.amount(of: seat, in: typePrices[typeIndex].id, atHold: number)
+                ?? ownPrices(ofType: typeIndex, atHold: number)?.price(of: seat, in: layout)
+            if let own, own != SeatPrices.absent { return own }
+        }
+        if let former = priceHistory.amount(of: seat, in: PriceHistory.ofEvent, atHold: number) {
+            return former
         }
         for former in formerPrices where number <= former.lastHold {
             return former.prices.price(ofOne: seat, in: layout)
@@ -101,5 +99,32 @@ package final class EventContent: Sendable {
         guard status == .onSale else { return true }
         guard let offSaleAt else { return false }
         return offSaleAt <= now
+    }
+}
+
+extension EventContent {
+    /// The history, together with the prices that are still kept as whole lists.
+    var compactedHistory: PriceHistory {
+        var history = priceHistory
+        func record(_ former: [(UInt64, PriceHistory.Lists)], then present: PriceHistory.Lists) {
+            for ((hold, old), new) in zip(former, former.dropFirst().map(\.1) + [present]) {
+                history.record(old, becoming: new, afterHold: hold)
+            }
+        }
+        if !formerPrices.isEmpty {
+            record(formerPrices.map { ($0, steps(of: $1)) }, then: steps(of: prices))
+        }
+        if !formerTypePrices.isEmpty {
+            record(formerTypePrices.map { ($0, steps(of: $1)) }, then: steps(of: typePrices))
+        }
+        return history
+    }
+
+    func steps(of prices: SeatPrices) -> PriceHistory.Lists {
+        [PriceHistory.ofEvent: PriceSteps(prices, in: layout)]
+    }
+
+    func steps(of types: [TicketType.OwnPrices]) -> PriceHistory.Lists {
+        Dictionary(types.map { ($0, PriceSteps($1, in: layout)) }) { first, _ in first }
     }
 }

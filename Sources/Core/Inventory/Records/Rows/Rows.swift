@@ -68,6 +68,7 @@ package struct EventRow: Hashable, Sendable {
     package var isForgotten: Bool
     package var scheduledCancellation: ScheduledCancellation?
     /// The ticket types before each change, whose prices still apply to older holds. Oldest first.
+    /// From level 15 on, `EventTerms.priceHistory` has these prices instead.
     var formerTypes: [FormerTypes] = []
     /// When `onSaleAt` was last set to a time that had passed, while people could still enter a
     /// draw. `DrawnEvent` uses this time and the next.
