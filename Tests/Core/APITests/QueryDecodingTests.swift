@@ -81,6 +81,26 @@ func aBadQueryParameterIsNamed(_ text: String, _ field: String) throws {
     #expect(refusal.blamed == [field])
 }
 
+/// The call was released without `type`, so no value or spelling of it may be an error.
+@Test(arguments: [
+    ("type=queue.changed", LoggedAction?.some(.queueChanged), ""),
+    ("type=all", nil, #"ignored field "type""#), ("type=a&type=b", nil, #"ignored field "type""#),
+    ("types=queue.changed", nil, #"unknown parameter "types"; did you mean "type"?"#),
+])
+func eventLogTakesALenientType(_ text: String, _ action: LoggedAction?, _ warning: String) throws {
+    var client = Client()
+    let target = "/events/\(Sample.eventText)/log?\(text)"
+    guard case .feature(.eventLog(_, let filter, _)) = try client.read(target).0 else {
+        throw UnreadableResponse()
+    }
+    #expect(filter.action == action)
+    let page = EventLogPage(layout: Sample.layout, rows: [], hasMore: false)
+    let response = try client.response(
+        "GET", target, headers: [("Prefer", "handling=strict")], to: .feature(.eventLog(page)))
+    #expect(response.status == 200)
+    #expect(response["holdfast-warning"]?.hasPrefix(warning) ?? warning.isEmpty)
+}
+
 /// Each read with its default consistency.
 @Test(arguments: [
     ("/venues/\(Sample.venueText)", Consistency.local), ("/events", .local),

@@ -24,3 +24,17 @@ import Testing
     let image = try openShard(directory, mode: .existing).load()
     #expect(image.features.eventLogs == Array(rows.dropFirst(2)))
 }
+
+@Test func droppedLogEntryTakesItsAddedFieldsAlong() throws {
+    let directory = try TemporaryDirectory()
+    let store = try openShard(directory)
+    let rows = (1...3).map { (number: UInt64) in
+        var row = EventLogRow(eventNumber: 1, at: WallTime(5), owner: nil, action: .eventChanged)
+        (row.number, row.setsOnlyPrices) = (number, true)
+        return row
+    }
+    try store.write([delta(1) { $0.features.eventLogs.rows = rows }])
+    try store.write([delta(2) { $0.features.eventLogs.dropped = [(1, 2)] }])
+    #expect(
+        try openShard(directory, mode: .existing).load().features.eventLogs == [rows[0], rows[2]])
+}

@@ -157,11 +157,11 @@ extension EventShard {
     }
 
     func lastRecordedChange(ofEvent index: EventIndex) -> WallTime? {
-        features.eventLogs[index].last?.at
+        features.eventLogs[index].lastRow()?.at
     }
 
     func lastRecordedPayout(ofEvent index: EventIndex) -> WallTime? {
-        features.eventLogs[index].last { $0.action == .refundPaidOut }?.at
+        features.eventLogs[index].lastRow(of: .refundPaidOut)?.at
     }
 }
 

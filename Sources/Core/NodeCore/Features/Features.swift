@@ -11,7 +11,7 @@ package enum FeatureRead: Sendable {
     /// A page of the venues, after the first `skipped`.
     case venues(skipped: Int, limit: Int)
     case waitingRoom(WaitingRoomRead)
-    case eventLog(EventID, after: UInt64, limit: Int)
+    case eventLog(EventID, EventLogFilter, limit: Int)
     case keys(KeyRead)
     case drawing(VenueID)
     /// The shop of the event's organization. Without an event, the requester's own shop.
@@ -51,8 +51,7 @@ extension NodeCore {
         case .venues(let skipped, let limit):
             read(venuesAfter: skipped, limit: limit, in: organization)
         case .waitingRoom(let operation): read(operation)
-        case .eventLog(let event, let number, let limit):
-            read(logOf: event, after: number, limit: limit)
+        case .eventLog(let event, let filter, let limit): read(logOf: event, filter, limit: limit)
         case .keys(let operation): read(operation, in: organization)
         case .drawing(let venue): read(drawingOf: venue)
         case .shop(let event): read(shopOf: event, in: organization)

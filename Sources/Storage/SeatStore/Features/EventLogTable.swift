@@ -45,6 +45,9 @@ enum EventLogTable: TableGroup {
 
     static func save(_ changes: RowChanges, _ transaction: WriteTransaction) throws(StoreError) {
         for row in changes.features.eventLogs.rows { try transaction.save(row, in: log) }
+        for (event, number) in changes.features.eventLogs.dropped {
+            try transaction.delete(from: log, event, number)
+        }
         for (event, last) in changes.features.eventLogs.forgotten {
             try transaction.delete(from: log, event, through: last)
         }

@@ -43,6 +43,8 @@ enum AddedFieldsTable: TableGroup {
             try writer.forget(changes.forgottenPayments, of: PaymentRow.table)
             try writer.forget(changes.forgottenRefunds, of: RefundRow.table)
             try writer.forget(changes.terms.forgottenHolds, of: HoldTermsRow.table)
+            let dropped = changes.features.eventLogs.dropped.map { RowKey.within($0, $1) }
+            try writer.forget(dropped, of: EventLogRow.table)
             for (event, last) in changes.features.eventLogs.forgotten {
                 try writer.forget(event: event, through: last, of: EventLogRow.table)
             }

@@ -171,7 +171,7 @@ struct ScheduledCancellationTests {
         send(time)
         world.pass(.seconds(600))
         #expect(world.feed == Array(repeating: "eventChanged", count: 4))
-        let rows = world.inventory.log(of: event, after: 0, limit: 9)?.rows ?? []
+        let rows = world.inventory.log(of: event, .init(), limit: 9)?.rows ?? []
         #expect(rows.map(\.owner) == ["ann", "ann", "ann", nil] && rows.last?.at == time)
         var last = AmendEvent(event: event)
         last.status = .cancelled

@@ -43,6 +43,6 @@ struct RowSample: Sendable {
     static let all = (first + second + third + later).flatMap(\.self)
     private static let later = [
         scheduledCancellations, shops, dateHistories, ledgers, endedPauses, creditors,
-        sellersReports,
+        sellersReports, priceHistories,
     ]
 }

@@ -11,13 +11,16 @@ extension RouteGroup {
             Route(
                 .readEventLog, .get, "/events/{id}/log", for: .organizer,
                 "Read who changed an event and its orders", [.read, .largeResponse],
-                query: [.limit(QueryParameters.pageSizes), .cursor],
+                query: [.limit(QueryParameters.pageSizes), .cursor, .entryType],
                 answers: [.json(.ok, .logPage)]
             ) { request, _ throws(Problem) in
-                let query = try request.query()
-                let page = FeatureRead.eventLog(
-                    try request.id(.event), after: try query.cursor(CursorFormat.logEntry) ?? 0,
-                    limit: try query.limit(QueryParameters.pageSizes) ?? 100)
+                let query = try request.logQuery()
+                let event: EventID = try request.id(.event)
+                let filter = EventLogFilter(
+                    after: try query.cursor(CursorFormat.logEntry) ?? 0,
+                    action: request.loggedAction(in: query))
+                let limit = try query.limit(QueryParameters.pageSizes) ?? 100
+                let page = FeatureRead.eventLog(event, filter, limit: limit)
                 return try request.read(.feature(page), query, byDefault: .linearizable)
             }
         ],
@@ -28,6 +31,34 @@ extension RouteGroup {
             let next = last.map { row in CursorFormat.log.text { $0.u64(row.number) } }
             return rendering.uncached(.logPage, (page.rows.map { ($0, page.layout) }, next))
         })
+}
+
+extension DescribedParameter {
+    fileprivate static let entryType = DescribedParameter("type", .oneOf(LoggedAction.self))
+}
+
+// The call was released without `type`, and ignored that parameter. So nothing about it is an
+// error, not even in strict handling.
+extension Request {
+    /// Unlike `query()`, this accepts names that look like a misspelt `type`.
+    fileprivate func logQuery() throws(Problem) -> QueryParameters {
+        let names = incoming.route.queryNames.filter { "\($0)" != "type" }
+        do { return try QueryParameters(incoming.head.query, known: names) } catch {
+            throw Problem(error)
+        }
+    }
+
+    /// The action that `type` names. An invalid value is ignored with a warning.
+    fileprivate mutating func loggedAction(in query: QueryParameters) -> LoggedAction? {
+        do throws(Problem) {
+            guard let name = try query.text("type") else { return nil }
+            if let action = LoggedAction(rawValue: name) { return action }
+            throw .invalid("type", "must be the type of an entry, such as queue.changed")
+        } catch {
+            incoming.decoding.ignored.addInvalid("type", error, wasAccepted: true)
+            return nil
+        }
+    }
 }
 
 extension CursorFormat {

@@ -47,6 +47,10 @@ package struct EventLogRow: Hashable, Sendable {
     package var seats: [SeatIndex] = []
     /// The order's new holder, the order that replaces it, a refund or its amount, or a payment.
     package var subject: String?
+    /// True if `command` is a `CommandPatch` on the previous entry of the same action and budget.
+    package var isPatch: Bool?
+    /// True for a change of the event that sets nothing but prices and ticket types.
+    package var setsOnlyPrices: Bool?
 
     package init(eventNumber: UInt32, at: WallTime, owner: String?, action: LoggedAction) {
         self.eventNumber = eventNumber
@@ -55,7 +59,14 @@ package struct EventLogRow: Hashable, Sendable {
         self.action = action
     }
 
-    /// Nil for a change of an order.
+    package mutating func visitAddedFields<Visitor: AddedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Failure) {
+        try visitor.added("patch", &isPatch, since: .v15)
+        try visitor.added("only_prices", &setsOnlyPrices, since: .v15)
+    }
+
+    /// Nil for a change of an order. The command must not be a patch.
     package var decodedCommand: Command? {
         // `CommandReader` expects a version byte before the command, so one is made up.
         var reader = try? CommandReader(batch: [0] + command, version: 0, bytesMax: command.count)
@@ -83,9 +94,11 @@ package struct EventLogChanges: Sendable {
     package var rows: [EventLogRow] = []
     /// For each event, the entries up to this number are deleted.
     package var forgotten: [(eventNumber: UInt32, through: UInt64)] = []
+    /// Single entries that have made space for newer ones.
+    package var dropped: [(eventNumber: UInt32, number: UInt64)] = []
     package init() {}
 
-    package var count: Int { rows.count + forgotten.count }
+    package var count: Int { rows.count + forgotten.count + dropped.count }
 
     /// Applies the changes to in-memory rows, as SQLite's table would.
     func apply(to stored: inout [EventLogRow]) {
@@ -94,35 +107,21 @@ package struct EventLogChanges: Sendable {
         for (event, last) in forgotten {
             stored.removeAll { $0.eventNumber == event && $0.number <= last }
         }
+        for key in dropped { stored.removeAll { ($0.eventNumber, $0.number) == key } }
         stored.sort { ($0.eventNumber, $0.number) < ($1.eventNumber, $1.number) }
     }
 }
 
-/// One event's newest entries, oldest first.
-struct EventLog: Sendable {
-    /// Space for about 20,000 cancellations. The oldest entries make space for new ones.
-    static let bytesMax = 4 << 20
+/// Says which entries of an event's log are wanted.
+package struct EventLogFilter: Hashable, Sendable {
+    /// The number of the last entry that was read.
+    package var after: UInt64
+    /// Nil for all actions.
+    package var action: LoggedAction?
 
-    private(set) var rows: ArraySlice<EventLogRow> = []
-    private(set) var hash: UInt64 = 0
-    private var bytes = 0
-
-    mutating func append(_ row: EventLogRow) {
-        rows.append(row)
-        hash &+= row.hash
-        bytes += row.bytes
-    }
-
-    /// Removes the oldest entries until the log fits into `bytesMax`.
-    /// - Returns: the number of the last entry that was removed, if any.
-    mutating func trim() -> UInt64? {
-        var last: UInt64?
-        while bytes > Self.bytesMax, let row = rows.popFirst() {
-            hash &-= row.hash
-            bytes -= row.bytes
-            last = row.number
-        }
-        return last
+    package init(after: UInt64 = 0, action: LoggedAction? = nil) {
+        self.after = after
+        self.action = action
     }
 }
 
@@ -144,20 +143,18 @@ extension Inventory {
     /// must spell out all of them.
     private static let logPageBytesMax = 64 * 1_024
 
-    /// At most `limit` entries after the entry with this number. Nil if the event isn't known.
-    package func log(of id: EventID, after number: UInt64, limit: Int) -> EventLogPage? {
+    /// At most `limit` entries, with their whole commands. Nil if the event isn't known.
+    package func log(of id: EventID, _ filter: EventLogFilter, limit: Int) -> EventLogPage? {
         guard let event = event(id), let (shardNumber, index) = locate(id) else { return nil }
-        let all = eventShards[shardNumber].features.eventLogs[index]
-        let first = all.first?.number ?? 1
-        // Entries are numbered without gaps, but the oldest may have been deleted.
-        let skippedCount = number < first ? 0 : number - first + 1
-        let rest = all.dropFirst(Int(clamping: skippedCount))
+        let log = eventShards[shardNumber].features.eventLogs[index]
+        var page = EventLogPage(layout: event.content.layout, rows: [], hasMore: false)
         var bytesLeft = Self.logPageBytesMax
-        let rows = rest.prefix(limit).prefix { row in
-            defer { bytesLeft -= row.bytes }
-            return bytesLeft > 0
+        for row in log.entries(after: filter.after, of: filter.action) {
+            page.hasMore = page.rows.count >= limit || bytesLeft <= 0
+            if page.hasMore { break }
+            page.rows.append(row)
+            bytesLeft -= row.bytes
         }
-        return EventLogPage(
-            layout: event.content.layout, rows: Array(rows), hasMore: rows.count < rest.count)
+        return page
     }
 }

@@ -8,12 +8,13 @@ struct EventLogs: Feature {
     var changes = EventLogChanges()
     var digestChange: UInt64 = 0
 
-    subscript(index: EventIndex) -> ArraySlice<EventLogRow> { byEvent[index.number]?.rows ?? [] }
+    subscript(index: EventIndex) -> EventLog { byEvent[index.number] ?? EventLog() }
 
     /// The commands that created and changed the event, with their times, as far as its log has
     /// them.
     func changes(ofEvent index: EventIndex) -> [(ShardCommand, WallTime)] {
-        self[index].filter { $0.action == .eventCreated || $0.action == .eventChanged }.compactMap {
+        let actions = [LoggedAction.eventCreated, .eventChanged]
+        return actions.flatMap { self[index].entries(after: 0, of: $0) }.compactMap {
             if case .shard(_, let command)? = $0.decodedCommand { (command, $0.at) } else { nil }
         }
     }
@@ -38,17 +39,17 @@ protocol EventLogKernel: FeedKernel {
 
 extension EventLogs {
     /// Gives the row its number and appends it. If the log is full, the oldest rows are dropped.
-    mutating func log(_ row: EventLogRow) {
+    mutating func log(_ row: EventLogRow, _ level: FeatureLevel) {
         var row = row
         // Take the log out of the dictionary, so that appending doesn't copy its rows.
         var log = byEvent.removeValue(forKey: row.eventNumber) ?? EventLog()
-        row.number = (log.rows.last?.number ?? 0) + 1
+        row.number = (log.lastRow()?.number ?? 0) + 1
+        if level.keepsPriceDifferences { row = log.patched(row) }
         digestChange &-= log.hash
         log.append(row)
         changes.rows.append(row)
-        if let last = log.trim() {
-            changes.forgotten.append((row.eventNumber, last))
-        }
+        let dropped = log.trim(level.keepsPriceDifferences ? row.budget : nil)
+        changes.dropped += dropped.map { (row.eventNumber, $0) }
         digestChange &+= log.hash
         byEvent[row.eventNumber] = log
     }
@@ -57,7 +58,7 @@ extension EventLogs {
     /// be cancelled then.
     mutating func forgetLog(ofEvent index: EventIndex) {
         let number = index.number
-        guard let log = byEvent.removeValue(forKey: number), let last = log.rows.last else {
+        guard let log = byEvent.removeValue(forKey: number), let last = log.lastRow() else {
             return
         }
         digestChange &-= log.hash

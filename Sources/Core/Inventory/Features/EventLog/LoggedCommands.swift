@@ -180,7 +180,7 @@ extension EventLogs {
         row.order = kernel.orders[former].row.id
         row.seats = seats
         row.subject = kernel.orders[order].row.id.text
-        log(row)
+        log(row, kernel.level)
     }
 
     /// The same for seats that have moved to another event.
@@ -193,7 +193,7 @@ extension EventLogs {
         row.order = kernel.orders[index].row.id
         row.seats = move.seats
         row.subject = move.successor?.id.text
-        log(row)
+        log(row, kernel.level)
     }
 
     mutating func log(
@@ -205,7 +205,12 @@ extension EventLogs {
             eventNumber: kernel.events[index].row.number, at: now, owner: kernel.requestingKey,
             action: action)
         row.command = ByteWriter(capacity: 64).appending([.shard(kernel.id, command)]).bytes
-        log(row)
+        if kernel.level.keepsPriceDifferences, case .amendEvent(let change) = command,
+            change.setsOnlyPrices
+        {
+            row.setsOnlyPrices = true
+        }
+        log(row, kernel.level)
     }
 
     private mutating func log(
@@ -219,7 +224,7 @@ extension EventLogs {
         row.order = order
         row.seats = seats
         row.subject = subject
-        log(row)
+        log(row, kernel.level)
     }
 
     /// Adds a change of the event to the feed.
@@ -231,5 +236,14 @@ extension EventLogs {
         let number = try? kernel.allotment(named: allotment, ofEvent: index)
         kernel.appendToFeed(
             ofEvent: index, kind, seats: seats, details: .allotment(number ?? 0), at: now)
+    }
+}
+
+extension AmendEvent {
+    fileprivate var setsOnlyPrices: Bool {
+        var rest = self
+        (rest.seen, rest.prices, rest.ticketTypes) = (nil, nil, nil)
+        (rest.sellersTypes, rest.publicTypes) = (nil, nil)
+        return rest == AmendEvent(event: event)
     }
 }

@@ -101,9 +101,9 @@ extension NodeCore {
 }
 
 extension NodeCore {
-    func read(logOf event: EventID, after number: UInt64, limit: Int) -> Answer {
+    func read(logOf event: EventID, _ filter: EventLogFilter, limit: Int) -> Answer {
         found(event, .event) {
-            inventory.log(of: event, after: number, limit: limit).map { .feature(.eventLog($0)) }
+            inventory.log(of: event, filter, limit: limit).map { .feature(.eventLog($0)) }
         }
     }
 

@@ -1,0 +1,21 @@
+import Inventory
+import Primitives
+
+extension RowSample {
+    static let priceHistories = [
+        RowSample("unreleased event, price history") {
+            var terms = EventTerms(revision: Revision(3))
+            let steps = PriceSteps(words: [1, 2 << 44 | 503])
+            terms.priceHistory.append(.init(lastHold: 4, steps: steps), to: PriceHistory.ofEvent)
+            terms.priceHistory.append(.init(lastHold: 70_000, steps: steps), to: "child")
+            $0.events = [event(1, seats: 5)]
+            $0.events[0].terms = terms
+        },
+        RowSample("unreleased log entry, patch of prices") {
+            var row = EventLogRow(
+                eventNumber: 1, at: WallTime(5), owner: nil, action: .eventChanged)
+            (row.number, row.command, row.isPatch, row.setsOnlyPrices) = (2, [0, 9, 0], true, true)
+            $0.features.eventLogs.rows = [row]
+        },
+    ]
+}
