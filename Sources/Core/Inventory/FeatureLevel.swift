@@ -176,6 +176,12 @@ extension FeatureLevel {
     package var relaysProviders: Bool { self >= .v14 }
     /// Whether former price lists, and their entries in an event's log, cost only what differs.
     var keepsPriceDifferences: Bool { self >= .v15 }
+    /// Whether money that arrives after its lock and its show is due back.
+    var refundsAfterShows: Bool { self >= .v15 }
+    /// Whether a charge for a payment without a reference is either added to it or a second charge.
+    var addsReferences: Bool { self >= .v15 }
+    /// Whether a dispute about cash is refused, and an event's log says who reported a dispute.
+    var guardsDisputes: Bool { self >= .v15 }
 }
 
 // Features that a leader doesn't use until every member supports them.

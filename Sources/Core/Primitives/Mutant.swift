@@ -221,6 +221,16 @@
     case shortfallForgotten = "shortfall-forgotten"
     /// A payout in cash counts among those that the provider has seen.
     case otherMethodCounted = "other-method-counted"
+    /// Money that arrives after its lock books the seats of a show that is over.
+    case pastShowSold = "past-show-sold"
+    /// A charge counts as a repetition of staff's report without a reference, even that of cash.
+    case chargeAfterStaffDropped = "charge-after-staff-dropped"
+    /// A charge is taken for the money that staff have reported with another method.
+    case methodNotCompared = "method-not-compared"
+    /// A payment doesn't get the reference of the second charge that was the same money.
+    case sameMoneyForgotten = "same-money-forgotten"
+    /// A dispute is recorded for a payment in cash.
+    case cashDisputed = "cash-disputed"
     /// A seller exchanges any order for tickets that only sellers may give.
     case sellersTypeUnguarded = "sellers-type-unguarded"
     /// The shop keeps the money of a cancelled order after it has won the dispute.

@@ -413,6 +413,7 @@ extension FeatureOutcome {
         case .key: "key"
         case .shop: "shop"
         case .drawing: "drawing"
+        case .disputeAbovePayment: "dispute above its payment"
         case .door: "door"
         case .wishes(.list): "wishes"
         case .wishes(.wish(_, let replay)): replay == .first ? "wish" : "wish again"
@@ -428,7 +429,8 @@ extension FeatureRefusal {
         case .waitingRoom(let refusal): refusal.tag
         case .draw(let error): "draw \(error)"
         case .wishes(let refusal): "wishes \(refusal)"
-        case .keys, .drawing, .certificate, .soldByAnother, .tooManyShops, .paymentDisputed:
+        case .keys, .drawing, .certificate, .soldByAnother, .tooManyShops, .paymentDisputed,
+            .paidInCash, .notSameMoney:
             "\(self)"
         }
     }

@@ -24,6 +24,8 @@ package enum FeatureOutcome: Sendable {
     case wishes(WishOutcome)
     /// With the time at which it was issued.
     case certificate(CertificateID, WallTime, Replay)
+    /// A seller's dispute is recorded, although its payment has only this amount and currency.
+    case disputeAbovePayment(Int64, String)
 }
 
 package enum FeatureRefusal: Hashable, Sendable {
@@ -37,6 +39,10 @@ package enum FeatureRefusal: Hashable, Sendable {
     case soldByAnother
     /// A payout must not begin, because the bank may still return the money itself.
     case paymentDisputed
+    /// No bank can take cash back, so there can't be a dispute about it.
+    case paidInCash
+    /// The refund can't be settled with the method `same_money`.
+    case notSameMoney
     case tooManyShops
 }
 

@@ -35,6 +35,15 @@ extension EventShard {
         var disputeIndex: Int
     }
 
+    /// The status of each dispute about those of the payments that have paid for their orders.
+    func disputes(markingOrdersOf all: [PaymentIndex]) -> [Dispute.Status] {
+        var found: [Dispute.Status] = []
+        for index in all where !payments[index].row.disputes.isEmpty && paysForOrder(index) {
+            found += payments[index].row.disputes.map(\.status)
+        }
+        return found
+    }
+
     /// The payment whose money the report is about. Nil if a seller names a charge that the order
     /// doesn't have. But a dispute may overtake the report of its charge, so a payment that has no
     /// charge yet accepts any reference that wasn't refused.
@@ -44,9 +53,9 @@ extension EventShard {
         let row = payments[index].row
         guard row.provider == PaymentRow.external else { return nil }
         if Mutant.wrongChargeDisputed.isPlanted { return index }
-        if reference.isEmpty { return index }
+        if reference.isEmpty { return payment(withAdded: row.reference, beside: index) ?? index }
         if let charge = charge(reference, beside: index) { return charge }
-        let hasCharge = row.status == .succeeded && !row.reference.isEmpty
+        let hasCharge = row.status == .succeeded && !row.chargeReference.isEmpty
         return hasCharge || row.refusedReport(repeatedBy: reference) != nil ? nil : index
     }
 
@@ -60,6 +69,10 @@ extension EventShard {
         let disputes = payments[index].row.disputes
         let known = disputes.firstIndex { $0.reference == command.dispute.reference }
         guard let disputeIndex = known else {
+            // Only a new one is refused, so that a dispute from an older level can be closed.
+            var isCash = level.guardsDisputes && payments[index].row.isCash
+            plant(.cashDisputed) { isCash = false }
+            if isCash { return .refuse(.feature(.paidInCash)) }
             return disputes.count < Dispute.countMax
                 ? .perform(DisputePlan(payment: index, disputeIndex: disputes.count))
                 : .refuse(.limitExceeded(.disputes(max: UInt32(Dispute.countMax))))
@@ -79,7 +92,7 @@ extension EventShard {
             let isLossRepeated = command.dispute.status == .lost && recorded.status == .lost
             return isLossRepeated && command.dispute != recorded
                 ? .refuse(.amountChanged(recorded.amount, currency(ofPayment: index)))
-                : .answer(.done)
+                : .answer(receipt(for: command, index))
         }
         // A late notice of the opening and a repeated decision are harmless. Anything else
         // contradicts the recorded decision.
@@ -119,7 +132,15 @@ extension EventShard {
             subject: payments[plan.payment].row.number, at: now)
         renew(covered, upTo: regained, ofPayment: plan.payment, at: now)
         confirmChargedBack(ofPayment: plan.payment, at: now)
-        return .done
+        return receipt(for: command, plan.payment)
+    }
+
+    /// A seller's dispute above its payment's amount may be a typo. It only gets a warning, because
+    /// one charge can pay for several orders.
+    private func receipt(for command: ObserveDispute, _ index: PaymentIndex) -> Outcome {
+        let paid = payments[index].row.amount
+        guard command.charge != nil, command.dispute.amount > paid else { return .done }
+        return .feature(.disputeAbovePayment(paid, currency(ofPayment: index)))
     }
 
     /// Owes again what confirmed refunds lack after a payout has ended. For example, a won dispute

@@ -8,7 +8,7 @@ extension FeatureOutcome {
     var fingerprint: UInt64 {
         switch self {
         case .allotments: AnswerKind.blocked.fingerprint
-        case .key, .shop, .drawing, .certificate: AnswerKind.done.fingerprint
+        case .key, .shop, .drawing, .certificate, .disputeAbovePayment: AnswerKind.done.fingerprint
         case .door(let outcome): outcome.fingerprint
         case .waitingRoom(let outcome): outcome.fingerprint
         case .wishes(let outcome): outcome.fingerprint

@@ -34,6 +34,8 @@ struct IgnoredFields: Sendable {
         case parameter(meant: StaticString?)
         /// The payment was already reported, with the reference that is given here.
         case recorded(String)
+        /// Nothing was ignored, but a value is probably a mistake. The text is the whole warning.
+        case remark(String)
     }
 
     private var fields: [Field] = []
@@ -73,6 +75,11 @@ struct IgnoredFields: Sendable {
         fields.insert(Field(name: name, reason: .recorded(recorded)), at: 0)
     }
 
+    /// Warns of a value that was accepted. Like `addReference`, this comes first.
+    mutating func addRemark(_ text: String) {
+        fields.insert(Field(name: "", reason: .remark(text)), at: 0)
+    }
+
     /// Adds a known field whose value is invalid.
     /// - Parameter wasAccepted: whether an earlier version accepted this value.
     mutating func addInvalid(_ name: String, _ problem: Problem, wasAccepted: Bool = false) {
@@ -107,7 +114,7 @@ struct IgnoredFields: Sendable {
                 let problem = Problem.unknownField(field.path, use: meant)
                 if unknown == nil { unknown = problem } else { unknown?.errors += problem.errors }
             case .invalid(let problem): invalid = invalid ?? problem
-            case .formerlyAccepted, .parameter, .recorded: break
+            case .formerlyAccepted, .parameter, .recorded, .remark: break
             }
         }
         return unknown ?? invalid
@@ -126,6 +133,7 @@ struct IgnoredFields: Sendable {
                 case .recorded(let reference):
                     "ignored field \"\(name)\"; the recorded reference is "
                         + "\"\(reference.escaped(bytesMax: Self.warningBytesMax / 2))\""
+                case .remark(let text): text.escaped(bytesMax: Self.reasonBytesMax)
                 case .invalid(let problem), .formerlyAccepted(let problem):
                     "ignored field \"\(name)\"; "
                         + problem.firstError.escaped(bytesMax: Self.reasonBytesMax)

@@ -29,7 +29,8 @@ extension RouteGroup {
     static let reportDispute = Route(
         .reportDispute, .post, "/payments/{id}/disputes", [.id(PaymentID.self)], for: .seller,
         "Report a chargeback of money that you have taken yourself", body: .json(.disputeReport),
-        answers: [.json(.ok, .disputeReceipt)], refusals: [.amountChanged, .limitExceeded]
+        answers: [.json(.ok, .disputeReceipt)],
+        refusals: [.holdCommitted, .amountChanged, .limitExceeded]
     ) { request, _ throws(Problem) in
         let payment: PaymentID = try request.id(.payment)
         let body = try request.body(DisputeReportBody())
@@ -46,6 +47,27 @@ extension Problem {
             + "reference has failed. Pay nothing.")
     static let paymentDisputed = Problem(
         .paymentDisputed, "Pay nothing until the bank has decided the dispute.")
+    static let paidInCash = Problem(
+        .holdCommitted,
+        "This payment was made in cash, which no bank can take back. If the dispute is about "
+            + "another charge, report that charge first, and name it as payment_reference.")
+    static let notSameMoney = Problem.unprocessable(
+        "method",
+        "can be same_money only to settle the review of a second charge that has no dispute, if "
+            + "a seller took the order's first payment, not in cash, and no charge was added to it")
+}
+
+extension Rendering {
+    /// The answer to a dispute that is above its payment's amount. Nil for any other answer.
+    func warnedDisputeReceipt(_ answer: Answer) -> HTTPResponse? {
+        guard case .outcome(.feature(.disputeAbovePayment(let paid, let currency))) = answer else {
+            return nil
+        }
+        var warned = incoming
+        warned.decoding.ignored.addRemark(
+            "the dispute's amount is above the payment's \(paid) \(currency) (in minor units)")
+        return warned.json(.ok, .disputeReceipt, incoming.parameter)
+    }
 }
 
 private struct PayoutReportBody: RequestBody {

@@ -68,7 +68,8 @@ extension RouteGroup {
         documents: [
             .paymentOutcome, .payout, .paidOut, .payoutReport, .payoutState, .disputeReport,
             .disputeReceipt,
-        ])
+        ],
+        response: { answer, rendering in rendering.warnedDisputeReceipt(answer) })
 }
 
 /// `POST /payments/{id}`

@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 
 /// Finds the next command of a *move*, which is an exchange for seats of another event.
 /// `MoveRules.swift` applies these commands, and has an example of a whole move. The leader
@@ -82,8 +82,11 @@ extension Inventory {
 
     /// The step that pledges the old seats again, so that a late payment can book a hold that has
     /// ended. Nil if the hold isn't a move, or if the payment couldn't have the seats anyway.
+    /// - Parameter arrival: the time of a seller's report with `refundsIfUnused`. The steps that
+    ///   follow don't carry that field, so the end of the show is checked here.
     package mutating func pledge(
-        forLate id: PaymentID, reference: String, method: String? = nil, by level: FeatureLevel
+        forLate id: PaymentID, reference: String, method: String? = nil,
+        arrival: WallTime? = nil, by level: FeatureLevel
     ) -> MoveStep? {
         guard level.pledgesForLatePayments, let shardNumber = shardNumber(id.shard) else {
             return nil
@@ -94,6 +97,7 @@ extension Inventory {
                 !shard.holds[slot].row.status.isLive,
                 var step = shard.pledge(for: shard.holds[slot].row)
             else { return nil }
+            if let arrival, shard.isTooLate(index, at: max(shard.clock, arrival)) { return nil }
             var late = LatePayment(
                 hold: RemoteID(step.hold), payment: RemoteID(id), reference: reference)
             if level.relaysProviders { late.method = method }

@@ -73,7 +73,7 @@ extension Inventory {
                     .flatMap { eventShards[shardNumber].orders[$0].payments }
                 : (funds ?? []).map(\.paymentIndex)
             let payments = paymentIndices.map { eventShards[shardNumber].payments[$0].row }
-            found += payments.flatMap(\.disputes).map(\.status)
+            found += eventShards[shardNumber].disputes(markingOrdersOf: paymentIndices)
             // Money from another event is represented by a stand-in payment (`isMoved`). Only the
             // first order of a chain of exchanges within this event can have one.
             guard let moved = payments.first(where: \.isMoved) else { break }

@@ -207,7 +207,8 @@ extension EventShard {
         return OpenRefund(
             id: row.id, payment: payment.id, amount: amount, wait: wait,
             provider: payment.provider, method: payment.method,
-            seller: payment.seller.map { Owner($0).name }, paymentReference: payment.reference,
+            seller: payment.seller.map { Owner($0).name },
+            paymentReference: payment.chargeReference,
             payoutReference: pending?.reference, isSurplus: row.isSurplus)
     }
 

@@ -85,6 +85,8 @@ extension Inventory {
                 if let index, shard.payments[index].row.reservedUntil != nil { return true }
             } else if case .observeDispute(let report) = command {
                 index = shard.disputedPayment(report)
+            } else if case .observeRefund(let report) = command, report.claimsSameMoney {
+                index = shard.refundIndex(report.refund).flatMap { shard.firstPayment(beside: $0) }
             } else if case .observeRefund(let report) = command, report.payoutStatus == .failed {
                 let payout = shard.refundIndex(report.refund)
                     .flatMap { shard.payouts(ofRefund: $0).first(named: report.reference) }
@@ -102,9 +104,10 @@ extension PaymentRow {
 
     /// Whether this seller may pay out a refund of the payment. Any seller may return cash. Other
     /// money is only returned by the seller who took it, because it may already be on its way back
-    /// from that seller's own system.
+    /// from that seller's own system. A seller whose charge was added to the payment took it, too.
     func mayBePaidBack(by seller: String) -> Bool {
-        var isAllowed = isCash || self.seller?.hasSameUTF8(as: seller) == true
+        let hasCharged = addedReference != nil && reporter?.hasSameUTF8(as: seller) == true
+        var isAllowed = isCash || hasCharged || self.seller?.hasSameUTF8(as: seller) == true
         // A planted bug, which only the simulator can switch on.
         plant(.anyRefundPaidOut) { isAllowed = true }
         return isAllowed

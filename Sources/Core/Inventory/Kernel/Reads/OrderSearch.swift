@@ -150,6 +150,7 @@ extension EventShard {
         guard !reference.isEmpty else { return false }
         for payment in orders[index].payments {
             if payments[payment].row.reference == reference { return true }
+            if payments[payment].row.hasAdded(reference) { return true }
             for refund in payments[payment].refunds {
                 if refunds[refund].row.reference == reference { return true }
                 if payouts(ofRefund: refund).first(named: reference) != nil { return true }

@@ -7,8 +7,8 @@ import Primitives
 ///
 /// A success may follow a failure, because a provider can take money after it has seemed not to.
 /// The rules can't refuse money that has moved, so every success ends in one of two ways. It books
-/// the seats if the hold still has them or they are free. Otherwise a refund becomes due in the
-/// same command. A success never takes a seat from another buyer.
+/// the seats if the hold still has them, or if they are free and their show isn't over. Otherwise a
+/// refund becomes due in the same command. A success never takes a seat from another buyer.
 ///
 /// For example, a payment for A-1 is cancelled at its deadline, and the hold expires. A minute
 /// later, the provider reports a success after all. If A-1 is still free, the buyer gets it. If
@@ -92,7 +92,22 @@ extension EventShard {
         }
         plant(.lateSuccessTakesSeats) { areSeatsAvailable = true }
         if exceedsSeatLimit(ifBookedLate: hold, at: now) { return .giveBack(index, .seatsTaken) }
+        // A seller's report says whether this rule applies, because invoices are paid after shows.
+        if payment.provider != PaymentRow.external, isTooLate(index, at: now) {
+            return .giveBack(index, .seatsTaken)
+        }
         return areSeatsAvailable ? .book(index) : .giveBack(index, .seatsTaken)
+    }
+
+    /// Whether the payment's lock has ended and its show is over, so that its buyer had no ticket.
+    func isTooLate(_ index: PaymentIndex, at now: WallTime) -> Bool {
+        if Mutant.pastShowSold.isPlanted { return false }
+        let payment = payments[index].row
+        // A lock ends at its deadline, even if the entry that frees its seats comes later.
+        let hasLapsed = payment.deadlineRule == .free && payment.deadline <= now
+        guard level.refundsAfterShows, !payment.status.isOpen || hasLapsed else { return false }
+        let event = events[orders[orderIndex(ofPayment: index)].row.eventIndex].row
+        return event.payLaterDeadline.map { $0 <= now } ?? false
     }
 
     /// Whether booking a hold that has ended would give its buyer more seats than the event allows.

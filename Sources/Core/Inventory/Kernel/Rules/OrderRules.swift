@@ -124,6 +124,16 @@ extension EventShard {
         }
     }
 
+    /// Whether the payment's money has booked its order. Money that arrives for a cancelled order
+    /// hasn't, although it doesn't count as surplus.
+    func paysForOrder(_ index: PaymentIndex) -> Bool {
+        let row = payments[index].row
+        guard row.status == .succeeded, let paidAt = row.settledAt,
+            let confirmedAt = orders[row.orderIndex].row.confirmedAt
+        else { return false }
+        return paidAt <= confirmedAt && !isSurplus(payment: index)
+    }
+
     /// Whether the payment's money was refunded because it did not pay for the order.
     func isSurplus(payment index: PaymentIndex) -> Bool {
         payments[index].refunds.contains { refunds[$0].row.isSurplus }

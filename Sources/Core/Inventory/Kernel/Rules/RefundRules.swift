@@ -79,6 +79,7 @@ extension EventShard {
     func decideRefundReport(_ command: ObserveRefund) -> Decision<RefundIndex> {
         guard let index = refundIndex(command.refund) else { return .refuse(.notFound(.refund)) }
         let row = refunds[index].row
+        if isWrongClaim(command, index) { return .refuse(.feature(.notSameMoney)) }
         if isAboutPayouts(command, of: row) { return decidePayout(command, index) }
         if level.refusesSecondPayouts, isSecondPayout(command, of: row) {
             return .refuse(.refundPaid)
@@ -146,6 +147,7 @@ extension EventShard {
     mutating func performRefundReport(
         _ command: ObserveRefund, _ index: RefundIndex, at now: WallTime
     ) -> Outcome {
+        defer { followReview(ofRefund: index) }
         let row = refunds[index].row
         if isAboutPayouts(command, of: row) { return performPayout(command, index, at: now) }
         let isSettled = isSettledWithoutProvider(row)

@@ -113,9 +113,9 @@ extension EventRow {
     /// latecomers pay at the entrance.
     private static let usualLength = Milliseconds.seconds(6 * 3_600)
 
-    /// When the event's pay-later orders expire. Nil while the event is postponed, or its date is
-    /// probably mistyped.
-    fileprivate var payLaterDeadline: WallTime? {
+    /// When the event is over, and its pay-later orders expire. Nil while the event is postponed,
+    /// or its date is probably mistyped.
+    var payLaterDeadline: WallTime? {
         if terms?.status == .cancelled { return .zero }
         let isInDoubt = dateHistory?.isPausedEarly == true || dateHistory?.movedIntoPastAt != nil
         if isInDoubt, terms?.status != .ended { return nil }

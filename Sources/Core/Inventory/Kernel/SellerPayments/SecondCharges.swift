@@ -12,6 +12,7 @@ extension EventShard {
     /// The seller's payment that has the money with this reference, among those of the same order.
     func charge(_ reference: String, beside index: PaymentIndex) -> PaymentIndex? {
         guard !reference.isEmpty else { return nil }
+        if let added = payment(withAdded: reference, beside: index) { return added }
         return orders[orderIndex(ofPayment: index)].payments.first {
             payments[$0].row.status == .succeeded
                 && payments[$0].row.provider == PaymentRow.external
@@ -20,7 +21,8 @@ extension EventShard {
     }
 
     /// Whether the ledger has the report's money, under any of the order's payments. Without
-    /// `refundsIfUnused`, references needn't be unique, so only money that is due back counts.
+    /// `refundsIfUnused`, references needn't be unique, so only money that is due back counts, and
+    /// a reference that was added to a payment.
     func isRecorded(_ report: SettlePayment, for index: PaymentIndex) -> Bool {
         guard level.relaysProviders, let charge = charge(report.reference, beside: index) else {
             return false
@@ -28,6 +30,7 @@ extension EventShard {
         // A planted bug, which only the simulator can switch on.
         if Mutant.returnedMoneyBooks.isPlanted, charge != index { return false }
         return report.refundsIfUnused == true || isSurplus(payment: charge)
+            || payments[charge].row.hasAdded(report.reference)
     }
 
     /// Whether a seller's money with this reference is due back, or the seller was told to return
@@ -41,11 +44,17 @@ extension EventShard {
             || isRecorded(report, for: index)
     }
 
-    /// Decides about a new reference for a payment that has its money. Nil if the payment has no
-    /// reference, because staff may have reported the same money without one.
-    func decideSecondCharge(of index: PaymentIndex) -> Decision<SettlementPlan>? {
+    /// Decides about a new reference for a payment that has its money. Nil if the report counts as
+    /// a repetition, as it does at older levels if the payment has no reference.
+    func decideSecondCharge(
+        _ report: SettlePayment, of index: PaymentIndex
+    ) -> Decision<SettlementPlan>? {
         if Mutant.secondChargeDropped.isPlanted { return nil }
-        guard !payments[index].row.reference.isEmpty else { return nil }
+        let first = payments[index].row
+        var addsReferences = level.addsReferences
+        plant(.chargeAfterStaffDropped) { addsReferences = false }
+        guard addsReferences || !first.reference.isEmpty else { return nil }
+        if first.isSameMoney(as: report) { return .perform(.addReference(index)) }
         let order = orders[orderIndex(ofPayment: index)]
         return order.payments.count(where: isSurplus(payment:)) < Self.surplusPaymentsMax
             ? .perform(.secondCharge(index)) : .refuse(.holdCommitted(order.row.id))
@@ -74,13 +83,14 @@ extension EventShard {
         askForReview(of: second, ifSameMoneyAs: index)
     }
 
-    /// Holds back the refund of a second charge if another key may have reported the same money,
-    /// under a reference of its own.
+    /// Holds back the refund of a second charge if the same money may have been reported before:
+    /// without a reference, or by another key under a reference of its own.
     mutating func askForReview(of second: PaymentIndex, ifSameMoneyAs index: PaymentIndex) {
         if Mutant.reviewSkipped.isPlanted { return }
         let first = payments[index].row
+        let lacksReference = level.addsReferences && first.chargeReference.isEmpty
         guard first.provider == PaymentRow.external, !first.isCash,
-            first.reporter ?? first.seller != requestingKey,
+            lacksReference || first.reporter ?? first.seller != requestingKey,
             let refund = payments[second].refunds.first, refunds[refund].row.status == .due
         else { return }
         updateRefund(refund) { $0.wait = .review }

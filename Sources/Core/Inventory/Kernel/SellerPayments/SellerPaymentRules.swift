@@ -16,9 +16,7 @@ extension EventShard {
         // A purchase of a hold that is already booked normally gets the order. But if this is new
         // money, with another key and reference, it is refused, so that the seller returns it.
         if case .answer(.order(let order, _)) = decision, !isRepeated(command),
-            !order.payments.contains(where: {
-                $0.provider == PaymentRow.external && $0.reference == command.reference
-            })
+            !hasSellersPayment(command.reference, in: order.id)
         {
             return .refuse(.holdCommitted(order.id))
         }
@@ -30,6 +28,15 @@ extension EventShard {
         plant(.foreignMoneyTaken) { isExpectedMoney = hold.amountToPay == command.amount }
         guard isExpectedMoney else { return .refuse(.amountMismatch(hold.amountToPay, currency)) }
         return decision
+    }
+
+    private func hasSellersPayment(_ reference: String, in order: OrderID) -> Bool {
+        guard let index = rawIndex(of: order) else { return false }
+        return orders[index].payments.contains {
+            let row = payments[$0].row
+            return row.provider == PaymentRow.external
+                && (row.reference == reference || row.hasAdded(reference))
+        }
     }
 
     /// Whether a payment for the hold has the same idempotency key.
@@ -67,6 +74,8 @@ extension EventShard {
         case giveBack(PaymentIndex, RefundReason)
         /// The payment has its money already, and the seller has charged the buyer again.
         case secondCharge(PaymentIndex)
+        /// The payment has this money already, but not its reference.
+        case addReference(PaymentIndex)
         /// The seller has to return the money, and the payment remembers that.
         case refuse(PaymentIndex, Refusal, RefusedReport.Cause)
     }
@@ -104,7 +113,7 @@ extension EventShard {
         plant(.reportedAmountIgnored) { isAsExpected = true }
         switch decision {
         case .answer, .perform(.refuse), .perform(.fail): return decision
-        case .perform(.book), .perform(.giveBack), .perform(.secondCharge):
+        case .perform(.book), .perform(.giveBack), .perform(.secondCharge), .perform(.addReference):
             return isAsExpected
                 ? decision : .refuse(.amountChanged(payment.amount, currency(ofPayment: index)))
         }
@@ -125,7 +134,7 @@ extension EventShard {
         guard let plan = plan(ofSuccess: success, index, at: now) else {
             // The payment is already paid, so this is normally a repeated report. But any till may
             // collect a pay-later order. If another one was faster, this one must return the money.
-            if refundsIfUnused { return decideSecondCharge(of: index) }
+            if refundsIfUnused { return decideSecondCharge(command, of: index) }
             guard payment.reservedUntil != nil, !isRepeated(command, of: payment) else {
                 return nil
             }
@@ -137,7 +146,8 @@ extension EventShard {
         switch plan {
         case .book:
             // The answer must not promise seats that a cancelled show would take back at once.
-            let isUnused = refundsIfUnused && events[orders[order].row.eventIndex].isCancelled
+            let isCancelled = events[orders[order].row.eventIndex].isCancelled
+            let isUnused = refundsIfUnused && (isCancelled || isTooLate(index, at: now))
             return .perform(isUnused ? .giveBack(index, .seatsTaken) : .book(index))
         case .giveBack(_, let reason)
         where refundsIfUnused || payment.status.isOpen && level.owesSellersMoney:
@@ -200,6 +210,9 @@ extension EventShard {
         case .secondCharge(let payment):
             index = payment
             addSecondCharge(command, to: index, at: now)
+        case .addReference(let payment):
+            index = payment
+            addReference(command.reference, by: requestingKey, to: index)
         case .refuse(let payment, let refusal, let cause):
             let report = RefusedReport(reference: command.reference, cause: cause)
             updatePayment(payment) { $0.refusedReports.append(report) }

@@ -152,8 +152,9 @@ extension EventShard {
         {
             view.formerPayments = shownPayments(ofOrder: first)
         }
-        view.isDisputed = orders[index].payments.contains { payments[$0].row.isDisputed }
-        view.hasLostDispute = view.payments.contains { $0.disputes.contains { $0.status == .lost } }
+        let disputes = disputes(markingOrdersOf: orders[index].payments)
+        view.isDisputed = disputes.contains(.open)
+        view.hasLostDispute = disputes.contains(.lost)
         view.buyer = row.user
         view.number = row.number
         // If the event's prices don't add up to the amount, the hold had a seller's prices that are
@@ -219,7 +220,7 @@ extension EventShard {
         var view = PaymentView(
             id: row.id, provider: row.provider, status: row.status, amount: row.amount,
             createdAt: row.createdAt, isSurplus: isSurplus(payment: index),
-            method: row.method, reference: row.reference, settledAt: row.settledAt)
+            method: row.method, reference: row.chargeReference, settledAt: row.settledAt)
         view.cause = row.cause
         view.isPayLater = row.reservedUntil != nil
         view.disputes = row.disputes
@@ -234,7 +235,8 @@ extension EventShard {
             id: row.id, order: order.id, hold: order.hold, status: row.status, token: row.token,
             provider: row.provider, amount: row.amount,
             currency: event.currency, deadline: row.deadline,
-            reference: row.reference, createdAt: row.createdAt, deadlineRule: row.deadlineRule,
+            reference: row.chargeReference, createdAt: row.createdAt,
+            deadlineRule: row.deadlineRule,
             cause: row.cause, event: event.event, eventName: event.name)
     }
 
@@ -251,7 +253,7 @@ extension EventShard {
         let payment = payments[row.paymentIndex].row
         var view = RefundView(
             id: row.id, payment: payment.id, provider: payment.provider,
-            paymentReference: payment.reference, amount: row.amount,
+            paymentReference: payment.chargeReference, amount: row.amount,
             currency: currency(ofPayment: row.paymentIndex), status: row.status,
             // A person must pay it if a seller took the money, if the provider has failed, or if a
             // dispute has changed how much is owed.

@@ -191,7 +191,8 @@ package struct PaymentRow: Hashable, Sendable {
     package var createdAt: WallTime
     package var deadline: WallTime
     package var settledAt: WallTime?
-    /// The provider's own id, once known. If the seller collected the money, the seller's.
+    /// The provider's own id, once known. If the seller collected the money, the seller's. See
+    /// `chargeReference`.
     package var reference: String
     package var deadlineRule: DeadlineRule
     /// How a seller was paid, in the seller's words.
@@ -213,8 +214,10 @@ package struct PaymentRow: Hashable, Sendable {
     /// A seller's reports that they have the money, which were refused, so that they must return
     /// it. They are kept so that a repeated report gets the same answer. Oldest first.
     package var refusedReports: [RefusedReport] = []
-    /// The API key that has reported the money, if that isn't `seller`. Empty if it is unknown.
+    /// The API key that has reported `chargeReference`. Nil means `seller`, and empty is unknown.
     @Rare package var reporter: String?
+    /// The reference of a charge that turned out to be this payment's money, after it was recorded.
+    @Rare package var addedReference: String?
     package init(
         number: UInt64, id: PaymentID, orderNumber: UInt64, key: String, token: String,
         provider: String, status: PaymentStatus, amount: Int64, createdAt: WallTime,
@@ -266,6 +269,7 @@ extension PaymentRow {
         try visitor.added("reserved_until", &reservedUntil, since: .v11)
         try visitor.added("refused_reports", &refusedReports, since: .v13)
         try visitor.added("reporter", &reporter, since: .v14)
+        try visitor.added("added_reference", &addedReference, since: .v15)
     }
 }
 

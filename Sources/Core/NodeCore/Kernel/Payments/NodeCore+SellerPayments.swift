@@ -40,8 +40,11 @@ extension NodeCore {
         // A report about a provider's payment must go to the command, which refuses it.
         var isSellers = payment.provider == PaymentRow.external
         plant(.sellerBooksDeclinedCard) { isSellers = true }
+        let stamp = clocks.log?.stamp(at: now.monotonic) ?? .zero
         guard isSellers,
-            let step = pledge(forLate: report.payment, report.reference, method: report.method)
+            let step = pledge(
+                forLate: report.payment, report.reference, method: report.method,
+                arrival: report.refundsIfUnused == true ? stamp : nil)
         else { return plan }
         // The money has arrived after the hold of an exchange between events ended, so `step` first
         // locks (pledges) the old seats again. The commands that then book the payment don't carry

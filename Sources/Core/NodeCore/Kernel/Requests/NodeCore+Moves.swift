@@ -50,7 +50,8 @@ extension NodeCore {
     /// to the payment. Settling that pledge then books the payment. Nil if the report can be
     /// proposed as it is.
     mutating func pledge(
-        forLate payment: PaymentID, _ reference: String, method: String? = nil
+        forLate payment: PaymentID, _ reference: String, method: String? = nil,
+        arrival: WallTime? = nil
     ) -> Plan? {
         guard isOurs(payment), let order = inventory.payment(payment)?.order,
             let source = inventory.order(order)?.terms?.move?.order
@@ -58,7 +59,8 @@ extension NodeCore {
         if let step = settlement(of: source) { return step }
         guard
             let pledge = inventory.pledge(
-                forLate: payment, reference: reference, method: method, by: members.featureLevel),
+                forLate: payment, reference: reference, method: method, arrival: arrival,
+                by: members.featureLevel),
             dryRun(pledge.command) == nil
         else { return nil }
         return .step(pledge.command)
