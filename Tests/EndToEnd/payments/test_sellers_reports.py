@@ -7,7 +7,7 @@ import pytest
 from calls import read, refused, rows
 from cluster import wait_until
 from commands import HOLDFAST, run
-from dev import HOUR, dev_node
+from dev import DAY, HOUR, dev_node
 from holdfast import Client, Unavailable
 from new_cluster import NewCluster, commit, hold
 
@@ -172,12 +172,95 @@ def test_a_second_charge_is_owed_once_and_has_its_own_chargeback(own):
 
 
 @pytest.mark.parametrize(("reference", "method", "owed"), [
-    ("", "card", []), ("R-1", "card", [("review", 1000)]), ("R-1", "cash", [("payout", 1000)])])
+    ("", "card", []), ("", "cash", [("payout", 1000)]), ("", None, [("review", 1000)]),
+    ("R-1", "card", [("review", 1000)]), ("R-1", "cash", [("payout", 1000)])])
 def test_money_that_staff_may_have_reported_is_not_refunded_unseen(own, reference, method, owed):
     sale = Sale(own)
     sale.charge(reference, by=own.client("admin"), method=method, refund_if_unused=False)
     sale.charge("pi_1")
     assert sale.owed() == owed
+
+
+@pytest.mark.parametrize("method", ["card", None])
+def test_refunds_reach_a_charge_that_staff_have_reported_without_its_reference(own, method):
+    sale, admin = Sale(own), own.client("admin")
+    sale.report(sale.payment, admin, status="succeeded", method=method)
+    ledger = sale.listed("/ledger", "amount", "reference")
+    for refund in sale.charge("pi_1").get("open_refunds", []):
+        sale.report(f"{refund['refund_id']}/refunded", admin, method="same_money")
+        ledger += [(1000, "pi_1"), (-1000, None)]
+    assert sale.listed("/ledger", "amount", "reference") == ledger
+    assert rows(admin, f"/events/{sale.event}/payments")[0]["reference"] == "pi_1"
+    assert len(read(admin, f"/events/{sale.event}/orders?q=pi_1")["data"]) == 1
+    refund = sale.refund()
+    assert sale.owed("payment_reference") == [("payout", "pi_1")]
+    with refused("invalid_field"):
+        sale.report(f"{refund}/refunded", method="same_money")
+    assert sale.payout(refund, "pending")["other_payouts"] == 0
+
+
+def test_a_seller_cannot_claim_a_colleagues_sale_as_the_same_money(own):
+    sale = Sale(own)
+    sale.report(sale.payment, status="failed")
+    paid = {"method": "card", "reference": "R-1", "amount": 1000, "currency": "EUR"}
+    commit(own, "admin", sale.held, idempotency_key="desk", paid=paid)
+    path = f"{sale.charge('pi_1')['open_refunds'][0]['refund_id']}/refunded"
+    with refused("forbidden"):
+        sale.report(path, method="same_money")
+    sale.report(path, own.client("admin"), method="same_money")
+    sale.dispute("lost", payment_reference="pi_1")
+    assert read(sale.seller, sale.order)["dispute_lost"]
+
+
+def test_a_dispute_of_cash_is_refused_and_one_above_its_payment_gets_a_warning(own):
+    sale = Sale(own)
+    sale.charge("R-1", method="cash")
+    sale.charge("pi_1")
+    with refused("hold_committed"):
+        sale.dispute("lost")
+    warnings = [
+        sale.seller.call("POST", f"/payments/{sale.payment}/disputes", {
+            "reference": f"dp_{amount}", "status": "open", "amount": amount,
+            "payment_reference": "pi_1"}).headers.get("holdfast-warning")
+        for amount in (1000, 1001, 1001)]
+    above = "the dispute's amount is above the payment's 1000 EUR (in minor units)"
+    assert warnings == [None, above, above]
+    entries = rows(own.client("admin"), f"/events/{sale.event}/log")[1:]
+    seller = sale.listed("/ledger", "seller")[0][0]
+    assert [(one["type"], one["key_name"]) for one in entries] == [("payment.disputed", seller)] * 2
+
+
+def test_a_report_books_a_released_hold_but_not_one_whose_price_has_changed(own):
+    released, changed = Sale(own), Sale(own)
+    for sale in (released, changed):
+        sale.report(sale.payment, status="failed")
+    path = f"/reservations/{changed.held['hold_id']}"
+    changed.seller.call("PATCH", path, {"add_seat_ids": ["S-A-2"]}, key="change")
+    for sale in (released, changed):
+        sale.seller.release(sale.held["hold_id"])
+    assert released.charge("pi_1", refund_if_unused=False)["status"] == "confirmed"
+    with refused("hold_released"):
+        changed.charge("pi_1", refund_if_unused=False)
+
+
+@pytest.mark.parametrize(("refund_if_unused", "status"), [(True, "failed"), (False, "confirmed")])
+def test_a_debit_for_an_exchange_between_shows_buys_nothing_after_the_show(
+        refund_if_unused, status):
+    with dev_node() as dev:
+        paid = {"method": "cash", "reference": "R-1", "amount": 4500, "currency": "EUR"}
+        old = dev.buy(dev.event(), paid=paid)
+        new = dev.event(starts_at=dev.later(DAY), prices={"*": 6000})
+        held = dev.seller.hold(new, key="move", seat_ids=["S-A-1"], user_id="ann", exchange={
+            "order_id": old["order_id"], "seat_ids": old["seat_ids"]})
+        late = dev.seller.buy(held["hold_id"], key="late", paying={"seconds": 60})
+        dev.advance(HOUR)
+        wait_until(lambda: dev.status(late) == "failed", "the end of the lock")
+        dev.advance(3 * DAY)
+        order = dev.seller.report_payment(late["payment_id"], "succeeded", "pi_1",
+                                          refund_if_unused=refund_if_unused)
+        assert order["status"] == status
+        assert dev.status(old) == ("confirmed" if refund_if_unused else "cancelled")
+        assert [one["amount"] for one in dev.seller.owed_refunds()] == [1500] * refund_if_unused
 
 
 def test_a_late_charge_waits_for_review_if_staff_have_booked_the_hold_by_card(own):

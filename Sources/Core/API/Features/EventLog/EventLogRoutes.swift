@@ -52,7 +52,8 @@ extension NamedSchema {
         case .orderExchanged, .orderReissued: successor = row?.subject
         case .orderRefunded: amount = row?.subject
         case .refundPaidOut: refund = row?.subject
-        case .paymentSucceeded, .paymentFailed: payment = row?.subject
+        case .paymentSucceeded, .paymentFailed, .paymentDisputed, .disputeLost, .disputeWon:
+            payment = row?.subject
         case .eventCreated, .eventChanged, .seatsBlocked, .allotmentChanged, .queueChanged,
             .wishesChanged, .orderCancelled, .orderAnnotated, .exchangeOffered, nil:
             break

@@ -27,6 +27,10 @@ package enum LoggedAction: String, CaseIterable, Sendable {
     /// pay-later order.
     case paymentSucceeded = "payment.succeeded"
     case paymentFailed = "payment.failed"
+    /// A seller has reported a dispute, or how it ended.
+    case paymentDisputed = "payment.disputed"
+    case disputeLost = "payment.dispute_lost"
+    case disputeWon = "payment.dispute_won"
 }
 
 /// An entry in an event's log.

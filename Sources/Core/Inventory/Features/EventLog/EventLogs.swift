@@ -31,6 +31,7 @@ protocol EventLogKernel: FeedKernel {
     func orderIndex(ofPayment index: PaymentIndex) -> OrderIndex
     func paymentIndex(_ id: PaymentID) -> PaymentIndex?
     func refundIndex(_ id: RefundID) -> RefundIndex?
+    func disputedPayment(_ command: ObserveDispute) -> PaymentIndex?
     func seller(ofOrder index: OrderIndex) -> String?
     func isReissue(order index: OrderIndex) -> Bool
     func allotment(named name: String?, ofEvent index: EventIndex) throws(Refusal) -> UInt8

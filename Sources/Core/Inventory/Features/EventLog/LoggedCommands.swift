@@ -13,14 +13,14 @@ extension ShardCommand {
         switch self {
         case .createEvent, .amendEvent, .setBlocked, .feature(.allotments),
             .feature(.waitingRoom(.set)), .cancelOrder, .cancelSeats, .giveOrder, .correctOrder,
-            .observeRefund,
+            .observeRefund, .observeDispute,
             .beginPayment, .bookPaid, .settlePayment, .feature(.wishes(.set)):
             true
         // Holds, and moves to another event, are attributed only when they begin an exchange.
         case .hold(let hold): hold.options?.exchange != nil
         case .moveStep(let step): if case .pledge = step.action { true } else { false }
         case .feature(.waitingRoom(.join)), .feature(.waitingRoom(.admit)), .amendHold,
-            .releaseHold, .trackPayment, .observePayment, .observeDispute, .expireDue,
+            .releaseHold, .trackPayment, .observePayment, .expireDue,
             .archiveEvent, .purgeEvent, .erasePersonalData, .feature(.door), .feature(.wishes),
             .feature(.certificate), .feature(.resend):
             false
@@ -103,6 +103,7 @@ extension EventLogs {
             // is a change. It isn't logged.
             if case .refused = outcome { return }
             logSettlement(report, at: now, kernel)
+        case .observeDispute(let report): logDispute(report, at: now, kernel)
         case .moveStep(let step):
             // A move is an exchange for seats of another event. Its `pledge` step sets the old
             // seats aside, so that step is logged as the offer.
@@ -126,7 +127,7 @@ extension EventLogs {
             log(.exchangeOffered, of: exchange.order, exchange.seats, at: now, kernel)
         case .beginPayment, .bookPaid, .feature(.waitingRoom(.join)),
             .feature(.waitingRoom(.admit)), .amendHold, .releaseHold, .trackPayment,
-            .observePayment, .observeDispute, .expireDue, .archiveEvent, .purgeEvent,
+            .observePayment, .expireDue, .archiveEvent, .purgeEvent,
             .erasePersonalData, .feature(.door), .feature(.wishes),
             .feature(.certificate), .feature(.resend):
             break
@@ -152,6 +153,23 @@ extension EventLogs {
             of: kernel.orders[kernel.orderIndex(ofPayment: index)].row.id,
             subject: report.payment.text, at: now, kernel
         )
+    }
+
+    private mutating func logDispute(
+        _ report: ObserveDispute, at now: WallTime, _ kernel: some EventLogKernel
+    ) {
+        guard kernel.level.guardsDisputes, let index = kernel.disputedPayment(report) else {
+            return
+        }
+        let action: LoggedAction =
+            switch report.dispute.status {
+            case .open: .paymentDisputed
+            case .lost: .disputeLost
+            case .won: .disputeWon
+            }
+        log(
+            action, of: kernel.orders[kernel.orderIndex(ofPayment: index)].row.id,
+            subject: kernel.payments[index].row.id.text, at: now, kernel)
     }
 
     mutating func logBlocking(
