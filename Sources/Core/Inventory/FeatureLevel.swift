@@ -176,6 +176,8 @@ extension FeatureLevel {
     package var relaysProviders: Bool { self >= .v14 }
     /// Whether former price lists, and their entries in an event's log, cost only what differs.
     var keepsPriceDifferences: Bool { self >= .v15 }
+    /// Whether an order's history keeps only its latest handovers.
+    var limitsHandoverHistory: Bool { self >= .v15 }
     /// Whether money that arrives after its lock and its show is due back.
     var refundsAfterShows: Bool { self >= .v15 }
     /// Whether a charge for a payment without a reference is either added to it or a second charge.

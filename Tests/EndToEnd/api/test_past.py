@@ -41,7 +41,8 @@ def answers(shop, node):
         [shop.ask("GET", f"/orders/{order}", at=node)["payments"] for order in shop.orders],
         rows(shop.client(node=node), "/ledger"),
         [orders(f"/orders/search?q={text}") for text in ["ANN@example.com", "bob@example.com"]],
-        orders(f"{event}/orders?seat_id=S-A-3"), orders(f"{event}/orders?order_id={shop.orders[3]}"),
+        orders(f"{event}/orders?seat_id=S-A-3"),
+        orders(f"{event}/orders?order_id={shop.orders[3]}"),
         shop.ask("GET", f"{event}/totals", at=node),
     )
 

@@ -24,8 +24,8 @@ enum ColdOrderLookupKeys: TableGroup {
 }
 
 extension ColdOrderReader {
-    /// Reads every order in place of the keys. That is only needed between the end of an upgrade and
-    /// the file's next write.
+    /// Reads every order in place of the keys. That is only needed between the end of an upgrade
+    /// and the file's next write.
     func cursors(scanningFor search: ColdOrderSearch) throws(StoreError) -> [ColdOrderCursor] {
         var found: [ColdOrderCursor] = []
         try forEachSoundPiece { orders in

@@ -143,8 +143,3 @@ extension EventShard {
         return RangeSet(handovers.dropLast(Self.handoversMax - 1), within: history)
     }
 }
-
-extension FeatureLevel {
-    /// Whether an order's history keeps only its latest handovers.
-    fileprivate var limitsHandoverHistory: Bool { self >= .v15 }
-}

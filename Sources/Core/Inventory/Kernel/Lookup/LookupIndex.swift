@@ -1,11 +1,11 @@
 import Primitives
 
-/// Suggests the orders in memory that may have one of the `lookupTexts`, or may have lost a seat. It
-/// isn't part of the state.
+/// Suggests the orders in memory that may have one of the `lookupTexts`, or may have lost a seat.
+/// It isn't part of the state.
 ///
-/// A sale doesn't update the index, because that would cost it instructions. The index catches up in
-/// short steps instead, while the node is idle or a lookup waits. Entries are never removed, because
-/// a wrong suggestion does no harm. Once about half of them are outdated, the index begins anew.
+/// A sale doesn't update the index, because that would cost it instructions. The index catches up
+/// in short steps instead, while the node is idle or a lookup waits. Entries are never removed,
+/// because a wrong suggestion does no harm. Once about half are outdated, the index begins anew.
 struct LookupIndex: Sendable {
     /// The most orders that one step indexes, which takes about two milliseconds.
     static let stepMax = 512

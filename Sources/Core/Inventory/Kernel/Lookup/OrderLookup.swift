@@ -42,7 +42,7 @@ extension ColdOrder {
             annotations?.holder?.email.map(EmailAddress.key) ?? "",
         ]
         for payment in payments {
-            texts.append(payment.reference)
+            texts += [payment.reference, payment.addedReference ?? ""]
             // A refund forgets the reference of a payout whose money has come back.
             texts += (payment.storedMovements ?? []).filter { $0.refund > 0 }.map(\.reference)
         }
@@ -111,7 +111,7 @@ extension EventShard {
         for key in lookup.keys {
             var page: [OrderPosition] = []
             for index in suggestedOrders(for: key) {
-                // Orders of the same millisecond are sorted by their ids, so all of them are needed.
+                // Orders of the same millisecond are sorted by their ids, so all are needed.
                 let time = orders[index].row.createdAt
                 if page.count > lookup.limit, page.last?.createdAt != time { break }
                 guard let position = positionIfWanted(index), has(lookup.texts, order: index)

@@ -43,7 +43,7 @@ extension Inventory {
         eventShards[shard].countSales(ofEvent: event)
     }
 
-    /// Nil if the event isn't known, while `countSales` has work left, or if cold orders are missing.
+    /// Nil if the event isn't known, `countSales` has work left, or cold orders are missing.
     package func totals(of id: EventID, latest: Int) -> EventTotals? {
         guard queries(forTotalsOf: id, latest: latest).isEmpty else { return nil }
         var totals = read(id.shard) { shard in
