@@ -6,6 +6,7 @@ extension Attempt {
         let names: [CommandName] = [
             .createEvent, .amendEvent, .setBlocked, .setAllotment, .setQueue, .bookPaid,
             .settlePayment, .cancelOrder, .cancelSeats, .giveOrder, .observeRefund,
+            .observeDispute,
         ]
         return (names.flatMap(\.attempts) + exchanges).map { attempt in
             var signed = attempt

@@ -243,7 +243,8 @@ def test_a_report_books_a_released_hold_but_not_one_whose_price_has_changed(own)
         changed.charge("pi_1", refund_if_unused=False)
 
 
-@pytest.mark.parametrize(("refund_if_unused", "status"), [(True, "failed"), (False, "confirmed")])
+@pytest.mark.parametrize(("refund_if_unused", "status"), [
+    (True, "failed"), pytest.param(False, "confirmed", marks=pytest.mark.slow)])
 def test_a_debit_for_an_exchange_between_shows_buys_nothing_after_the_show(
         refund_if_unused, status):
     with dev_node() as dev:

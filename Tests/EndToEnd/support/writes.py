@@ -322,7 +322,7 @@ def begin_a_payout(stage: Stage) -> Story:
 
 @story("POST /payments/{id}/disputes")
 def report_a_chargeback(stage: Stage) -> Story:
-    order, _ = stage.order()
+    order, _ = stage.commit(stage.hold(), paid=CASH | {"method": "card"})
     payment = stage.do("GET", order)["payments"][0]["payment_id"]
     dispute = {"status": "lost", "reference": "D-1", "amount": 100}
     report = Call("POST", f"/payments/{payment}/disputes", dispute)

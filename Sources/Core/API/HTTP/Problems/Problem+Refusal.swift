@@ -88,8 +88,6 @@ extension Incoming {
         case .refundTooHigh(let max):
             .unprocessable("refund", "must be at most \(max), which was paid for these seats")
         case .feature(.paymentDisputed): .paymentDisputed
-        case .feature(.paidInCash): .paidInCash
-        case .feature(.notSameMoney): .notSameMoney
         case .feature(.soldByAnother):
             Problem(
                 .forbidden,

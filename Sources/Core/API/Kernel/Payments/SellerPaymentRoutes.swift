@@ -69,6 +69,10 @@ extension RouteGroup {
             .paymentOutcome, .payout, .paidOut, .payoutReport, .payoutState, .disputeReport,
             .disputeReceipt,
         ],
+        problem: { refusal, _ in
+            if case .feature(.paidInCash) = refusal { return .paidInCash }
+            return refusal == .feature(.notSameMoney) ? .notSameMoney : nil
+        },
         response: { answer, rendering in rendering.warnedDisputeReceipt(answer) })
 }
 
