@@ -135,15 +135,16 @@ extension Command {
         return .shard(shard, .amendHold(change))
     }
 
-    /// Returns each form in which a leader may have tried this command. `asAsked` has dropped two
+    /// Returns each form in which a leader may have tried this command. `asAsked` has dropped three
     /// things that can change an answer, and this puts them back: the API key that sent a cashier's
-    /// report, and a hold's annotations. A leader omits annotations until all members can read
-    /// them, so a hold has both forms.
+    /// report, a payout's method, and a hold's annotations. A leader omits annotations until all
+    /// members can read them, so a hold has both forms.
     func variants(for operation: Operation) -> [Command] {
         switch (self, operation) {
         case (.shard(let shard, .settlePayment(let report)), .write(.by(let key, _))):
             return [.attributed(by: key.owner, shard, .settlePayment(report))]
-        case (.shard(let shard, .observeRefund(let report)), .write(.by(let key, _))):
+        case (.shard(let shard, .observeRefund(var report)), .write(.by(let key, let write))):
+            if case .payOutRefund(_, _, let method, _) = write { report.method = method }
             return [.attributed(by: key.owner, shard, .observeRefund(report))]
         case (.shard(let shard, .hold(var hold)), .write(.hold(let asked))),
             (.shard(let shard, .hold(var hold)), .write(.by(_, .hold(let asked)))):

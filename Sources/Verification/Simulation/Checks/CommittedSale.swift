@@ -64,6 +64,7 @@ package struct CommittedSale {
         }
         inventory.beginEntry(entry.index, stamp: batch.stamp, level: batch.featureLevel)
         books?.hasCashierRules = batch.featureLevel >= .v12
+        books?.lateMoney.now = batch.featureLevel >= .v15 ? batch.stamp : nil
         if batch.featureLevel >= .v13, books?.upgradedAt == nil {
             books?.upgradedAt = entry.index
         }

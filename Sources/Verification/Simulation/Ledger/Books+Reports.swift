@@ -119,13 +119,22 @@ extension Books {
     mutating func take(_ report: ObserveDispute, _ inventory: Inventory) {
         guard let order = inventory.payment(report.payment)?.order else { return }
         touch(order)
-        // A seller may name another of the order's charges.
-        let named = inventory.order(order)?.payments.first {
-            $0.status == .succeeded && !$0.reference.isEmpty && $0.reference == report.charge
+        // A seller may name another of the order's charges. If a review has found that a second
+        // charge was the same money, its disputes belong to the first payment.
+        let paid = (inventory.order(order)?.payments ?? []).filter {
+            $0.status == .succeeded && !$0.reference.isEmpty
         }
-        let id = named?.id ?? report.payment
+        let named = paid.first { $0.reference == report.charge }
+        let charge = named ?? paid.first { $0.id == report.payment }
+        let first = paid.first {
+            payments[$0.id]?.lackedReference == true && $0.reference == charge?.reference
+        }
+        let id = first?.id ?? named?.id ?? report.payment
         let dispute = report.dispute
         let former = disputes[id]?[dispute.reference]?.status
+        expect(
+            former != nil || payments[id]?.method != "cash" || lateMoney.now == nil,
+            .cashUndisputed, "\(report) is recorded for \(id.text)")
         guard former == nil || former != .won && dispute.status != .open else { return }
         disputes[id, default: [:]][dispute.reference] = dispute
     }

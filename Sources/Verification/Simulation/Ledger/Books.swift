@@ -69,6 +69,8 @@ struct Books {
         let method: String
         /// The API key that has reported a seller's money, if the log names it.
         let reporter: String?
+        /// Whether a seller has reported the money without a reference.
+        let lackedReference: Bool
         /// For a second charge, whether somebody must look at it before it is refunded.
         var needsReview: Bool?
     }
@@ -124,6 +126,7 @@ struct Books {
     var hasCashierRules = false
     /// The first entry at feature level 13.
     var upgradedAt: LogIndex?
+    var lateMoney = LateMoneyCheck()
 
     mutating func expect(_ holds: Bool, _ rule: Violation.Rule, _ what: @autoclosure () -> String) {
         if !holds { violations.append(Violation(rule, what())) }
@@ -143,7 +146,9 @@ struct Books {
             owed = inventory.openRefund(report.refund)?.amount
         }
         if case .erasePersonalData(let erasure) = command { erase(erasure, in: shard, inventory) }
+        let before = lateMoney.look(before: command, inventory)
         let outcome = inventory.apply(logged)
+        violations += lateMoney.flaws(of: command, outcome, after: before, inventory)
         if case .bookPaid(let paid) = command, case .order(let order, .first) = outcome {
             expect(paid.currency == order.event.currency, .oneCurrency, "\(paid) is booked")
         }
@@ -179,7 +184,8 @@ struct Books {
             (.observeRefund(let report), .payout):
             take(report, by: key, owed, in: entry)
             if case .payout(let answer, _) = outcome { check(answer, to: report) }
-        case (.observeDispute(let report), .done): take(report, inventory)
+        case (.observeDispute(let report), .done), (.observeDispute(let report), .feature):
+            take(report, inventory)
         // These commands must not change any creditor, so all open debts are compared again.
         case (.archiveEvent, _), (.purgeEvent, _), (.erasePersonalData, _):
             for refund in refunds.values where refund.row.status == .due {
@@ -267,7 +273,8 @@ struct Books {
         let booking = order.payments.first {
             order.status == .confirmed && $0.status == .succeeded && !$0.isSurplus
         }
-        let first = reported.flatMap { payments[$0] ?? payments[booking?.id ?? $0] }
+        let firstID = reported.flatMap { payments[$0] == nil ? booking?.id : $0 }
+        let first = order.payments.first { $0.id == firstID && payments[$0.id] != nil }
         let paid = receivePayments(of: order, cashier: cashier, after: first)
         let isBooking = order.confirmedAt != nil && accounts[id]?.isBooked == false
         // The money that the order no longer needs: new payments plus the fall in its worth. It is
@@ -322,7 +329,7 @@ struct Books {
     /// Records the order's new successful payments, and returns their sum. A payment by the
     /// provider `moved` is skipped, because it only represents money in another event's order.
     private mutating func receivePayments(
-        of order: OrderView, cashier: String?, after first: Payment?
+        of order: OrderView, cashier: String?, after first: PaymentView?
     ) -> Int64 {
         let new = order.payments.filter {
             $0.status == .succeeded && payments[$0.id] == nil && $0.provider != PaymentRow.moved
@@ -332,10 +339,20 @@ struct Books {
                 currency: order.event.currency, amount: payment.amount,
                 cashier: payment.isPayLater ? cashier : nil, method: payment.method,
                 reporter: cashier,
-                needsReview: first?.reporter.map { $0 != cashier && first?.method != "cash" })
+                lackedReference: payment.provider == PaymentRow.external
+                    && payment.reference.isEmpty,
+                needsReview: first.flatMap { needsReview(after: $0, reportedBy: cashier) })
             chains[accounts[order.id]?.chain ?? order.id]?.payments.append(payment.id)
         }
         return new.reduce(0) { $0 + $1.amount }
+    }
+
+    /// Whether a second charge may be the money of the first payment. Nil if the books don't know
+    /// which key has reported that payment's reference.
+    private func needsReview(after first: PaymentView, reportedBy cashier: String?) -> Bool? {
+        guard let known = payments[first.id] else { return nil }
+        if known.lackedReference { return first.reference.isEmpty ? known.method != "cash" : nil }
+        return known.reporter.map { $0 != cashier && known.method != "cash" }
     }
 
     /// Updates what the order is worth.

@@ -285,6 +285,8 @@ package struct ClientLoad: Hashable, Sendable {
     package var hasOwnCheckout = false
     /// Whether a shop passes on all that its own provider says about charges, refunds and disputes.
     var hasHostedCheckout = false
+    /// Whether that shop's staff mark payments as paid, and end its shows.
+    var hasBackOffice = false
     /// Whether an organizer gives single seats and runs their own prices.
     var pricesSeats = false
     /// Whether participants other than the buyers call through a model of a client library or a

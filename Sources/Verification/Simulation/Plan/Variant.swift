@@ -21,7 +21,7 @@ package enum Variant: String, CaseIterable, Sendable {
     case twoDevices, providerChanges, postponements, tills, variedTills, exchangeChains
     case upgradeFromLevel11, lostPaymentProgram, providerWindow, restoredCluster
     case wishes, wishesWithBoxOffice, wishesWithCrowds, wishesBeyondQuota, ownCheckout
-    case hostedCheckout, seatPrices
+    case hostedCheckout, lateMoney, seatPrices
     case tornLog, monotonicJumps, unevenBoots, lateFrames, mixedClocks, tearsDuringSale
     case calls, disconnections, contractOnly
     case troubledProvider, immediateConfirmation, bank
@@ -51,6 +51,11 @@ package enum Variant: String, CaseIterable, Sendable {
         case .wishesBeyondQuota: [Remainders([55], modulo: 64)]
         case .ownCheckout: [Remainders([3, 10], modulo: 32)]
         case .hostedCheckout: [Remainders([66, 106], modulo: 128)]
+        case .lateMoney:
+            [
+                Remainders(1_280...2_047, modulo: 2_048),
+                Remainders([10, 42, 58, 66, 74, 98, 106], modulo: 128),
+            ]
         case .seatPrices:
             [Remainders(1_824...1_951, modulo: 2_048), Remainders(1...3, modulo: 4)]
         case .tornLog: [Remainders([1], modulo: 16)]
@@ -146,6 +151,7 @@ extension Scenario {
         case .hostedCheckout:
             if !clientLoad.hasCashiers { addCashiers() }
             clientLoad.hasHostedCheckout = true
+        case .lateMoney: addBackOffice()
         case .seatPrices: clientLoad.pricesSeats = true
         case .tornLog: tearsLog = true
         case .monotonicJumps:
@@ -191,6 +197,15 @@ extension Scenario {
         limits.retirement?.archiveAge.rawValue += 3_000
         limits.retirement?.purgeAge.rawValue += 3_000
         openSalesOftenAtCurrentLevel()
+    }
+
+    /// Adds `BackOffice` and its shop to the cashiers. Shows follow each other quickly, and the
+    /// provider often has the money of a payment that it has declined.
+    private mutating func addBackOffice() {
+        clientLoad.hasHostedCheckout = true
+        clientLoad.hasBackOffice = true
+        clientLoad.saleInterval = .seconds(1)
+        clientLoad.reversalPermille = 700
     }
 
     /// Adds `ExchangeChainClient`, with the shows, books and bank of `tills` but no cashiers.

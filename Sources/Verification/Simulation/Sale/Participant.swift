@@ -73,6 +73,7 @@ extension ClientLoad {
     /// don't affect each other.
     func participants(seed: UInt64) -> [any Participant] {
         let usher = hasDoor ? Usher(PRNG(seed: mix64(seed ^ 0xD002))) : nil
+        let staff = hasBackOffice ? BackOffice(PRNG(seed: mix64(seed ^ 0x57AFF))) : nil
         let all: [(isThere: Bool, person: any Participant)] = [
             (hasCrowds, Crowd(PRNG(seed: mix64(seed)))),
             (changesEvents, Organizer(PRNG(seed: mix64(~seed)))),
@@ -83,7 +84,7 @@ extension ClientLoad {
             (hasTwoDeviceClient, TwoDeviceClient(PRNG(seed: mix64(seed ^ 0xC0091E)))),
             (hasOwnCheckout, OwnCheckout(PRNG(seed: mix64(seed ^ 0xC4EC)))),
             (hasOwnCheckout, Renamer()),
-            (hasHostedCheckout, HostedCheckout(PRNG(seed: mix64(seed ^ 0x4057)))),
+            (hasHostedCheckout, HostedCheckout(PRNG(seed: mix64(seed ^ 0x4057)), staff)),
             (pricesSeats, SeatPricer(PRNG(seed: mix64(seed ^ 0x9A1CE)))),
             (hasWishes, WishOrganizer(PRNG(seed: mix64(seed ^ 0xBA1107)))),
             (hasWishes, Wishers(seed: seed)),

@@ -13,7 +13,7 @@ struct HostedCheckout: Participant {
     static let method = "card"
     private static let shop = Requester(
         name: "hosted", organization: Agency.organization, maySell: true, mayOrganize: false)
-    private static let office = Requester(
+    static let office = Requester(
         name: "back office", organization: Agency.organization, maySell: true, mayOrganize: true)
 
     let interval = Milliseconds(10)
@@ -26,12 +26,19 @@ struct HostedCheckout: Participant {
     private var silent: [(payment: PaymentView, untilStep: Int)] = []
     private var known: Set<PaymentID> = []
     private var step = 0
+    private var staff: BackOffice?
 
-    init(_ random: PRNG) { self.random = random }
+    init(_ random: PRNG, _ staff: BackOffice?) {
+        self.random = random
+        self.staff = staff
+    }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
         inbox.collect(from: cluster)
         for order in inbox.orders { remember(order) }
+        for request in staff?.requests(sales, at: cluster.safety.sale.inventory.clock) ?? [] {
+            inbox.expect(cluster.submit(request, by: &random))
+        }
         step += 1
         if silent.first?.untilStep ?? .max <= step { payments.append(silent.removeFirst().payment) }
         let key = random.next(below: 6) == 0 ? Self.office : Self.shop
@@ -50,14 +57,17 @@ struct HostedCheckout: Participant {
         for payment in order.payments
         where payment.provider == PaymentRow.external && !payment.isSurplus {
             guard known.insert(payment.id).inserted else { continue }
+            staff?.notice(payment)
             if random.next(below: 2) == 0 {
                 payments.append(payment)
             } else {
                 silent.append((payment, step + 150))
             }
         }
-        refunds += order.openRefunds.filter { refund in
-            refund.provider == PaymentRow.external && !refunds.contains { $0.id == refund.id }
+        for refund in order.openRefunds where refund.provider == PaymentRow.external {
+            guard !refunds.contains(where: { $0.id == refund.id }) else { continue }
+            refunds.append(refund)
+            staff?.notice(refund, of: order)
         }
     }
 
@@ -148,8 +158,11 @@ extension ObserveRefund {
 /// Checks the orders with which `HostedCheckout`'s reports of charges were answered.
 struct ChargeCheck {
     private(set) var violations: [Violation] = []
+    /// The refunds that staff have tried to settle as the same money.
+    private let reviewed: Set<RefundID>
 
     init(_ history: NodeHistory) {
+        reviewed = history.sameMoneyRefunds
         // For each payment and charge, when the shop was first told to return the money.
         var refused: [String: UInt64] = [:]
         let reports = history.calls.compactMap { call -> (SettlePayment, NodeHistory.Call)? in
@@ -180,10 +193,12 @@ struct ChargeCheck {
     private mutating func check(_ report: SettlePayment, _ order: OrderView) {
         let paid = order.payments.filter { $0.status == .succeeded }
         let own = paid.filter { $0.reference == report.reference }
+        // After a review, the first payment also shows the reference of the second.
+        if own.count == 2, own.contains(where: { reviewed.contains($0.id.refund) }) { return }
         // Without the flag, a second charge is the shop's own to return.
         let mayBeMissing =
             report.refundsIfUnused == nil
-            || paid.contains { $0.id == report.payment && ($0.reference.isEmpty || $0.amount == 0) }
+            || paid.contains { $0.id == report.payment && $0.amount == 0 }
         let isRecorded = own.count == 1 && own[0].method == HostedCheckout.method
         guard !isRecorded, !(own.isEmpty && mayBeMissing) else { return }
         violations.append(Violation(.chargedOnce, "\(report) is answered with \(order.payments)"))

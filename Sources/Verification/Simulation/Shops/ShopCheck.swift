@@ -20,6 +20,8 @@ struct ShopCheck {
     private var erased: [UInt128: UInt64] = [:]
     private var holds: [HoldID] = []
     private var orders: [OrderID] = []
+    /// The holds of which staff have said that two sellers have reported the same money.
+    private let reviewedHolds: Set<HoldID>
 
     /// A payment that a key has asked for.
     private struct Purchase {
@@ -32,6 +34,8 @@ struct ShopCheck {
 
     /// - Parameter inventory: the state at the log's end.
     init(_ history: NodeHistory, _ inventory: Inventory) {
+        let reviewed = history.sameMoneyRefunds.compactMap { inventory.refund($0)?.payment }
+        reviewedHolds = Set(reviewed.compactMap { inventory.payment($0)?.hold })
         for call in history.calls {
             if case .write(let write) = call.operation { record(write, of: call) }
         }
@@ -131,7 +135,8 @@ struct ShopCheck {
         case (.payOutRefund(let refund, _, _, _), _):
             guard let payment = inventory.refund(refund)?.payment, let purchase = purchases[payment]
             else { return true }
-            return purchase.mayBeCash || purchase.takers.contains(key.owner)
+            let takers = reviewedHolds.contains(purchase.hold) ? sellers[purchase.hold] : nil
+            return purchase.mayBeCash || (takers ?? purchase.takers).contains(key.owner)
         // Only a payment's own seller may report it as failed, unless it is a pay-later order's.
         case (.settlePayment(let report), _) where !report.isPaid && key.issuedKey != nil:
             guard let purchase = purchases[report.payment] else { return true }
