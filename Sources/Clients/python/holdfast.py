@@ -333,9 +333,10 @@ class Order(Seats):
     open_refunds: NotRequired[list[OpenRefund]]
     # When the seats were booked. None if they haven't been.
     confirmed_at: NotRequired[str | None]
-    # True while a payment for the order has an open dispute. Otherwise absent.
+    # True while money that has paid for the order has an open dispute. Otherwise absent.
     disputed: NotRequired[bool]
-    # True if the buyer has won a dispute. The order keeps its seats. Otherwise absent.
+    # True if the buyer has won a dispute about money that has paid for the order. The order keeps
+    # its seats. Otherwise absent.
     dispute_lost: NotRequired[bool]
     # The id of the latest order that has replaced seats of this order. Buyers don't see it if that
     # order is somebody else's, or a reissue.

@@ -336,9 +336,12 @@ export interface Order extends Seats {
   open_refunds?: OpenRefund[];
   /** When the seats were booked. Null if they haven't been. */
   confirmed_at?: string | null;
-  /** True while a payment for the order has an open dispute. Otherwise absent. */
+  /** True while money that has paid for the order has an open dispute. Otherwise absent. */
   disputed?: boolean;
-  /** True if the buyer has won a dispute. The order keeps its seats. Otherwise absent. */
+  /**
+   * True if the buyer has won a dispute about money that has paid for the order. The order keeps
+   * its seats. Otherwise absent.
+   */
   dispute_lost?: boolean;
   /**
    * The id of the latest order that has replaced seats of this order. Buyers don't see it if that

@@ -36,9 +36,10 @@ public struct Order: Decodable, Hashable, Sendable {
     public let openRefunds: [OpenRefund]?
     /// When the seats were booked. Nil if they haven't been.
     public let confirmedAt: Date?
-    /// True while a payment for the order has an open dispute. Otherwise absent.
+    /// True while money that has paid for the order has an open dispute. Otherwise absent.
     public let disputed: Bool?
-    /// True if the buyer has won a dispute. The order keeps its seats. Otherwise absent.
+    /// True if the buyer has won a dispute about money that has paid for the order. The order keeps
+    /// its seats. Otherwise absent.
     public let disputeLost: Bool?
     /// The seats that these seats replace. Absent except in an exchange or a reissue.
     public let exchange: ExchangedSeats?
