@@ -18,7 +18,7 @@ struct SellersDisputeTests {
         var sale = try HostedSale(level: .v14)
         sale.markPaid(method: "cash")
         #expect(sale.dispute(.open) == "done")
-        #expect(sale.world.inventory.log(of: sale.event, after: 0, limit: 9)?.rows.count == 1)
+        #expect(sale.world.inventory.log(of: sale.event, .init(), limit: 9)?.rows.count == 1)
         sale.world.level = .current
         #expect(sale.dispute(.won) == "done")
         #expect(sale.order?.isDisputed == false)
@@ -31,7 +31,7 @@ struct SellersDisputeTests {
         for status in [Dispute.Status.open, .lost, .open, .won, .lost] {
             sale.dispute(status, of: "pi_2")
         }
-        let rows = try #require(sale.world.inventory.log(of: sale.event, after: 0, limit: 9)).rows
+        let rows = try #require(sale.world.inventory.log(of: sale.event, .init(), limit: 9)).rows
         #expect(
             rows.map(\.action.rawValue)
                 == ["payment.disputed", "payment.dispute_lost", "payment.dispute_won"])
