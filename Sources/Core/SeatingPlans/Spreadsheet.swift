@@ -11,6 +11,8 @@ package struct Spreadsheet<Role: Hashable> {
         package let cells: [Role: String]
         /// A cell for each of the header's, also if it has no role. Empty cells are nil.
         package let allCells: [String?]
+        /// The cells as they are written, so also `-` and `N/A`. A short line has fewer.
+        package let writtenCells: [String]
         /// Whether its first cell is a word such as "Total".
         package let beginsLikeTotal: Bool
     }
@@ -100,8 +102,14 @@ package struct Spreadsheet<Role: Hashable> {
             lines.append(
                 Line(
                     number: record.line, cells: columns.compactMapValues { all[$0] }, allCells: all,
-                    beginsLikeTotal: first.isTotalLabel))
+                    writtenCells: cells, beginsLikeTotal: first.isTotalLabel))
         }
+    }
+
+    /// The column that the user means by a name, or by a number from 1.
+    package func column(named name: String) throws(PlanErrors) -> Int {
+        try ColumnOverride(name: name.cellText, column: nil)
+            .column(in: header, besides: [], at: PlanError.Location(field: "header"))
     }
 
     /// The column's name in the header.
