@@ -412,9 +412,10 @@ def test_the_guides_commands_move_a_sale_in_and_all_data_out(
         holdfast venue check {drawn}.json > drawn.txt; cp "$EVENT.csv" orders.csv
         list paged.jsonl "/events/$EVENT/orders?limit=1"; cmp paged.jsonl "$EVENT-orders.jsonl"
         """
-    run("bash", "-euo", "pipefail", "-c", script, cwd=tmp_path, env=os.environ | {
+    output = run("bash", "-euo", "pipefail", "-c", script, cwd=tmp_path, env=os.environ | {
         "PATH": f"{PROGRAMS}:{os.environ['PATH']}", "HOLDFAST_URL": cluster.url,
         "HOLDFAST_KEY_FILE": str(cluster.folder / "admin-key")})
+    assert re.findall(r"(?s)```text\n(.*?)```", guide)[0] in output
     orders, ledger = (list(csv.DictReader(io.StringIO((tmp_path / name).read_text())))
                       for name in ("orders.csv", "ledger.csv"))
     sold = [row for row in orders if row["status"] == "confirmed"]

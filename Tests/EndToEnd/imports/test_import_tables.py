@@ -5,6 +5,7 @@ Each case in `tables/*.txt` is a table between marked lines:
     # its name, and @ with its hall unless that is the usual one
     ! a part of the refusal. If orders follow, the refusal's advice must give them
     > a part of a note
+    + options without which the table is accepted too, but gives other orders
     = an order, with its seats, their prices and its holder
 
 Version 0.5.0 gives the same orders for `harmless.txt`.
@@ -53,20 +54,18 @@ def describe(order: Json) -> str:
 def test_a_table_gives_its_orders_at_once_or_as_its_refusal_advises(
         cluster: Cluster, tmp_path: Path, case: str) -> None:
     title, *lines = case.splitlines()
-    table = "".join(f"{line}\n" for line in lines if line[0] not in "!>=")
-    refusals, notes, orders = ([line[2:] for line in lines if line[0] == mark] for mark in "!>=")
-    hall = title.partition("@")[2]
-    venue = {"name": "Globe", "sections": HALLS[""], "time_zone": "America/New_York"}
-    event = (
-        cluster.make_event("Lear", HALLS[hall], {"*": 4500}) if hall != "new-york"
-        else cluster.make_event("Lear", HALLS[""], {"*": 4500},
-                                venue_id=cluster.ask("POST", "/venues", venue)["venue_id"]))
+    table = "".join(f"{line}\n" for line in lines if line[0] not in "!>+=")
+    refusals, notes, options, orders = (
+        [line[2:] for line in lines if line[0] == mark] for mark in "!>+=")
+    event = cluster.make_event("Lear", HALLS[title.partition("@")[2]], {"*": 4500})
     show = Show(cluster, tmp_path, event)
-    done = attempt(*show.importing(table))
+    done = attempt(*show.importing(table, *["--dry-run"] * len(options)))
     assert done.returncode == (1 if refusals else 0), done.stdout
     assert all(text in done.stdout for text in refusals + notes), done.stdout
+    if options:
+        show.load(table, *shlex.split(options[0]))
     if refusals and orders:
         assert not show.orders()
-        advice = re.findall(r"(?m)^.*?`(--column .*?)`", done.stdout)
+        advice = re.findall(r"(?m)^.*?`(--(?:column|skip) .*?)`", done.stdout)
         show.load(table, *shlex.split(" ".join(advice)))
     assert sorted(map(describe, show.orders().values())) == orders

@@ -23,7 +23,8 @@ extension ParsedArguments {
     package var allowsQuestions: Bool { isStandardInputTerminal && !has("--yes") }
 }
 
-private func awaitYes(to question: String) throws(CommandError) {
+/// Asks a question at the terminal. Throws unless the answer is yes.
+package func awaitYes(to question: String) throws(CommandError) {
     writeToStandardError("\(question) Type yes to continue: ")
     guard readLine()?.lowercased() == "yes" else { throw CommandError("Nothing was done.") }
 }

@@ -30,7 +30,7 @@ struct ImportPlan {
     private let sale: Sale
     private let exchanged: Set<String>
 
-    /// - Parameter void: the table's lines that aren't paid, with their orders' numbers.
+    /// - Parameter void: the table's lines that are unpaid or skipped, with their orders' numbers.
     init(_ table: [SoldOrder], void: [SoldOrder], _ sale: Sale) {
         self.sale = sale
         exchanged = sale.orders.exchangedIDs

@@ -14,6 +14,10 @@ struct OrderImport {
         var event: String
         var file: String
         var columns: [ColumnChoice]
+        var skips: [String]
+        var expectedSeats: Int?
+        var expectedTotal: String?
+        var allowsQuestions: Bool
         var isDryRun: Bool
         var sendsMail: Bool
         var form: ParsedArguments.Form
@@ -35,14 +39,24 @@ struct OrderImport {
             description: """
                 FILE is a CSV table with a line for each seat or for each order, under a header such
                 as Order,Seat,Amount,Name,Email. It may also come from `holdfast order list --csv`.
-                Nothing is booked if a line is bad, or if an ignored column contradicts the others.
                 No card is charged, and the ledger shows the method `import`.
+
+                Give the old system's figures with --expect-seats and --expect-total, because the
+                import can't know what other columns mean. It shows their values. Unless both
+                figures match, it refuses on evidence such as "cancelled", and asks at a terminal.
+                Nothing is booked if a line is bad, or if a figure differs.
 
                 If the import is interrupted, its seats stay off sale. Run it again, and it books
                 the remaining orders. See MovingIn.md in the manual.
                 """,
             parameters: [
                 .positional("EVENT"), .positional("FILE", "the table; `-` reads standard input"),
+                .option("--expect-seats N", "how many seats the old system has sold"),
+                .option("--expect-total AMOUNT", "what was paid for them, such as 1250.00"),
+                .option(
+                    "--skip COLUMN=VALUE",
+                    "leave out the lines with this value. `COLUMN=` leaves out those without one"
+                ).repeatable,
                 .option("--dry-run", "check the table, show a few orders, and change nothing"),
                 .option(
                     "--column NAME=ROLE",
@@ -50,15 +64,24 @@ struct OrderImport {
                     "The roles are \(ColumnChoice.roles)"
                 ).repeatable,
                 .option("--mail", "have `holdfast mail` send the buyers their new tickets"),
+                .yes,
             ],
             examples: [
                 "holdfast order import evt_… sold.csv --dry-run",
-                "holdfast order import evt_… sold.csv --mail",
+                "holdfast order import evt_… sold.csv --expect-seats 50 --expect-total 1250.00",
+                "holdfast order import evt_… sold.csv --skip Night=Friday --mail",
             ]
         ) { arguments in
+            if let skip = arguments.values("--skip").first(where: { !$0.contains("=") }) {
+                throw CommandError.misused("--skip \(skip) must be COLUMN=VALUE")
+            }
             let options = Options(
                 event: arguments.positionals[0], file: arguments.positionals[1],
                 columns: try ColumnChoice.parse(arguments.values("--column")),
+                skips: arguments.values("--skip"),
+                expectedSeats: try arguments.integer("--expect-seats"),
+                expectedTotal: arguments.value("--expect-total"),
+                allowsQuestions: arguments.allowsQuestions,
                 isDryRun: arguments.has("--dry-run"), sendsMail: arguments.has("--mail"),
                 form: arguments.form)
             try OrderImport(options: options, client: OrganizerClient(arguments)).run()
@@ -67,49 +90,96 @@ struct OrderImport {
 
     func run() throws {
         let file = try readFile(options.file == "-" ? "/dev/stdin" : options.file)
-        let event = try client.read(eventPath + "?consistency=linearizable").document ?? .null
-        let hall = HallSeats(
-            try client.read(eventPath + "/seatmap?consistency=linearizable").document ?? .null)
+        var (event, hall) = try readEvent()
+        let expected = try ExpectedTotals(
+            seats: options.expectedSeats, total: options.expectedTotal, in: event.currency)
         let table = try readTable(file, for: event, hall)
-        let fence = try ImportFence(client, event, hall)
-        let sale = try readSale(event, hall, fence, table.orders)
-        let plan = ImportPlan(table.orders, void: table.voidLines, sale)
-        Self.report(table.notes + plan.notes)
-        guard table.errors.isEmpty, plan.errors.isEmpty else {
-            throw failure(table.errors + plan.errors)
+        try check(table, in: file, against: expected)
+        var work = try prepare(table, event, hall)
+        Self.report(work.plan.notes)
+        if !options.isDryRun, options.allowsQuestions, !expected.confirm(table),
+            !work.plan.orders.isEmpty
+        {
+            try ask(about: table, work.plan)
+            // The sale has gone on while the user was thinking.
+            (event, hall) = try readEvent()
+            work = try prepare(table, event, hall)
         }
-        guard !table.orders.isEmpty else {
-            throw failure([PlanError(line: nil, "the table has no sold seats")])
-        }
-        if !plan.orders.isEmpty { try fence.checkEvent(at: SystemClock.wallNow()) }
         if !options.isDryRun {
             do {
-                try book(plan, of: table.orders, sale, fence)
+                try book(work.plan, of: table.orders, work.sale, work.fence)
             } catch {
                 throw CommandError(
                     "\(error)\nThe import is incomplete. Run it again to continue.")
             }
         }
-        printSummary(plan, event.currency)
+        printSummary(work.plan, event.currency)
     }
 
     // MARK: checking
+
+    private func readEvent() throws -> (JSONValue, HallSeats) {
+        let event = try client.read(eventPath + "?consistency=linearizable").document
+        let map = try client.read(eventPath + "/seatmap?consistency=linearizable").document
+        return (event ?? .null, HallSeats(map ?? .null))
+    }
 
     private func readTable(_ file: [UInt8], for event: JSONValue, _ hall: HallSeats) throws
         -> OrderTable
     {
         do {
-            let (table, contradictions) = try OrderTable.read(
-                file, choices: options.columns, for: EventOverview(event), hall)
-            guard !contradictions.isEmpty else { return table }
-            // The table's other errors may only follow from the wrong reading.
-            Self.report(table.notes)
-            throw failure(contradictions)
+            return try OrderTable(
+                file, choices: options.columns, skips: options.skips, for: EventOverview(event),
+                hall)
         } catch let error as PlanErrors {
             throw failure(error.errors)
         } catch let fault as PlanError {
             throw failure([fault])
         }
+    }
+
+    /// Shows how the table was read, and throws if the figures or other evidence speak against it.
+    private func check(_ table: OrderTable, in file: [UInt8], against expected: ExpectedTotals)
+        throws
+    {
+        Self.report(table.notes)
+        for line in table.ignoredValues.compactMap(\.summary) { writeToStandardError(line + "\n") }
+        guard !expected.confirm(table) else {
+            let finding = CrossCheck(table).first?.finding
+            return Self.report(finding.map { ["both figures match, despite \($0)"] } ?? [])
+        }
+        // The table's other errors may only follow from a wrong reading, and they spoil its totals.
+        let difference = table.errors.isEmpty ? expected.difference(from: table) : nil
+        let faults =
+            table.idleSkips + table.contradictions(in: file) + [difference].compactMap(\.self)
+        guard faults.isEmpty else { throw failure(faults) }
+    }
+
+    /// Finds what is left to book, and throws if a line or the event prevents it.
+    private func prepare(_ table: OrderTable, _ event: JSONValue, _ hall: HallSeats) throws
+        -> (plan: ImportPlan, sale: ImportPlan.Sale, fence: ImportFence)
+    {
+        let fence = try ImportFence(client, event, hall)
+        let sale = try readSale(event, hall, fence, table.orders)
+        let plan = ImportPlan(table.orders, void: table.voidLines + table.skippedLines, sale)
+        guard table.errors.isEmpty, plan.errors.isEmpty else {
+            Self.report(plan.notes)
+            throw failure(table.errors + plan.errors)
+        }
+        guard !table.orders.isEmpty else {
+            Self.report(plan.notes)
+            throw failure([PlanError(line: nil, "the table has no sold seats")])
+        }
+        if !plan.orders.isEmpty { try fence.checkEvent(at: SystemClock.wallNow()) }
+        return (plan, sale, fence)
+    }
+
+    private func ask(about table: OrderTable, _ plan: ImportPlan) throws {
+        let earlier =
+            plan.imported.isEmpty
+            ? "" : ", including orders that are already imported (\(plan.imported.count))"
+        try awaitYes(
+            to: "The table has \(table.figures)\(earlier). Are these the old system's figures?")
     }
 
     private func readOrders() throws -> [OrderState] {

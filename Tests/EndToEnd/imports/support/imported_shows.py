@@ -47,10 +47,10 @@ class Show:
     def load(self, table: str | bytes, *flags: str) -> str:
         return str(run(*self.importing(table, *flags)))
 
-    def refusal(self, table: str) -> str:
+    def refusal(self, table: str, *flags: str) -> str:
         """The output of an import that must fail without any change."""
         before = self.state()
-        done = attempt(*self.importing(table))
+        done = attempt(*self.importing(table, *flags))
         assert done.returncode == 1 and self.state() == before, done.stdout
         return str(done.stdout)
 
@@ -78,10 +78,10 @@ class Show:
         return self.ask("POST", f"/reservations/{hold['hold_id']}/commit",
                         {"payment_token": "tok_visa"})
 
-    def crash(self, table: str, after_writes: int) -> bool:
+    def crash(self, table: str, after_writes: int, *flags: str) -> bool:
         """Kills an import once so many writes have arrived. False if it needed fewer."""
         with stalling(self.cluster.url, after_writes) as (url, stalled), running(
-                *self.importing(table, url=url), stderr=subprocess.DEVNULL) as process:
+                *self.importing(table, *flags, url=url), stderr=subprocess.DEVNULL) as process:
             wait_until(lambda: stalled.is_set() or process.poll() is not None, "the import")
             assert stalled.is_set() or process.returncode == 0
             return stalled.is_set()

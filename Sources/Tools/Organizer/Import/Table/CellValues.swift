@@ -11,6 +11,8 @@ enum TicketState {
     /// Partly paid, or partly refunded.
     case partial
 
+    var isUnsold: Bool { [.cancelled, .unpaid, .failed, .pending].contains(self) }
+
     private static let vocabularies: [(state: Self, words: Vocabulary)] = [
         (.partial, .partly), (.cancelled, .cancelled), (.unpaid, .unpaid), (.failed, .failed),
         (.pending, .pending), (.paid, .paid), (.uneventful, .uneventful),
@@ -70,7 +72,8 @@ enum TicketState {
     }
 }
 
-/// A date, a time of day, or both, in an unknown time zone.
+/// A date, a time of day, or both, in an unknown time zone. It lets `show:VALUE` match two
+/// spellings of one start, and recognizes the date under "Cancelled at".
 struct CellTime {
     /// Days since 1970. `01/02/2031` has two readings, and `19:30` has none.
     let days: [Int64]
@@ -123,29 +126,6 @@ struct CellTime {
             }
         }
         if days.isEmpty, minute == nil || !date.isEmpty { return nil }
-    }
-
-    /// Reads a date that has a month's name, but no year.
-    init?(_ text: String, in year: Substring) {
-        guard text.contains(where: \.isLetter) else { return nil }
-        self.init("\(year) \(text)")
-    }
-
-    /// Whether all that this says is true of a complete time.
-    func mayBe(_ other: Self) -> Bool {
-        (minute == nil || minute == other.minute)
-            && (days.isEmpty || days.contains { other.days.contains($0) })
-    }
-
-    /// How many minutes a zone must be from UTC for a show's start to read like this. Nil if no
-    /// zone is that far. For a date alone, the show must start after 09:00 in that zone.
-    func zoneDistance(from start: WallTime) -> Int64? {
-        let utc = start.rawValue / 60_000
-        return (days.isEmpty ? [utc / 1_440, utc / 1_440 - 1] : days).map { day in
-            let since = utc - day * 1_440
-            if let minute { return abs(minute - since) }
-            return since < 0 ? 540 - since : max(0, since - 1_439)
-        }.filter { $0 <= 13 * 60 }.min()
     }
 }
 

@@ -64,7 +64,6 @@ extension CrossCheck {
             && !readsPayments && paid.isEmpty
         var found = (rest + paid).compactMap(ownPrices) + paid.compactMap { otherPayment($0, all) }
         if mayBeListPrice { found += discounts.compactMap { deduction($0, all, as: .discount) } }
-        if mayBeListPrice { found += rest.reversed().compactMap(lowerPrices) }
         found += refunds.compactMap { deduction($0, all, as: .refunded) }
         return found.first ?? debts.compactMap(debt).first
     }
@@ -98,11 +97,10 @@ extension CrossCheck {
         }
         // An empty cell has its own error, which also prevents the import.
         guard sale.line.cells[table.moneyColumn] != nil else { return nil }
-        let choices = roles.map { table.choice(table.sheet.columns[table.moneyColumn], $0) }
-        let options = choices.map { "\($0) \($0.purpose)" }.joined(separator: ", or ")
+        let index = table.sheet.columns[table.moneyColumn]
         return Contradiction(
-            error: table.sheet.makeError(
-                sale.line, table.moneyColumn, "is ambiguous. Add \(options)"), remedy: choices[0])
+            finding: table.sheet.makeError(sale.line, table.moneyColumn, "is ambiguous"),
+            remedies: roles.map { .column(table.choice(index, $0)) })
     }
 
     /// Finds an order with the price of all its seats on each line, such as 135.00 three times.
@@ -243,23 +241,6 @@ extension CrossCheck {
             amounts.column.isNamed(.price) && !amounts.column.isNamed(.total) ? [.price] : [.amount]
         return contradiction(
             amounts.column, sale, booking(of: sale), roles: isRepeated(amounts) ? both : single)
-    }
-
-    /// Finds amounts under an unknown header that are below the price, but too high for fees.
-    private func lowerPrices(_ amounts: Amounts) -> Contradiction? {
-        let cells = amounts.column.cells
-        let hasDecimals = cells.contains { $0.text.contains(where: ".,".contains) }
-        // A net amount is the same for lines with one price.
-        let varies = Set(amounts.values.values).count > Set(table.sales.map(\.amount)).count
-        guard !table.hasDeductions, cells.count == table.sales.count,
-            !amounts.column.isNamed(.listPrice),
-            amounts.agreesSomewhere || hasDecimals && (varies || amounts.column.isNamed(.price)),
-            cells.allSatisfy({ amounts[$0.sale] ?? .max <= $0.sale.amount }),
-            cells.contains(where: { amounts[$0.sale] ?? 0 >= max(1, $0.sale.amount / 2) })
-        else { return nil }
-        return table.sales.first { !readings(of: $0).contains(amounts[$0] ?? 0) }.map {
-            contradiction(amounts.column, $0, booking(of: $0), roles: [.amount, .discount])
-        }
     }
 
     /// Finds a refund or a discount, unless other values show that it is already deducted.

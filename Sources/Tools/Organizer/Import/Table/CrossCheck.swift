@@ -1,20 +1,13 @@
 import CommandSupport
-import Primitives
 import SeatingPlans
-import SystemIO
 
-/// Compares a table's reading with the columns that it has ignored.
+/// Looks for evidence against a table's reading in the columns that it has ignored.
 ///
-/// Each such column is read as a show, a state, seats, an order number and an amount in turn. If
-/// that gives other orders, the import refuses. A header alone never causes that. It only decides
+/// Evidence is a word such as "cancelled", or numbers that add up to other orders. A date, a time
+/// or an unknown word is none, because only the user can tell "Night: Friday" from "Class: 3B". The
+/// import shows those as `ColumnValues`. A header alone is no evidence either. It only decides
 /// between readings that the values allow, because a 2 may be two tickets, or gate 2.
 struct CrossCheck {
-    struct Contradiction {
-        let error: PlanError
-        /// The most likely of the options that the error names.
-        let remedy: ColumnChoice?
-    }
-
     typealias Sale = OrderTable.SoldLine
 
     struct Column {
@@ -37,6 +30,19 @@ struct CrossCheck {
         func isOnly(_ name: Vocabulary, with others: Vocabulary...) -> Bool {
             isNamed(name)
                 && words.allSatisfy { word in (others + [name]).contains { $0.has(word) } }
+        }
+
+        /// "No" under "Paid" means unpaid, but under "Paid by card" it only says how the buyer has
+        /// paid. Likewise, a date under "Cancel by" is no cancellation.
+        var isQualified: Bool {
+            guard TicketState(header) == .paid else {
+                return words.last == "by" && !header.lowercased().hasSuffix("ed by")
+            }
+            let neutral: [Vocabulary] = [.paid, .state, .yes, .no]
+            return words.contains("online")
+                || words.drop { !Vocabulary.paid.has($0) }.contains { word in
+                    !["in", "flag"].contains(word) && !neutral.contains { $0.has(word) }
+                }
         }
     }
 
@@ -75,99 +81,44 @@ struct CrossCheck {
     }
 
     /// - Parameter roles: the readings that would settle it, with the most likely one first.
-    /// - Parameter edit: what to change in the table, if no role settles it.
     func contradiction(
-        _ column: Column, _ sale: Sale, _ finding: String, roles: [OrderColumn] = [],
-        shows: [String] = [], edit: String = "Correct the table"
+        _ column: Column, _ sale: Sale, _ finding: String, roles: [OrderColumn] = []
     ) -> Contradiction {
-        let choices =
-            roles.map { table.choice(column.index, $0) }
-            + shows.map { table.choice(column.index, .show, show: $0) }
-        let options = choices.map { "\($0) \($0.purpose)" }.joined(separator: ", or ")
-        let message =
-            "\(finding). \(choices.isEmpty ? edit : "Add \(options)"). If the column doesn't "
-            + "matter, add \(table.choice(column.index, nil))"
-        return Contradiction(
-            error: table.sheet.makeError(sale.line, at: column.index, message),
-            remedy: choices.first)
+        Contradiction(
+            finding: table.sheet.makeError(sale.line, at: column.index, finding),
+            remedies: roles.map { .column(table.choice(column.index, $0)) },
+            dismissal: table.choice(column.index, nil))
     }
 
     // MARK: the show and the state
 
+    /// Finds another title beside this event's own, under a header such as "Event".
     private func otherShow(_ column: Column) -> Contradiction? {
-        let isNamed = column.isOnly(.show, with: .showDetail) && column.words != ["session", "id"]
-        guard let start = table.event.startsAt.wallTime, let first = column.cells.first,
-            isNamed || !column.isNamed(.order, .refund)
+        guard column.isOnly(.show, with: .showDetail), let name = table.event.name?.lowercased(),
+            let own = column.cells.first(where: { $0.text.lowercased() == name }),
+            let other = column.cells.first(where: { !$0.text.lowercased().contains(name) })
         else { return nil }
-        var values = [String]()
-        var keys = Set<String>()
-        var seen: Set<String> = []
-        for (_, text) in column.cells where seen.insert(text).inserted {
-            if keys.insert(ColumnChoice.key(ofShow: text)).inserted { values.append(text) }
-            // No series has so many shows.
-            if values.count > 1_000 { return nil }
-        }
-        let times = values.compactMap { CellTime($0) ?? CellTime($0, in: start.text.prefix(4)) }
-        let name = table.event.name?.lowercased()
-        var own = values.filter { $0.lowercased() == name }
-        if let name, own.isEmpty, column.cells.count == table.sales.count {
-            let similar = values.filter { $0.lowercased().hasPrefix(name + " ") }
-            if similar.count == 1 { own = similar }
-        }
-        if times.count == values.count {
-            // Unlike orders, shows start at a quarter of an hour, and not only before this show.
-            let lastWeek = start.rawValue / 86_400_000 - 7
-            let shareMinute = times.allSatisfy { $0.minute != nil && $0.minute == times[0].minute }
-            let areStarts =
-                shareMinute
-                || times.allSatisfy { time in
-                    time.minute?.isMultiple(of: 15) ?? time.days.contains { $0 >= lastWeek }
-                }
-            let distances = times.map { $0.zoneDistance(from: start) ?? .max }
-            let isNearUTC = table.event.timeZone?.hasPrefix("Europe") ?? true
-            let distanceMax: Int64 = isNamed || shareMinute || !isNearUTC ? .max - 1 : 180
-            // A matinee in the venue's zone may read like the evening's show in UTC.
-            let local = table.event.timeZone.flatMap { localTime(start, in: $0) }
-                .flatMap { CellTime(String($0.prefix("2031-01-16 19:30".count))) }
-            func rank(_ index: Int) -> Int64 {
-                guard let local, times[index].mayBe(local) else { return distances[index] }
-                return -1
-            }
-            own = values.indices.filter { rank($0) <= distanceMax && (isNamed || areStarts) }
-                .sorted { rank($0) < rank($1) }.map { values[$0] }
-            if isNamed, own.isEmpty, !times[0].days.isEmpty {
-                return contradiction(
-                    column, first.sale, "isn't this event's start, \(start.text)",
-                    edit: "Check that the table is for this event")
-            }
-        }
-        guard values.count > 1, isNamed || !own.isEmpty else { return nil }
-        let shows = Array((own.isEmpty ? values : own).prefix(3))
-        return column.cells.first { $0.text != shows[0] }.map {
-            contradiction(column, $0.sale, "the table has \(values.count) shows", shows: shows)
-        }
+        var found = contradiction(column, other.sale, "isn't this show")
+        found.remedies = [.column(table.choice(column.index, .show, show: own.text))]
+        return found
     }
 
     private func otherState(_ column: Column) -> Contradiction? {
-        let states = table.states(in: column.index)
         let values = Set(column.cells.map(\.text))
+        let states =
+            column.isQualified
+            ? TicketState.all(in: values, under: "") : table.states(in: column.index)
         let isNamed = column.isOnly(.state, with: .filler, .paid)
-        let hasPaid = states.values.contains(.paid) || values.contains("OK") && !isNamed
+        let hasPaid = states.values.contains(.paid) || values.contains("OK")
         // A "Pickup status" may also be completed or pending.
         let isAboutPayment =
             isNamed || hasPaid && !column.isNamed(.state)
             || values.contains { $0.lowercased() == "paid" }
-        // Under "Payment" alone, unknown words are methods, and under "State" they are places.
-        let isStatus =
-            column.words.contains { $0.contains("sta") || $0 == "etat" }
-            && ![["state"], ["estado"], ["stato"]].contains(column.words)
-        let mustBeKnown = isNamed && isStatus || column.isNamed(.state) && hasPaid
         let isRequired = TicketState(column.header) == .paid
-        let found = table.sales.first { sale in
-            let text = sale.line.allCells[column.index]
-            let state = states[text ?? ""]
-            if column.isNamed(.nearSubject), state != .cancelled { return false }
-            return switch state {
+        let sale = table.sales.first { sale in
+            let text = sale.line.allCells[column.index] ?? ""
+            if column.isNamed(.nearSubject), states[text] != .cancelled { return false }
+            return switch states[text] {
             // Beside "Refunded at", the refund's amount says whether the buyer keeps the seats.
             case .cancelled: !column.isNamed(.refund) || !table.hasRefund(sale.line)
             case .unpaid: sale.amount > 0 || !isRequired
@@ -175,18 +126,27 @@ struct CrossCheck {
             case .partial:
                 (isAboutPayment || column.isNamed(.refund)) && !table.hasRefund(sale.line)
             case .paid, .uneventful: false
-            case nil:
-                mustBeKnown && values.count > 1 && text != nil
-                    || column.isNamed(.state) && Vocabulary.cancelled.isIn(text?.plainWords ?? [])
+            case nil: column.isNamed(.state) && Vocabulary.cancelled.isIn(text.plainWords)
             }
         }
-        guard let found else { return nil }
+        guard let sale else { return nil }
         let isReadable = column.cells.allSatisfy {
             states[$0.text] != nil && (states[$0.text] != .partial || table.hasRefund($0.sale.line))
         }
-        return contradiction(
-            column, found, "the line would be booked as paid", roles: isReadable ? [.status] : [],
-            edit: "Write paid, pending or cancelled in each of the column's cells")
+        var found = contradiction(
+            column, sale, "the line would be booked as paid", roles: isReadable ? [.status] : [])
+        // A partly refunded buyer keeps their seats. Skipping a return would leave its sale.
+        let text = sale.line.allCells[column.index] ?? ""
+        if !isReadable, !Vocabulary.partly.isIn(text.plainWords), !mayBeReturn(sale) {
+            found.remedies = [.skip(table.skip(column.index, text))]
+        }
+        return found
+    }
+
+    private func mayBeReturn(_ sale: Sale) -> Bool {
+        table.signedMoney(in: sale.line) < 0
+            || table.salesByOrder[sale.order].count { $0.tickets[0].seat == sale.tickets[0].seat }
+                > 1
     }
 
     private func otherCurrency(_ column: Column) -> Contradiction? {
@@ -247,16 +207,21 @@ struct CrossCheck {
         }
     }
 
+    /// Finds a seat that wouldn't be booked. Under a header such as "Original seat" or "Companion",
+    /// it counts only if the line has paid for one more seat.
     private func otherSeats(_ column: Column) -> Contradiction? {
-        let isLast = column.isNamed(.last)
-        let isNamed = column.words.contains { OrderColumn.meaning($0, $0)?.role == .seat }
-        guard !isLast || isNamed || column.words.count == 1 else { return nil }
+        let others = column.words.filter { OrderColumn.meaning($0, $0)?.role != .seat }
+        let qualifiers = others.filter { $0 != "id" && !Vocabulary.numberDetail.has($0) }
+        let isLast = !qualifiers.isEmpty && qualifiers.allSatisfy(Vocabulary.last.has)
+        let isNamed = others != column.words && qualifiers.isEmpty
         return column.cells.first { sale, text in
+            let count = sale.tickets.count
+            let isPaid = isPrice(sale.amount, of: count + 1) && !isPrice(sale.amount, of: count)
             // Short ids such as 7 or 3-4 may be anything.
             let hints = [isNamed, text.contains("-"), text.contains(where: \.isLetter)]
-            guard isLast || hints.count(where: \.self) > 1,
-                !column.words.contains("id") || text.contains("-")
-            else { return false }
+            guard isLast || (isNamed || isPaid) && hints.count(where: \.self) > 1 else {
+                return false
+            }
             let seat =
                 isLast || !text.contains("-")
                 ? table.hall.seat(text, besides: sale.tickets[0].seat) : text
@@ -264,8 +229,7 @@ struct CrossCheck {
                 && !table.orders[sale.order].tickets.contains { $0.seat == seat }
         }.map {
             contradiction(
-                column, $0.sale, "this seat would stay on sale", roles: isLast ? [.lastSeat] : [],
-                edit: "List all of the buyer's seats in one column")
+                column, $0.sale, "this seat would stay on sale", roles: isLast ? [.lastSeat] : [])
         }
     }
 
@@ -287,10 +251,9 @@ struct CrossCheck {
             sale.line.cells[.row] != nil, table.sales.allSatisfy(costsLikeRange),
             !table.isChosen(.seat), !table.isChosen(.seatID)
         else { return nil }
-        let range = table.choice(index, .seat)
-        let id = table.choice(index, .seatID)
-        let message = "add \(range) if this is a range of seats, or \(id) if it is one seat"
-        return Contradiction(error: table.sheet.makeError(sale.line, .seat, message), remedy: range)
+        return Contradiction(
+            finding: table.sheet.makeError(sale.line, .seat, "may be a range of seats, or one id"),
+            remedies: [.seat, .seatID].map { .column(table.choice(index, $0)) })
     }
 
     /// Without order numbers, a total that stands on three lines would be booked three times.

@@ -23,8 +23,8 @@ extension OrderTable {
                 return []
             }
             return orders.compactMap { lines in
-                guard let state = states[lines[0].allCells[index] ?? ""],
-                    [.cancelled, .unpaid, .failed, .pending].contains(state)
+                guard states[lines[0].allCells[index] ?? ""]?.isUnsold == true,
+                    !lines.dropFirst().allSatisfy(isSkipped)
                 else { return nil }
                 return sheet.makeError(
                     lines[1], at: index, "is empty; repeat the order's status, or write paid")

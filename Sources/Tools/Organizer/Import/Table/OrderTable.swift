@@ -26,11 +26,13 @@ struct OrderTable {
     private(set) var orders: [SoldOrder] = []
     /// The lines whose status isn't `paid`, each as an order without tickets.
     private(set) var voidLines: [SoldOrder] = []
+    /// The same for the lines that `--skip` leaves out.
+    private(set) var skippedLines: [SoldOrder] = []
     private(set) var errors: [PlanError]
     private(set) var notes: [String] = []
     private(set) var sales: [SoldLine] = []
     private(set) var salesByOrder: [[SoldLine]] = []
-    /// How many of each order's seats are unpaid or for another show, by its number.
+    /// How many of each order's seats are unpaid, skipped or for another show, by its number.
     private(set) var leftOut: [String: Int] = [:]
 
     let sheet: Spreadsheet<OrderColumn>
@@ -45,7 +47,8 @@ struct OrderTable {
     let seatsRepeatRows: Bool
     /// The columns with a guest's name or its parts, for lines that name no buyer.
     private(set) var guestColumns: [Int] = []
-    private let choices: [ColumnChoice]
+    let choices: [ColumnChoice]
+    let skips: [LineSkip]
     private(set) var statusColumns: [(index: Int, states: [String: TicketState])] = []
     private var indexByNumber: [String: Int] = [:]
     /// What each order cost, by its number, if the table has totals and not prices.
@@ -62,26 +65,13 @@ struct OrderTable {
     ]
     private static let deductions: [OrderColumn] = [.discount, .refunded, .orderRefunded]
 
-    /// Reads the table, and finds the ignored columns that contradict that reading. After each one,
-    /// it reads the table again as advised, so that the options in the errors work together.
-    static func read(
-        _ file: [UInt8], choices: [ColumnChoice], for event: EventOverview, _ hall: HallSeats,
-        roundsLeft: Int = 8
-    ) throws -> (table: Self, contradictions: [PlanError]) {
+    /// - Parameter skips: the values of `--skip`, as they were typed.
+    init(
+        _ file: [UInt8], choices: [ColumnChoice], skips: [String], for event: EventOverview,
+        _ hall: HallSeats
+    ) throws {
         let sheet = try Spreadsheet(
             file, choices: choices.map { ($0.name, $0.role) }, meaning: OrderColumn.meaning)
-        let table = try Self(sheet, choices, for: event, hall)
-        guard let found = CrossCheck(table).first else { return (table, []) }
-        guard let remedy = found.remedy, roundsLeft > 0 else { return (table, [found.error]) }
-        let next = try? read(
-            file, choices: remedy.added(to: choices), for: event, hall, roundsLeft: roundsLeft - 1)
-        return (table, [found.error] + (next?.contradictions ?? []))
-    }
-
-    private init(
-        _ sheet: Spreadsheet<OrderColumn>, _ choices: [ColumnChoice], for event: EventOverview,
-        _ hall: HallSeats
-    ) throws(PlanError) {
         let has = { (column: OrderColumn) in sheet.columns[column] != nil }
         guard has(.seatID) || has(.seat) || has(.section) else {
             throw PlanError(
@@ -98,6 +88,7 @@ struct OrderTable {
         }
         self.sheet = sheet
         self.choices = choices
+        self.skips = try skips.map { try LineSkip($0, in: sheet) }
         self.event = event
         self.hall = hall
         errors = sheet.errors
@@ -119,6 +110,7 @@ struct OrderTable {
         }
         settleAmounts(Dictionary(lines.map { ($0.number, $0) }) { first, _ in first })
         if !voidLines.isEmpty { notes.append("lines that aren't paid: \(voidLines.count)") }
+        notes += skipNotes
         errors += missingStatuses + implausibilities
     }
 
@@ -137,7 +129,7 @@ struct OrderTable {
         return ColumnChoice(name: typed ?? (isUsable ? name : "\(number)"), role: role, show: show)
     }
 
-    private func role(at index: Int) -> OrderColumn? {
+    func role(at index: Int) -> OrderColumn? {
         if let position = sheet.chosenColumns.firstIndex(of: index) {
             return choices[position].role
         }
@@ -200,8 +192,14 @@ struct OrderTable {
         let shows = zip(sheet.chosenColumns, choices).compactMap { index, choice in
             choice.show.map { (index: index, key: ColumnChoice.key(ofShow: $0)) }
         }
+        let lines = sheet.lines.filter { !isTotal($0) }
+        skippedLines = lines.filter(isSkipped).compactMap { leaveOut($0) }
+        let kept = lines.filter { !isSkipped($0) }
+        let statusCounts = statusColumns.map { column in
+            Dictionary(kept.map { ($0.allCells[column.index]?.lowercased() ?? "", 1) }) { $0 + $1 }
+        }
         var otherShowCount = 0
-        for line in sheet.lines where !isTotal(line) {
+        for line in kept {
             do throws(PlanError) {
                 if let show = shows.first(where: { line.allCells[$0.index] == nil }) {
                     throw sheet.makeError(line, at: show.index, "is empty; name the line's show")
@@ -209,7 +207,7 @@ struct OrderTable {
                 let isOwn = shows.allSatisfy {
                     line.allCells[$0.index].map(ColumnChoice.key) == $0.key
                 }
-                let state = isOwn ? try state(of: line) : nil
+                let state = isOwn ? try state(of: line, statusCounts) : nil
                 if state == .paid {
                     sold.append(line)
                     continue
@@ -224,16 +222,21 @@ struct OrderTable {
                             + "stay on sale"
                     )
                 }
-                let tickets = (try? tickets(in: line)) ?? []
-                guard let number = try? number(in: line, tickets) else { continue }
-                leftOut[number, default: 0] += tickets.count
-                if isOwn { voidLines.append(SoldOrder(number: number, line: line.number)) }
+                if let order = leaveOut(line), isOwn { voidLines.append(order) }
             } catch {
                 errors.append(error)
             }
         }
         if otherShowCount > 0 { notes.append("lines of other shows: \(otherShowCount)") }
         return isExport || returns.isEmpty ? sold : remove(returns, from: sold)
+    }
+
+    /// Counts the line's seats as left out, and returns its order without tickets.
+    private mutating func leaveOut(_ line: Line) -> SoldOrder? {
+        let tickets = (try? tickets(in: line)) ?? []
+        guard let number = try? number(in: line, tickets) else { return nil }
+        leftOut[number, default: 0] += tickets.count
+        return SoldOrder(number: number, line: line.number)
     }
 
     /// A line that begins with "Sum" may still be an order, because that is also a surname.
@@ -246,31 +249,39 @@ struct OrderTable {
     }
 
     /// A line is paid only if none of its statuses says otherwise.
-    private func state(of line: Line) throws(PlanError) -> TicketState {
-        var unknown: Int?
-        for (index, states) in statusColumns {
-            let state = states[line.allCells[index] ?? ""]
-            if let text = line.allCells[index], !isChosen(.status),
-                state == .paid || state == .failed || state == .pending,
+    /// - Parameter counts: how many lines have each value, in lower case, for each status column.
+    private func state(of line: Line, _ counts: [[String: Int]]) throws(PlanError) -> TicketState {
+        var unknown: PlanError?
+        for ((index, states), counts) in zip(statusColumns, counts) {
+            let text = line.allCells[index] ?? ""
+            let state = states[text]
+            func error(_ advice: String) -> PlanError {
+                let message = "is unknown; write paid, pending or cancelled. \(advice)"
+                return sheet.makeError(line, at: index, message)
+            }
+            if !text.isEmpty, !isChosen(.status), [.paid, .failed, .pending].contains(state),
                 !Self.certainStatuses.contains(text.lowercased())
             {
-                throw sheet.makeError(
-                    line, at: index,
-                    "is unknown; write paid, pending or cancelled. To read it as "
-                        + "\(state == .paid ? "paid" : "unpaid"), add \(choice(index, .status))")
+                let unsold = Set(states.filter { $1.isUnsold }.keys.map { $0.lowercased() })
+                let count = unsold.reduce(0) { $0 + counts[$1, default: 0] }
+                throw error(
+                    "To read it as \(state == .paid ? "paid" : "unpaid"), add "
+                        + "\(choice(index, .status)) \(leavesOut(count))")
             }
             switch state {
             case .paid: break
             case .cancelled, .unpaid, .failed, .pending: return state ?? .pending
             case .uneventful where isChosen(.status), .partial where hasRefund(line): break
-            case .uneventful, .partial, nil: if line.allCells[index] != nil { unknown = index }
+            case .uneventful, .partial, nil:
+                guard !text.isEmpty else { continue }
+                unknown = error(
+                    "If it means that the seats aren't sold, add \(skip(index, text)) "
+                        + "\(leavesOut(counts[text.lowercased(), default: 0])). If the column "
+                        + "doesn't matter, add \(choice(index, nil)) \(leavesOut(0))")
             }
         }
-        guard let unknown else { return .paid }
-        throw sheet.makeError(
-            line, at: unknown,
-            "is unknown; write paid, pending or cancelled. If the column doesn't matter, add "
-                + "\(choice(unknown, nil))")
+        if let unknown { throw unknown }
+        return .paid
     }
 
     /// Removes each sale that a line of its order reverses exactly, as -45.00 reverses 45.00. Other

@@ -131,13 +131,12 @@ struct Vocabulary {
         "total totale totaal amount gesamt* *summe *betrag montant importe importo bedrag kwota")
     static let price = Self(
         "price face list value regular original *preis prix tarif precio prezzo *prijs cena")
-    static let listPrice = Self("face list base regular original grundpreis listenpreis")
     static let notMoney = Self("id no nr number code ref reference date at on method")
     static let quantity = Self("quantit* quantidade qty qté cantidad")
     static let count = Self(
         """
         quantit* quantidade qty qté count tickets seats places persons people guests attendees
-        admissions admits pax party group units *anzahl menge stück stückzahl stk karten plätze
+        admissions admits pax party units *anzahl menge stück stückzahl stk karten plätze
         personen nb billets cantidad entradas biglietti posti aantal ilość liczba počet antal antall
         määrä kpl darab adet items admit adults количество 枚数 数量
         """)
@@ -150,17 +149,12 @@ struct Vocabulary {
     static let last = Self("last to end thru through bis letzter dernier hasta último tot")
     static let show = Self(
         """
-        event subevent show showtime performance perf production session screening concert match
-        start starts veranstaltung* vorstellung* aufführung* termin beginn spieltag spectacle séance
-        représentation événement evento función sesión sessão spettacolo voorstelling* evenement
-        wydarzeni* spektakl* představení föreställning
+        event subevent show performance perf production screening concert match veranstaltung*
+        vorstellung* aufführung* spectacle représentation événement evento función spettacolo
+        voorstelling* evenement wydarzeni* spektakl* představení föreställning
         """)
     /// Words that may stand beside those for a show.
-    static let showDetail = Self(
-        """
-        name title id code number date day time datetime local utc at of and datum der de del du la
-        nom heure fecha hora data
-        """)
+    static let showDetail = Self("name title of der de del du la nom")
     static let order = Self(
         """
         order* purchase* book* bought sale sold confirm* transaction* invoice receipt created
