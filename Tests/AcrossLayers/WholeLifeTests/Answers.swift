@@ -104,7 +104,8 @@ extension Sale {
             let payment = inventory.refund(refund.id)?.payment,
             let details = inventory.payment(payment), let hold = inventory.hold(details.hold),
             let map = inventory.seatMap(hold.event.content.event.event),
-            map.event.content.status != .cancelled || details.provider != PaymentRow.external,
+            map.event.content.status != .cancelled
+                || details.provider != PaymentRow.external && level < .v15,
             hold.seats.allSatisfy({ map.states[Int($0.rawValue)] == .available })
         else { return nil }
         if let exchange = hold.terms?.exchange {

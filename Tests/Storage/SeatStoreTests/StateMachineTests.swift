@@ -19,7 +19,7 @@ private struct Sale {
     private(set) var purgedCount = 0
 
     init(seed: UInt64) {
-        commands = RandomCommands(seed: seed, startsAt: WallTime(1_795_000_000_000))
+        commands = RandomCommands(seed: seed, startsAt: WallTime(1_795_343_000_000))
         for command in commands.newVenue + commands.newEvents { apply(command) }
     }
 

@@ -49,7 +49,7 @@ import Testing
     }
 
     @Test func stepsOfAnIdleNodeDoNotGrowWithItsWaitingRoomsAndWishLists() throws {
-        let inventories = [130, 390].map { count in
+        let inventories = [260, 780].map { count in
             var sales = StoredSales(seatCount: 1)
             for _ in 0..<count { sales.addCrowd(to: sales.createEvent()) }
             return sales.inventory
