@@ -1,5 +1,6 @@
 // Which view is shown: the address has it, so that a reload and the back button find it again.
 import { fill, make } from "../common/dom.js";
+import { ignoreSecondPresses } from "../common/presses.js";
 import { show as showEvent } from "./event.js";
 import { show as showHome } from "./home.js";
 import { takeToken } from "./identity.js";
@@ -63,5 +64,6 @@ addEventListener("hashchange", async () => {
   await show();
   document.getElementById("main").focus({ preventScroll: true });
 });
+ignoreSecondPresses();
 comeBack();
 show();

@@ -51,9 +51,6 @@ export class Basket {
     // Enter leads on to the provider's form or to the button, because only the button may pay.
     onEnter(this.element, () => this.#holder.check()
       && this.element.querySelector(".form:not([hidden]) iframe, #pay")?.focus());
-    // On a phone, the button appears where "Reserve" was, and a double tap on that mustn't pay.
-    this.#payBar.addEventListener("click", (click) => click.detail > 1 && click.stopPropagation(),
-      { capture: true });
     signal.addEventListener("abort", () => this.close());
     everySecond(() => this.#tick(), this.#closing.signal);
     // The page was reloaded during the payment, or the buyer comes back from his bank.

@@ -2,6 +2,7 @@
 // Browsers may deny storage to another site's frame, so nothing here may import memory.js.
 import { call, everyCall, Refusal } from "../common/api.js";
 import { fill, make, write } from "../common/dom.js";
+import { ignoreSecondPresses } from "../common/presses.js";
 import { areReadsOpen, isOpenSale } from "../common/settings.js";
 import { changeNotice, isRepriced } from "./changes.js";
 import { everySecond, learnTime, serverTime } from "./clock.js";
@@ -181,6 +182,7 @@ function fail(error) {
   if (isPassing) setTimeout(() => signal.aborted || start(), retryMs * (1 + Math.random()));
 }
 
+ignoreSecondPresses();
 document.body.append(view);
 new ResizeObserver(([{ borderBoxSize: [box] }]) => report({ height: Math.ceil(box.blockSize) }))
   .observe(document.body);

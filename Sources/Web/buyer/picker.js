@@ -36,7 +36,8 @@ export class Picker {
       make("label.choice", {}, this.#together, words.together),
       venue.accessible.size > 0 && make("label.choice", {}, this.#accessible, words.accessible));
     const step = (by, sign, label) => make("button.round", {
-      type: "button", "aria-label": label, onclick: () => this.#setQuantity(this.quantity + by),
+      type: "button", "aria-label": label, "data-repeats": "",
+      onclick: () => this.#setQuantity(this.quantity + by),
     }, sign);
     this.element = make("section.card.picker", { "aria-labelledby": "picker" }, this.#soldOut,
       make("div.heading", {}, this.#title,

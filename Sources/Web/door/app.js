@@ -1,5 +1,6 @@
 // Which view is shown: signing in, choosing the gate and the show, or scanning.
 import { Refusal } from "../common/api.js";
+import { ignoreSecondPresses } from "../common/presses.js";
 import { showScanner } from "./scanner.js";
 import { change, readShow, settings } from "./session.js";
 import { explain, isForAnotherShow, showSetup, showSignIn } from "./setup.js";
@@ -60,6 +61,7 @@ function giveUp(refusal) {
   return true;
 }
 
+ignoreSecondPresses();
 addEventListener("doorstate", () => giveUp(state.refusal));
 addEventListener("hashchange", start);
 // A private window loses its unsent scans when it closes, and a page can't tell if it is in one.

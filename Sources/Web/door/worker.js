@@ -7,7 +7,8 @@ const files = [
     "session", "setup", "store", "sync", "verdict", "words",
   ].map((name) => `/pages/door/${name}.js`),
   "/pages/door/style.css",
-  ...["api", "dom", "groups", "nodes", "times"].map((name) => `/pages/common/${name}.js`),
+  ...["api", "dom", "groups", "nodes", "presses", "times"]
+    .map((name) => `/pages/common/${name}.js`),
 ];
 /** Only some sites have this file, and only some phones need it. `decoder.js` stores it. */
 const decoder = "/pages/door/jsQR.js";

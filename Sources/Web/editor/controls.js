@@ -61,8 +61,8 @@ export const button = (text, onclick, look) =>
   make(look ? `button.${look}` : "button", { type: "button", onclick }, text);
 
 /** @type {(title: string, name: string, onclick: () => void) => HTMLButtonElement} */
-export const iconButton = (title, name, onclick) =>
-  make("button.icon", { type: "button", title, "aria-label": title, onclick }, icon(name));
+export const iconButton = (title, name, onclick) => make("button.icon",
+  { type: "button", title, "aria-label": title, "data-repeats": "", onclick }, icon(name));
 
 /**
  * Shows a modal dialog inside `parent`, with Cancel beside its buttons.
@@ -163,6 +163,7 @@ const builders = {
   /** @type {Builder} */
   button(field, report) {
     const element = button(field.label, () => report(true), field.look);
+    element.toggleAttribute("data-repeats", field.look !== "risky");
     return { element, show: ({ value }) => { element.ariaPressed = value ?? null; } };
   },
   /** @type {Builder} */

@@ -1,5 +1,6 @@
 // Starts the operator's page. It uses the public API alone.
 
+import { ignoreSecondPresses } from "../common/presses.js";
 import { showDay } from "./day.js";
 import { armDrill, showDrill } from "./drill.js";
 import { showEvents } from "./event.js";
@@ -14,6 +15,7 @@ import { armTrial, showTrial } from "./trial.js";
 import { Watch } from "./watch.js";
 import { fillIn } from "./words.js";
 
+ignoreSecondPresses();
 fillIn(document);
 openQueue();
 openHistory();

@@ -33,9 +33,7 @@ export function showDrill(watch) {
 
 /** @param {Watch} watch */
 export function armDrill(watch) {
-  button.addEventListener("click", ({ detail: clickCount }) => {
-    // The first click may have been on the crowd's button, and have moved this one there.
-    if (clickCount > 1) return;
+  button.addEventListener("click", () => {
     if (!key()) return askForKey();
     if (!watch.leader) return;
     victim = watch.leader;

@@ -44,8 +44,7 @@ export function showTrial(watch) {
 
 /** @param {Watch} watch */
 export function armTrial(watch) {
-  button.addEventListener("click", ({ detail: clickCount }) => {
-    if (clickCount > 1) return;
+  button.addEventListener("click", () => {
     if (running) return void (running.isEnding = true);
     const secret = key();
     if (!secret) return askForKey();

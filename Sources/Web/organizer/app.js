@@ -1,6 +1,7 @@
 // Which view is shown. The address names it, so a reload and the back button find it again.
 import { pause } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
+import { ignoreSecondPresses } from "../common/presses.js";
 import { showCashiers } from "./cashiers.js";
 import { button, explain, title } from "./controls.js";
 import { showEditor, showHalls } from "./halls.js";
@@ -87,5 +88,6 @@ document.getElementById("sign-out")?.addEventListener("click", async () => {
   await Promise.race([inTurn(releaseHolds).catch(() => {}), pause(releaseWithinMs)]);
   signOut();
 });
+ignoreSecondPresses();
 addEventListener("hashchange", route);
 route();

@@ -190,15 +190,14 @@ export function button(text, work, kind = "") {
 
 /**
  * Only a press of the button itself submits the form. Enter in a field doesn't, and neither does a
- * key that is held down, or the second click of a double click that has opened the form.
- * @param {HTMLFormElement} element @param {HTMLElement} submit
+ * key that is held down.
+ * @param {HTMLFormElement} element
  */
-function requirePress(element, submit) {
+function requirePress(element) {
   element.addEventListener("keydown", (event) => {
     const isInField = event.target instanceof Element && event.target.matches("input, select");
     if (event.key === "Enter" && (isInField || event.repeat)) event.preventDefault();
   });
-  submit.addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
 }
 
 /**
@@ -214,7 +213,7 @@ export function form(inside, { label, work, kind = "", beside = [], needsPress }
     problem.remove();
     element.querySelector("[aria-invalid]")?.removeAttribute("aria-invalid");
   };
-  if (needsPress || kind === ".danger") requirePress(element, submit);
+  if (needsPress || kind === ".danger") requirePress(element);
   element.addEventListener("input", clear);
   element.addEventListener("submit", (/** @type {Event} */ event) => {
     event.preventDefault();

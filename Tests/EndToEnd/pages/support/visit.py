@@ -20,6 +20,32 @@ REPLACE_FREE_BYTES = r"""(bytes) => {
     return new Response(text.replace(/^(holdfast_disk_free_bytes\S*) .*/m, `$1 ${bytes}`));
   };
 }"""
+# The pages ignore a press that follows another too soon, and tests are faster than people. So each
+# press seems to come ten seconds after the one before, unless the test calls `hurry`.
+PACE_PRESSES = """{
+  let now = 0;
+  addEventListener("pointerdown", (press) => {
+    now += window.isHurried ? 150 : 10_000;
+    Object.defineProperty(press, "timeStamp", { value: now });
+  }, true);
+}"""
+
+
+def hurry(page, is_hurried=True):
+    page.evaluate("(isHurried) => { window.isHurried = isHurried; }", is_hurried)
+# The pages ignore a press that follows another too soon, and tests are faster than people. So each
+# press seems to come ten seconds after the one before, unless the test calls `hurry`.
+PACE_PRESSES = """{
+  let now = 0;
+  addEventListener("pointerdown", (press) => {
+    now += window.isHurried ? 150 : 10_000;
+    Object.defineProperty(press, "timeStamp", { value: now });
+  }, true);
+}"""
+
+
+def hurry(page, is_hurried=True):
+    page.evaluate("(isHurried) => { window.isHurried = isHurried; }", is_hurried)
 
 
 @contextlib.contextmanager
@@ -30,6 +56,8 @@ def visit(browser, url, phone=False, refusals=(), locale="en-GB", free_bytes=100
     context = browser.new_context(**(PHONE if phone else DESK), locale=locale, **options)
     context.set_default_timeout(PATIENCE_MS)
     context.add_init_script(f"({REPLACE_FREE_BYTES})({free_bytes})")
+    context.add_init_script(PACE_PRESSES)
+    context.add_init_script(PACE_PRESSES)
     errors = []
 
     def note(message):
