@@ -8,6 +8,29 @@ import { priceText, words } from "./words.js";
 
 /** The shop's own hold may show on the map before the shop has had time to set `mine`. */
 const lossGraceMs = 2_000;
+/** Shops often have a bar at the top or bottom of the screen. */
+const edgePixels = 64;
+
+/**
+ * Moves a notice into the part of the frame that is on the screen, until it is pressed. Scrolling
+ * to it would disturb a buyer who is filling in the shop's form.
+ * @param {HTMLElement} notice
+ */
+function bringIntoView(notice) {
+  const observer = new IntersectionObserver(([{ isIntersecting, intersectionRect: seen }]) => {
+    observer.disconnect();
+    notice.style.translate = "";
+    const { top, bottom } = notice.getBoundingClientRect();
+    // If the frame's end is on the screen, the frame is about to grow around the notice.
+    const isBelow = bottom > seen.bottom && seen.bottom < innerHeight - 1;
+    if (!isIntersecting || !isBelow && top >= seen.top) return;
+    const down = isBelow ? Math.max(seen.bottom - edgePixels - bottom, seen.top - top)
+      : seen.top + edgePixels - top;
+    notice.style.translate = `0 ${down}px`;
+  });
+  observer.observe(document.body);
+  notice.onclick = () => { notice.style.translate = ""; };
+}
 
 /** @param {Set<number>} seats */
 const inOrder = (seats) => [...seats].sort((one, other) => one - other);
@@ -142,6 +165,7 @@ export class SeatSelection {
     this.#lost = [];
     write(this.#alert, text);
     this.#alert.hidden = !text;
+    if (text) bringIntoView(this.#alert);
   }
 
   #tellLost(/** @type {number[]} */ lost) {

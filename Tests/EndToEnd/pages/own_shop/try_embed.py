@@ -78,6 +78,21 @@ def test_a_keyboard_selects_seats_and_the_page_gets_the_guides_event(browser, cl
         page.wait_for_function("map.selected[1]?.startsWith('PIT-')")
 
 
+def test_a_phone_shows_the_notice_of_a_lost_seat_on_its_screen(browser, cluster, site, event):
+    html = "<h1>The Globe</h1>" * 4 + element(event)
+    with site.showing(browser, cluster.url, html, phone=True) as (page, frame):
+        page.set_viewport_size({"width": 390, "height": 664})
+        frame.locator("canvas.whole").wait_for()
+        assign(page, selected=seats(3, 4))
+        await_event(page, "change", seat_ids=seats(3, 4))
+        hold(cluster, event, seats(4))
+        await_event(page, "change", lost=seats(4))
+        expect(frame.get_by_role("alert")).to_be_in_viewport(ratio=0.99)
+        assert page.evaluate("scrollY") == 0
+        frame.get_by_role("alert").tap()
+        expect(frame.get_by_role("alert")).not_to_be_in_viewport()
+
+
 def test_the_selection_follows_sales_prices_and_properties(browser, cluster, site, event):
     early = f"<script>map.selected = {[*seats(3, 4, 5, 6, 7), 'NO-1']}; map.max = 4</script>"
     with site.showing(browser, cluster.url, element(event) + early, "type=module") as (page, frame):
