@@ -37,6 +37,16 @@ async function find(event, name, goesOn = () => true) {
   }
 }
 
+/** An order's number has eight letters and digits, and nearly always a digit or its dash. */
+const orderNumber = /^#?(\w{4}-\w{4}|(?=.*\d)\w{4} ?\w{4})$/;
+
+/** @param {string} text */
+const whyNobody = (text) => (orderNumber.test(text)
+  ? `This scanner can’t find the number “${text}”, but the order may still be valid. `
+    + "Try the buyer’s last name or their whole email address, or ask the box office."
+  : `No ticket for “${text}” at this show. Try the buyer’s last name `
+    + "or their whole email address. Reservations are paid at the till first.");
+
 /** @param {unknown} error */
 function explain(error) {
   if (error instanceof NoAnswer) return "Finding a name needs the network.";
@@ -125,11 +135,7 @@ export function guestList(event, scan, isLeaving) {
     try {
       const { tickets, hasMore } = await find(event, name, goesOn).finally(() => progress.remove());
       if (own !== turn) return;
-      if (tickets.length === 0) {
-        return isComplete ? say(`No ticket for “${name}” at this show. Try the buyer’s last name `
-          + "or their whole email address. Reservations are paid at the till first.")
-          : fill(element);
-      }
+      if (tickets.length === 0) return isComplete ? say(whyNobody(name)) : fill(element);
       const isNew = !element.querySelector("li");
       fill(element, make("ul", { "aria-label": "Tickets found" }, tickets.flatMap(lines)),
         hasMore && make("p.hint", {}, "There may be more. Type more of the name."));

@@ -1,6 +1,7 @@
 // The people who expect to see a show, and who have to be told if it is moved or cancelled.
 import { make } from "../common/dom.js";
 import { table } from "./figures.js";
+import { buyerOf } from "./payouts.js";
 import { nameSeats } from "./seating.js";
 import { readAll } from "./session.js";
 
@@ -46,7 +47,7 @@ export function contactList({ venue, orders }) {
     make("div", {}, texts.filter(Boolean).map((text) => make("div", {}, text)));
   return [
     table(["Name", "Phone and email", "Seats", "Told"], orders.map((order) => [
-      order.holder?.name || "No name", lines(order.metadata?.phone, order.holder?.email),
+      buyerOf(order), lines(order.metadata?.phone, order.holder?.email),
       lines(nameSeats(venue, order.seat_ids), !order.confirmed_at && "Reserved, not paid"),
       make("span.tick-box"),
     ]), ""),

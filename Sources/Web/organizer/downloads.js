@@ -2,6 +2,7 @@
 import { decimalsOf } from "../buyer/words.js";
 import { make } from "../common/dom.js";
 import { byTime, kinds, sellerOf, wayOf } from "./ledger.js";
+import { disputeOf } from "./orders.js";
 import { seatType } from "./seating.js";
 import { toClock } from "./zones.js";
 
@@ -66,7 +67,8 @@ export function downloadOrders(show, venue, orders, paidBy) {
         seatType(venue, seat), { amount: seat.amount, currency },
         { amount: seat.refunded ?? 0, currency }, currency, paidBy(order),
         clock(order.confirmed_at, show), order.reference, order.number, order.metadata?.phone,
-        show.status === "cancelled" ? "Show cancelled" : order.confirmed_at ? "Sold" : "Reserved",
+        disputeOf(order) || (show.status === "cancelled" ? "Show cancelled"
+          : order.confirmed_at ? "Sold" : "Reserved"),
       ];
     })),
   ]);

@@ -7,6 +7,7 @@ import { button, counted, entry, hint, select } from "./controls.js";
 import { downloadMovements, downloadOrders, fileName } from "./downloads.js";
 import { table } from "./figures.js";
 import { byWay, moneyTable, movementsOf, wayOf } from "./ledger.js";
+import { disputeOf } from "./orders.js";
 import { buyerOf, owedAt } from "./payouts.js";
 import { nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
 import { soldBySection } from "./totals.js";
@@ -20,10 +21,11 @@ import { when } from "./zones.js";
  */
 
 /**
- * A guest with a reservation has to go to the till first.
+ * A guest with a reservation has to go to the till first. A dispute leaves the tickets valid.
  * @param {Order} order
  */
-const tick = (order) => (order.confirmed_at ? make("span.tick-box") : "Not paid");
+const tick = (order) =>
+  (order.confirmed_at ? make("div", {}, make("span.tick-box"), disputeOf(order)) : "Not paid");
 
 /**
  * "Adams, Zoë" for Zoë Adams. Buyers type one name, so its last word has to do for the surname.

@@ -9,7 +9,7 @@ import { askForContact, correctionButtons } from "./corrections.js";
 import { table } from "./figures.js";
 import { byTime, kinds, moneyOf, wayOf } from "./ledger.js";
 import { isReserved, orderBadge } from "./orders.js";
-import { buyerOf, recordedPayouts, refundsOfOrder } from "./payouts.js";
+import { buyerOf, customerOf, recordedPayouts, refundsOfOrder } from "./payouts.js";
 import { reservationCard } from "./reservations.js";
 import { hallOf, nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
 import {
@@ -205,11 +205,11 @@ function facts(orders, show) {
     make("a", { href: `#order/${id}` }, text);
   const all = {
     Email: order.holder?.email, Phone: order.metadata?.phone, Note: order.metadata?.note,
-    Reference: order.reference,
+    Reference: order.reference, "Customer ID": customerOf(order),
     Ordered: time && when(time, show.time_zone),
     Payment: time && payment && !exchange && wayOf(payment),
     Refunded: order.refunded > owed && money(order.refunded - owed, order.currency),
-    "Still owed": owed > 0 && money(owed, order.currency),
+    "You have yet to refund": owed > 0 && money(owed, order.currency),
     "Exchanged from": exchange && another(exchange.order_id, "the earlier order"),
     "Exchanged for": next && another(next, "the new order"),
     "Order number": order.number,

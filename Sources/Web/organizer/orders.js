@@ -27,10 +27,13 @@ export const latest = (orders, count) => orders.filter((order) => order.confirme
 export const isReserved = ({ status, payment }) =>
   status === "pending" && payment?.reservation === true;
 
+/** @param {Pick<Order, "disputed" | "dispute_lost">} order */
+export const disputeOf = (order) =>
+  (order.disputed ? "Disputed" : order.dispute_lost ? "Dispute lost" : "");
+
 /** @param {Order} order */
 function stateOf({ status, reason, amount, refunded, refund_owed: owed, ...order }) {
-  if (order.disputed) return ["Disputed", ".bad"];
-  if (order.dispute_lost) return ["Dispute lost", ".bad"];
+  if (disputeOf(order)) return [disputeOf(order), ".bad"];
   if (status === "confirmed") return ["Valid", ".good"];
   const isReservation = order.payment?.reservation;
   if (status === "pending") return [isReservation ? "Reserved" : "Being paid", ".waiting"];

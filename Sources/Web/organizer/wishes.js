@@ -5,6 +5,7 @@ import { sendsMail } from "../common/settings.js";
 import { bound, card, choice, entry, form, hint, input, Mistake, note, select, toast }
   from "./controls.js";
 import { figures, table } from "./figures.js";
+import { buyerOf } from "./payouts.js";
 import { drawHint } from "./queue.js";
 import { ask, isRefusal, read, readAll, refresh, watch } from "./session.js";
 import { isOver } from "./status.js";
@@ -47,9 +48,10 @@ async function whoWaits(show, signal) {
     .catch((error) => (isRefusal(error, "not_found") ? [] : Promise.reject(error)));
   wishes.sort((one, other) => (one.position ?? 0) - (other.position ?? 0));
   return wishes.length > 0 && card("Who is waiting",
-    table(["Name", "Seats", "Place"], wishes.map(({ holder, pick, position, expires_at: end }) => [
-      [holder?.name, holder?.email].filter(Boolean).join(" · ") || "No name", pick.quantity,
-      end ? `Has an offer until ${when(end, show.time_zone)}` : position ?? "In the draw",
+    table(["Name", "Seats", "Place"], wishes.map(({ expires_at: end, ...wish }) => [
+      [wish.holder?.name, wish.holder?.email].filter(Boolean).join(" · ") || buyerOf(wish),
+      wish.pick.quantity,
+      end ? `Has an offer until ${when(end, show.time_zone)}` : wish.position ?? "In the draw",
     ]), ""),
     wishes.length >= namesMax && hint(`These are the ${wishes.length} who joined first.`));
 }
