@@ -302,282 +302,286 @@ static const unsigned char page_71[] = {
 };
 
 static const unsigned char page_72[] = {
-#embed "../common/progress.js"
+#embed "../common/presses.js"
 };
 
 static const unsigned char page_73[] = {
-#embed "../common/times.js"
+#embed "../common/progress.js"
 };
 
 static const unsigned char page_74[] = {
-#embed "../common/trial.js"
+#embed "../common/times.js"
 };
 
 static const unsigned char page_75[] = {
-#embed "../demo/earnest.svg"
+#embed "../common/trial.js"
 };
 
 static const unsigned char page_76[] = {
-#embed "../demo/ghosts.svg"
+#embed "../demo/earnest.svg"
 };
 
 static const unsigned char page_77[] = {
-#embed "../demo/logo.svg"
+#embed "../demo/ghosts.svg"
 };
 
 static const unsigned char page_78[] = {
-#embed "../demo/snow-queen.svg"
+#embed "../demo/logo.svg"
 };
 
 static const unsigned char page_79[] = {
-#embed "../demo/tempest.svg"
+#embed "../demo/snow-queen.svg"
 };
 
 static const unsigned char page_80[] = {
-#embed "../demo/terms.txt"
+#embed "../demo/tempest.svg"
 };
 
 static const unsigned char page_81[] = {
-#embed "../door/app.js"
+#embed "../demo/terms.txt"
 };
 
 static const unsigned char page_82[] = {
-#embed "../door/camera.js"
+#embed "../door/app.js"
 };
 
 static const unsigned char page_83[] = {
-#embed "../door/decoder.js"
+#embed "../door/camera.js"
 };
 
 static const unsigned char page_84[] = {
-#embed "../door/entry.js"
+#embed "../door/decoder.js"
 };
 
 static const unsigned char page_85[] = {
-#embed "../door/gate.js"
+#embed "../door/entry.js"
 };
 
 static const unsigned char page_86[] = {
-#embed "../door/guests.js"
+#embed "../door/gate.js"
 };
 
 static const unsigned char page_87[] = {
-#embed "../door/index.html"
+#embed "../door/guests.js"
 };
 
 static const unsigned char page_88[] = {
-#embed "../door/keyboard.js"
+#embed "../door/index.html"
 };
 
 static const unsigned char page_89[] = {
-#embed "../door/party.js"
+#embed "../door/keyboard.js"
 };
 
 static const unsigned char page_90[] = {
-#embed "../door/scanner.js"
+#embed "../door/party.js"
 };
 
 static const unsigned char page_91[] = {
-#embed "../door/session.js"
+#embed "../door/scanner.js"
 };
 
 static const unsigned char page_92[] = {
-#embed "../door/setup.js"
+#embed "../door/session.js"
 };
 
 static const unsigned char page_93[] = {
-#embed "../door/store.js"
+#embed "../door/setup.js"
 };
 
 static const unsigned char page_94[] = {
-#embed "../door/style.css"
+#embed "../door/store.js"
 };
 
 static const unsigned char page_95[] = {
-#embed "../door/sync.js"
+#embed "../door/style.css"
 };
 
 static const unsigned char page_96[] = {
-#embed "../door/verdict.js"
+#embed "../door/sync.js"
 };
 
 static const unsigned char page_97[] = {
-#embed "../door/words.js"
+#embed "../door/verdict.js"
 };
 
 static const unsigned char page_98[] = {
-#embed "../door/worker.js"
+#embed "../door/words.js"
 };
 
 static const unsigned char page_99[] = {
-#embed "../editor/board.js"
+#embed "../door/worker.js"
 };
 
 static const unsigned char page_100[] = {
-#embed "../editor/controls.js"
+#embed "../editor/board.js"
 };
 
 static const unsigned char page_101[] = {
-#embed "../editor/desk.js"
+#embed "../editor/controls.js"
 };
 
 static const unsigned char page_102[] = {
-#embed "../editor/dialogs.js"
+#embed "../editor/desk.js"
 };
 
 static const unsigned char page_103[] = {
-#embed "../editor/editor.js"
+#embed "../editor/dialogs.js"
 };
 
 static const unsigned char page_104[] = {
-#embed "../editor/edits.js"
+#embed "../editor/editor.js"
 };
 
 static const unsigned char page_105[] = {
-#embed "../editor/faults.js"
+#embed "../editor/edits.js"
 };
 
 static const unsigned char page_106[] = {
-#embed "../editor/geometry.js"
+#embed "../editor/faults.js"
 };
 
 static const unsigned char page_107[] = {
-#embed "../editor/hall.js"
+#embed "../editor/geometry.js"
 };
 
 static const unsigned char page_108[] = {
-#embed "../editor/handles.js"
+#embed "../editor/hall.js"
 };
 
 static const unsigned char page_109[] = {
-#embed "../editor/keys.js"
+#embed "../editor/handles.js"
 };
 
 static const unsigned char page_110[] = {
-#embed "../editor/layout.js"
+#embed "../editor/keys.js"
 };
 
 static const unsigned char page_111[] = {
-#embed "../editor/numbering.js"
+#embed "../editor/layout.js"
 };
 
 static const unsigned char page_112[] = {
-#embed "../editor/paint.js"
+#embed "../editor/numbering.js"
 };
 
 static const unsigned char page_113[] = {
-#embed "../editor/panel.js"
+#embed "../editor/paint.js"
 };
 
 static const unsigned char page_114[] = {
-#embed "../editor/parts.js"
+#embed "../editor/panel.js"
 };
 
 static const unsigned char page_115[] = {
-#embed "../editor/picking.js"
+#embed "../editor/parts.js"
 };
 
 static const unsigned char page_116[] = {
-#embed "../editor/reading.js"
+#embed "../editor/picking.js"
 };
 
 static const unsigned char page_117[] = {
-#embed "../editor/saving.js"
+#embed "../editor/reading.js"
 };
 
 static const unsigned char page_118[] = {
-#embed "../editor/style.css"
+#embed "../editor/saving.js"
 };
 
 static const unsigned char page_119[] = {
-#embed "../editor/writing.js"
+#embed "../editor/style.css"
 };
 
 static const unsigned char page_120[] = {
-#embed "../operator/app.js"
+#embed "../editor/writing.js"
 };
 
 static const unsigned char page_121[] = {
-#embed "../operator/ask.js"
+#embed "../operator/app.js"
 };
 
 static const unsigned char page_122[] = {
-#embed "../operator/audit.js"
+#embed "../operator/ask.js"
 };
 
 static const unsigned char page_123[] = {
-#embed "../operator/charts.js"
+#embed "../operator/audit.js"
 };
 
 static const unsigned char page_124[] = {
-#embed "../operator/crowd.js"
+#embed "../operator/charts.js"
 };
 
 static const unsigned char page_125[] = {
-#embed "../operator/day.js"
+#embed "../operator/crowd.js"
 };
 
 static const unsigned char page_126[] = {
-#embed "../operator/drill.js"
+#embed "../operator/day.js"
 };
 
 static const unsigned char page_127[] = {
-#embed "../operator/event.js"
+#embed "../operator/drill.js"
 };
 
 static const unsigned char page_128[] = {
-#embed "../operator/group.js"
+#embed "../operator/event.js"
 };
 
 static const unsigned char page_129[] = {
-#embed "../operator/hall.js"
+#embed "../operator/group.js"
 };
 
 static const unsigned char page_130[] = {
-#embed "../operator/history.js"
+#embed "../operator/hall.js"
 };
 
 static const unsigned char page_131[] = {
-#embed "../operator/index.html"
+#embed "../operator/history.js"
 };
 
 static const unsigned char page_132[] = {
-#embed "../operator/live.js"
+#embed "../operator/index.html"
 };
 
 static const unsigned char page_133[] = {
-#embed "../operator/members.js"
+#embed "../operator/live.js"
 };
 
 static const unsigned char page_134[] = {
-#embed "../operator/metrics.js"
+#embed "../operator/members.js"
 };
 
 static const unsigned char page_135[] = {
-#embed "../operator/minutes.js"
+#embed "../operator/metrics.js"
 };
 
 static const unsigned char page_136[] = {
-#embed "../operator/nodes.js"
+#embed "../operator/minutes.js"
 };
 
 static const unsigned char page_137[] = {
-#embed "../operator/overview.js"
+#embed "../operator/nodes.js"
 };
 
 static const unsigned char page_138[] = {
-#embed "../operator/queue.js"
+#embed "../operator/overview.js"
 };
 
 static const unsigned char page_139[] = {
-#embed "../operator/rates.js"
+#embed "../operator/queue.js"
 };
 
 static const unsigned char page_140[] = {
-#embed "../operator/runbook.js"
+#embed "../operator/rates.js"
 };
 
 static const unsigned char page_141[] = {
+#embed "../operator/runbook.js"
+};
+
+static const unsigned char page_142[] = {
 #embed "../../Documentation/Operations/Runbook/Backups.md"
 ,
 #embed "../../Documentation/Operations/Runbook/Cluster.md"
@@ -601,331 +605,331 @@ static const unsigned char page_141[] = {
 #embed "../../Documentation/Operations/Runbook/Upgrade.md"
 };
 
-static const unsigned char page_142[] = {
+static const unsigned char page_143[] = {
 #embed "../operator/session.js"
 };
 
-static const unsigned char page_143[] = {
+static const unsigned char page_144[] = {
 #embed "../operator/strings.de.js"
 };
 
-static const unsigned char page_144[] = {
+static const unsigned char page_145[] = {
 #embed "../operator/strings.en.js"
 };
 
-static const unsigned char page_145[] = {
+static const unsigned char page_146[] = {
 #embed "../operator/style.css"
 };
 
-static const unsigned char page_146[] = {
+static const unsigned char page_147[] = {
 #embed "../operator/tally.js"
 };
 
-static const unsigned char page_147[] = {
+static const unsigned char page_148[] = {
 #embed "../operator/trial.js"
 };
 
-static const unsigned char page_148[] = {
+static const unsigned char page_149[] = {
 #embed "../operator/verdict.js"
 };
 
-static const unsigned char page_149[] = {
+static const unsigned char page_150[] = {
 #embed "../operator/watch.js"
 };
 
-static const unsigned char page_150[] = {
+static const unsigned char page_151[] = {
 #embed "../operator/words.js"
 };
 
-static const unsigned char page_151[] = {
+static const unsigned char page_152[] = {
 #embed "../organizer/admissions.js"
 };
 
-static const unsigned char page_152[] = {
+static const unsigned char page_153[] = {
 #embed "../organizer/allotments.js"
 };
 
-static const unsigned char page_153[] = {
+static const unsigned char page_154[] = {
 #embed "../organizer/amounts.js"
 };
 
-static const unsigned char page_154[] = {
+static const unsigned char page_155[] = {
 #embed "../organizer/app.js"
 };
 
-static const unsigned char page_155[] = {
+static const unsigned char page_156[] = {
 #embed "../organizer/basket.js"
 };
 
-static const unsigned char page_156[] = {
+static const unsigned char page_157[] = {
 #embed "../organizer/booking.js"
 };
 
-static const unsigned char page_157[] = {
+static const unsigned char page_158[] = {
 #embed "../organizer/cancel.js"
 };
 
-static const unsigned char page_158[] = {
+static const unsigned char page_159[] = {
 #embed "../organizer/cashiers.js"
 };
 
-static const unsigned char page_159[] = {
+static const unsigned char page_160[] = {
 #embed "../organizer/change.js"
 };
 
-static const unsigned char page_160[] = {
+static const unsigned char page_161[] = {
 #embed "../organizer/checkout.js"
 };
 
-static const unsigned char page_161[] = {
+static const unsigned char page_162[] = {
 #embed "../organizer/contacts.js"
 };
 
-static const unsigned char page_162[] = {
+static const unsigned char page_163[] = {
 #embed "../organizer/controls.js"
 };
 
-static const unsigned char page_163[] = {
+static const unsigned char page_164[] = {
 #embed "../organizer/corrections.js"
 };
 
-static const unsigned char page_164[] = {
+static const unsigned char page_165[] = {
 #embed "../organizer/counter.js"
 };
 
-static const unsigned char page_165[] = {
+static const unsigned char page_166[] = {
 #embed "../organizer/details.js"
 };
 
-static const unsigned char page_166[] = {
+static const unsigned char page_167[] = {
 #embed "../organizer/doubts.js"
 };
 
-static const unsigned char page_167[] = {
+static const unsigned char page_168[] = {
 #embed "../organizer/downloads.js"
 };
 
-static const unsigned char page_168[] = {
+static const unsigned char page_169[] = {
 #embed "../organizer/fields.js"
 };
 
-static const unsigned char page_169[] = {
+static const unsigned char page_170[] = {
 #embed "../organizer/figures.js"
 };
 
-static const unsigned char page_170[] = {
+static const unsigned char page_171[] = {
 #embed "../organizer/finding.js"
 };
 
-static const unsigned char page_171[] = {
+static const unsigned char page_172[] = {
 #embed "../organizer/halls.js"
 };
 
-static const unsigned char page_172[] = {
+static const unsigned char page_173[] = {
 #embed "../organizer/holding.js"
 };
 
-static const unsigned char page_173[] = {
+static const unsigned char page_174[] = {
 #embed "../organizer/holds.js"
 };
 
-static const unsigned char page_174[] = {
+static const unsigned char page_175[] = {
 #embed "../organizer/index.html"
 };
 
-static const unsigned char page_175[] = {
+static const unsigned char page_176[] = {
 #embed "../organizer/ledger.js"
 };
 
-static const unsigned char page_176[] = {
+static const unsigned char page_177[] = {
 #embed "../organizer/lines.js"
 };
 
-static const unsigned char page_177[] = {
+static const unsigned char page_178[] = {
 #embed "../organizer/lists.js"
 };
 
-static const unsigned char page_178[] = {
+static const unsigned char page_179[] = {
 #embed "../organizer/newshow.js"
 };
 
-static const unsigned char page_179[] = {
+static const unsigned char page_180[] = {
 #embed "../organizer/order.js"
 };
 
-static const unsigned char page_180[] = {
+static const unsigned char page_181[] = {
 #embed "../organizer/orders.js"
 };
 
-static const unsigned char page_181[] = {
+static const unsigned char page_182[] = {
 #embed "../organizer/payouts.js"
 };
 
-static const unsigned char page_182[] = {
+static const unsigned char page_183[] = {
 #embed "../organizer/pictures.js"
 };
 
-static const unsigned char page_183[] = {
+static const unsigned char page_184[] = {
 #embed "../organizer/presales.js"
 };
 
-static const unsigned char page_184[] = {
+static const unsigned char page_185[] = {
 #embed "../organizer/prices.js"
 };
 
-static const unsigned char page_185[] = {
+static const unsigned char page_186[] = {
 #embed "../organizer/problems.js"
 };
 
-static const unsigned char page_186[] = {
+static const unsigned char page_187[] = {
 #embed "../organizer/queue.js"
 };
 
-static const unsigned char page_187[] = {
+static const unsigned char page_188[] = {
 #embed "../organizer/reseating.js"
 };
 
-static const unsigned char page_188[] = {
+static const unsigned char page_189[] = {
 #embed "../organizer/reservations.js"
 };
 
-static const unsigned char page_189[] = {
+static const unsigned char page_190[] = {
 #embed "../organizer/run.js"
 };
 
-static const unsigned char page_190[] = {
+static const unsigned char page_191[] = {
 #embed "../organizer/runchanges.js"
 };
 
-static const unsigned char page_191[] = {
+static const unsigned char page_192[] = {
 #embed "../organizer/runlists.js"
 };
 
-static const unsigned char page_192[] = {
+static const unsigned char page_193[] = {
 #embed "../organizer/sale.js"
 };
 
-static const unsigned char page_193[] = {
+static const unsigned char page_194[] = {
 #embed "../organizer/sales.js"
 };
 
-static const unsigned char page_194[] = {
+static const unsigned char page_195[] = {
 #embed "../organizer/saving.js"
 };
 
-static const unsigned char page_195[] = {
+static const unsigned char page_196[] = {
 #embed "../organizer/search.js"
 };
 
-static const unsigned char page_196[] = {
+static const unsigned char page_197[] = {
 #embed "../organizer/season.js"
 };
 
-static const unsigned char page_197[] = {
+static const unsigned char page_198[] = {
 #embed "../organizer/seating.js"
 };
 
-static const unsigned char page_198[] = {
+static const unsigned char page_199[] = {
 #embed "../organizer/seatkeys.js"
 };
 
-static const unsigned char page_199[] = {
+static const unsigned char page_200[] = {
 #embed "../organizer/seatprices.js"
 };
 
-static const unsigned char page_200[] = {
+static const unsigned char page_201[] = {
 #embed "../organizer/session.js"
 };
 
-static const unsigned char page_201[] = {
+static const unsigned char page_202[] = {
 #embed "../organizer/shop.js"
 };
 
-static const unsigned char page_202[] = {
+static const unsigned char page_203[] = {
 #embed "../organizer/show.js"
 };
 
-static const unsigned char page_203[] = {
+static const unsigned char page_204[] = {
 #embed "../organizer/shows.js"
 };
 
-static const unsigned char page_204[] = {
+static const unsigned char page_205[] = {
 #embed "../organizer/signin.js"
 };
 
-static const unsigned char page_205[] = {
+static const unsigned char page_206[] = {
 #embed "../organizer/status.js"
 };
 
-static const unsigned char page_206[] = {
+static const unsigned char page_207[] = {
 #embed "../organizer/style.css"
 };
 
-static const unsigned char page_207[] = {
+static const unsigned char page_208[] = {
 #embed "../organizer/subscriptions.js"
 };
 
-static const unsigned char page_208[] = {
+static const unsigned char page_209[] = {
 #embed "../organizer/takings.js"
 };
 
-static const unsigned char page_209[] = {
+static const unsigned char page_210[] = {
 #embed "../organizer/target.js"
 };
 
-static const unsigned char page_210[] = {
+static const unsigned char page_211[] = {
 #embed "../organizer/ticks.js"
 };
 
-static const unsigned char page_211[] = {
+static const unsigned char page_212[] = {
 #embed "../organizer/till.js"
 };
 
-static const unsigned char page_212[] = {
+static const unsigned char page_213[] = {
 #embed "../organizer/totals.js"
 };
 
-static const unsigned char page_213[] = {
+static const unsigned char page_214[] = {
 #embed "../organizer/types.js"
 };
 
-static const unsigned char page_214[] = {
+static const unsigned char page_215[] = {
 #embed "../organizer/unfinished.js"
 };
 
-static const unsigned char page_215[] = {
+static const unsigned char page_216[] = {
 #embed "../organizer/used.js"
 };
 
-static const unsigned char page_216[] = {
+static const unsigned char page_217[] = {
 #embed "../organizer/wishes.js"
 };
 
-static const unsigned char page_217[] = {
+static const unsigned char page_218[] = {
 #embed "../organizer/zones.js"
 };
 
-static const unsigned char page_218[] = {
+static const unsigned char page_219[] = {
 #embed "../payment/form.js"
 };
 
-static const unsigned char page_219[] = {
+static const unsigned char page_220[] = {
 #embed "../payment/own.js"
 };
 
-static const unsigned char page_220[] = {
+static const unsigned char page_221[] = {
 #embed "../payment/razorpay.js"
 };
 
-static const unsigned char page_221[] = {
+static const unsigned char page_222[] = {
 #embed "../payment/script.js"
 };
 
-static const unsigned char page_222[] = {
+static const unsigned char page_223[] = {
 #embed "../payment/simulated.js"
 };
 
-static const unsigned char page_223[] = {
+static const unsigned char page_224[] = {
 #embed "../payment/stripe.js"
 };
 
@@ -1002,158 +1006,159 @@ static const struct holdfast_page pages[] = {
     {"common/grouping.js", page_69, sizeof page_69},
     {"common/groups.js", page_70, sizeof page_70},
     {"common/health.js", page_71, sizeof page_71},
-    {"common/progress.js", page_72, sizeof page_72},
-    {"common/times.js", page_73, sizeof page_73},
-    {"common/trial.js", page_74, sizeof page_74},
-    {"demo/earnest.svg", page_75, sizeof page_75},
-    {"demo/ghosts.svg", page_76, sizeof page_76},
-    {"demo/logo.svg", page_77, sizeof page_77},
-    {"demo/snow-queen.svg", page_78, sizeof page_78},
-    {"demo/tempest.svg", page_79, sizeof page_79},
-    {"demo/terms.txt", page_80, sizeof page_80},
-    {"door/app.js", page_81, sizeof page_81},
-    {"door/camera.js", page_82, sizeof page_82},
-    {"door/decoder.js", page_83, sizeof page_83},
-    {"door/entry.js", page_84, sizeof page_84},
-    {"door/gate.js", page_85, sizeof page_85},
-    {"door/guests.js", page_86, sizeof page_86},
-    {"door/index.html", page_87, sizeof page_87},
-    {"door/keyboard.js", page_88, sizeof page_88},
-    {"door/party.js", page_89, sizeof page_89},
-    {"door/scanner.js", page_90, sizeof page_90},
-    {"door/session.js", page_91, sizeof page_91},
-    {"door/setup.js", page_92, sizeof page_92},
-    {"door/store.js", page_93, sizeof page_93},
-    {"door/style.css", page_94, sizeof page_94},
-    {"door/sync.js", page_95, sizeof page_95},
-    {"door/verdict.js", page_96, sizeof page_96},
-    {"door/words.js", page_97, sizeof page_97},
-    {"door/worker.js", page_98, sizeof page_98},
-    {"editor/board.js", page_99, sizeof page_99},
-    {"editor/controls.js", page_100, sizeof page_100},
-    {"editor/desk.js", page_101, sizeof page_101},
-    {"editor/dialogs.js", page_102, sizeof page_102},
-    {"editor/editor.js", page_103, sizeof page_103},
-    {"editor/edits.js", page_104, sizeof page_104},
-    {"editor/faults.js", page_105, sizeof page_105},
-    {"editor/geometry.js", page_106, sizeof page_106},
-    {"editor/hall.js", page_107, sizeof page_107},
-    {"editor/handles.js", page_108, sizeof page_108},
-    {"editor/keys.js", page_109, sizeof page_109},
-    {"editor/layout.js", page_110, sizeof page_110},
-    {"editor/numbering.js", page_111, sizeof page_111},
-    {"editor/paint.js", page_112, sizeof page_112},
-    {"editor/panel.js", page_113, sizeof page_113},
-    {"editor/parts.js", page_114, sizeof page_114},
-    {"editor/picking.js", page_115, sizeof page_115},
-    {"editor/reading.js", page_116, sizeof page_116},
-    {"editor/saving.js", page_117, sizeof page_117},
-    {"editor/style.css", page_118, sizeof page_118},
-    {"editor/writing.js", page_119, sizeof page_119},
-    {"operator/app.js", page_120, sizeof page_120},
-    {"operator/ask.js", page_121, sizeof page_121},
-    {"operator/audit.js", page_122, sizeof page_122},
-    {"operator/charts.js", page_123, sizeof page_123},
-    {"operator/crowd.js", page_124, sizeof page_124},
-    {"operator/day.js", page_125, sizeof page_125},
-    {"operator/drill.js", page_126, sizeof page_126},
-    {"operator/event.js", page_127, sizeof page_127},
-    {"operator/group.js", page_128, sizeof page_128},
-    {"operator/hall.js", page_129, sizeof page_129},
-    {"operator/history.js", page_130, sizeof page_130},
-    {"operator/index.html", page_131, sizeof page_131},
-    {"operator/live.js", page_132, sizeof page_132},
-    {"operator/members.js", page_133, sizeof page_133},
-    {"operator/metrics.js", page_134, sizeof page_134},
-    {"operator/minutes.js", page_135, sizeof page_135},
-    {"operator/nodes.js", page_136, sizeof page_136},
-    {"operator/overview.js", page_137, sizeof page_137},
-    {"operator/queue.js", page_138, sizeof page_138},
-    {"operator/rates.js", page_139, sizeof page_139},
-    {"operator/runbook.js", page_140, sizeof page_140},
-    {"operator/runbook.txt", page_141, sizeof page_141},
-    {"operator/session.js", page_142, sizeof page_142},
-    {"operator/strings.de.js", page_143, sizeof page_143},
-    {"operator/strings.en.js", page_144, sizeof page_144},
-    {"operator/style.css", page_145, sizeof page_145},
-    {"operator/tally.js", page_146, sizeof page_146},
-    {"operator/trial.js", page_147, sizeof page_147},
-    {"operator/verdict.js", page_148, sizeof page_148},
-    {"operator/watch.js", page_149, sizeof page_149},
-    {"operator/words.js", page_150, sizeof page_150},
-    {"organizer/admissions.js", page_151, sizeof page_151},
-    {"organizer/allotments.js", page_152, sizeof page_152},
-    {"organizer/amounts.js", page_153, sizeof page_153},
-    {"organizer/app.js", page_154, sizeof page_154},
-    {"organizer/basket.js", page_155, sizeof page_155},
-    {"organizer/booking.js", page_156, sizeof page_156},
-    {"organizer/cancel.js", page_157, sizeof page_157},
-    {"organizer/cashiers.js", page_158, sizeof page_158},
-    {"organizer/change.js", page_159, sizeof page_159},
-    {"organizer/checkout.js", page_160, sizeof page_160},
-    {"organizer/contacts.js", page_161, sizeof page_161},
-    {"organizer/controls.js", page_162, sizeof page_162},
-    {"organizer/corrections.js", page_163, sizeof page_163},
-    {"organizer/counter.js", page_164, sizeof page_164},
-    {"organizer/details.js", page_165, sizeof page_165},
-    {"organizer/doubts.js", page_166, sizeof page_166},
-    {"organizer/downloads.js", page_167, sizeof page_167},
-    {"organizer/fields.js", page_168, sizeof page_168},
-    {"organizer/figures.js", page_169, sizeof page_169},
-    {"organizer/finding.js", page_170, sizeof page_170},
-    {"organizer/halls.js", page_171, sizeof page_171},
-    {"organizer/holding.js", page_172, sizeof page_172},
-    {"organizer/holds.js", page_173, sizeof page_173},
-    {"organizer/index.html", page_174, sizeof page_174},
-    {"organizer/ledger.js", page_175, sizeof page_175},
-    {"organizer/lines.js", page_176, sizeof page_176},
-    {"organizer/lists.js", page_177, sizeof page_177},
-    {"organizer/newshow.js", page_178, sizeof page_178},
-    {"organizer/order.js", page_179, sizeof page_179},
-    {"organizer/orders.js", page_180, sizeof page_180},
-    {"organizer/payouts.js", page_181, sizeof page_181},
-    {"organizer/pictures.js", page_182, sizeof page_182},
-    {"organizer/presales.js", page_183, sizeof page_183},
-    {"organizer/prices.js", page_184, sizeof page_184},
-    {"organizer/problems.js", page_185, sizeof page_185},
-    {"organizer/queue.js", page_186, sizeof page_186},
-    {"organizer/reseating.js", page_187, sizeof page_187},
-    {"organizer/reservations.js", page_188, sizeof page_188},
-    {"organizer/run.js", page_189, sizeof page_189},
-    {"organizer/runchanges.js", page_190, sizeof page_190},
-    {"organizer/runlists.js", page_191, sizeof page_191},
-    {"organizer/sale.js", page_192, sizeof page_192},
-    {"organizer/sales.js", page_193, sizeof page_193},
-    {"organizer/saving.js", page_194, sizeof page_194},
-    {"organizer/search.js", page_195, sizeof page_195},
-    {"organizer/season.js", page_196, sizeof page_196},
-    {"organizer/seating.js", page_197, sizeof page_197},
-    {"organizer/seatkeys.js", page_198, sizeof page_198},
-    {"organizer/seatprices.js", page_199, sizeof page_199},
-    {"organizer/session.js", page_200, sizeof page_200},
-    {"organizer/shop.js", page_201, sizeof page_201},
-    {"organizer/show.js", page_202, sizeof page_202},
-    {"organizer/shows.js", page_203, sizeof page_203},
-    {"organizer/signin.js", page_204, sizeof page_204},
-    {"organizer/status.js", page_205, sizeof page_205},
-    {"organizer/style.css", page_206, sizeof page_206},
-    {"organizer/subscriptions.js", page_207, sizeof page_207},
-    {"organizer/takings.js", page_208, sizeof page_208},
-    {"organizer/target.js", page_209, sizeof page_209},
-    {"organizer/ticks.js", page_210, sizeof page_210},
-    {"organizer/till.js", page_211, sizeof page_211},
-    {"organizer/totals.js", page_212, sizeof page_212},
-    {"organizer/types.js", page_213, sizeof page_213},
-    {"organizer/unfinished.js", page_214, sizeof page_214},
-    {"organizer/used.js", page_215, sizeof page_215},
-    {"organizer/wishes.js", page_216, sizeof page_216},
-    {"organizer/zones.js", page_217, sizeof page_217},
-    {"payment/form.js", page_218, sizeof page_218},
-    {"payment/own.js", page_219, sizeof page_219},
-    {"payment/razorpay.js", page_220, sizeof page_220},
-    {"payment/script.js", page_221, sizeof page_221},
-    {"payment/simulated.js", page_222, sizeof page_222},
-    {"payment/stripe.js", page_223, sizeof page_223},
+    {"common/presses.js", page_72, sizeof page_72},
+    {"common/progress.js", page_73, sizeof page_73},
+    {"common/times.js", page_74, sizeof page_74},
+    {"common/trial.js", page_75, sizeof page_75},
+    {"demo/earnest.svg", page_76, sizeof page_76},
+    {"demo/ghosts.svg", page_77, sizeof page_77},
+    {"demo/logo.svg", page_78, sizeof page_78},
+    {"demo/snow-queen.svg", page_79, sizeof page_79},
+    {"demo/tempest.svg", page_80, sizeof page_80},
+    {"demo/terms.txt", page_81, sizeof page_81},
+    {"door/app.js", page_82, sizeof page_82},
+    {"door/camera.js", page_83, sizeof page_83},
+    {"door/decoder.js", page_84, sizeof page_84},
+    {"door/entry.js", page_85, sizeof page_85},
+    {"door/gate.js", page_86, sizeof page_86},
+    {"door/guests.js", page_87, sizeof page_87},
+    {"door/index.html", page_88, sizeof page_88},
+    {"door/keyboard.js", page_89, sizeof page_89},
+    {"door/party.js", page_90, sizeof page_90},
+    {"door/scanner.js", page_91, sizeof page_91},
+    {"door/session.js", page_92, sizeof page_92},
+    {"door/setup.js", page_93, sizeof page_93},
+    {"door/store.js", page_94, sizeof page_94},
+    {"door/style.css", page_95, sizeof page_95},
+    {"door/sync.js", page_96, sizeof page_96},
+    {"door/verdict.js", page_97, sizeof page_97},
+    {"door/words.js", page_98, sizeof page_98},
+    {"door/worker.js", page_99, sizeof page_99},
+    {"editor/board.js", page_100, sizeof page_100},
+    {"editor/controls.js", page_101, sizeof page_101},
+    {"editor/desk.js", page_102, sizeof page_102},
+    {"editor/dialogs.js", page_103, sizeof page_103},
+    {"editor/editor.js", page_104, sizeof page_104},
+    {"editor/edits.js", page_105, sizeof page_105},
+    {"editor/faults.js", page_106, sizeof page_106},
+    {"editor/geometry.js", page_107, sizeof page_107},
+    {"editor/hall.js", page_108, sizeof page_108},
+    {"editor/handles.js", page_109, sizeof page_109},
+    {"editor/keys.js", page_110, sizeof page_110},
+    {"editor/layout.js", page_111, sizeof page_111},
+    {"editor/numbering.js", page_112, sizeof page_112},
+    {"editor/paint.js", page_113, sizeof page_113},
+    {"editor/panel.js", page_114, sizeof page_114},
+    {"editor/parts.js", page_115, sizeof page_115},
+    {"editor/picking.js", page_116, sizeof page_116},
+    {"editor/reading.js", page_117, sizeof page_117},
+    {"editor/saving.js", page_118, sizeof page_118},
+    {"editor/style.css", page_119, sizeof page_119},
+    {"editor/writing.js", page_120, sizeof page_120},
+    {"operator/app.js", page_121, sizeof page_121},
+    {"operator/ask.js", page_122, sizeof page_122},
+    {"operator/audit.js", page_123, sizeof page_123},
+    {"operator/charts.js", page_124, sizeof page_124},
+    {"operator/crowd.js", page_125, sizeof page_125},
+    {"operator/day.js", page_126, sizeof page_126},
+    {"operator/drill.js", page_127, sizeof page_127},
+    {"operator/event.js", page_128, sizeof page_128},
+    {"operator/group.js", page_129, sizeof page_129},
+    {"operator/hall.js", page_130, sizeof page_130},
+    {"operator/history.js", page_131, sizeof page_131},
+    {"operator/index.html", page_132, sizeof page_132},
+    {"operator/live.js", page_133, sizeof page_133},
+    {"operator/members.js", page_134, sizeof page_134},
+    {"operator/metrics.js", page_135, sizeof page_135},
+    {"operator/minutes.js", page_136, sizeof page_136},
+    {"operator/nodes.js", page_137, sizeof page_137},
+    {"operator/overview.js", page_138, sizeof page_138},
+    {"operator/queue.js", page_139, sizeof page_139},
+    {"operator/rates.js", page_140, sizeof page_140},
+    {"operator/runbook.js", page_141, sizeof page_141},
+    {"operator/runbook.txt", page_142, sizeof page_142},
+    {"operator/session.js", page_143, sizeof page_143},
+    {"operator/strings.de.js", page_144, sizeof page_144},
+    {"operator/strings.en.js", page_145, sizeof page_145},
+    {"operator/style.css", page_146, sizeof page_146},
+    {"operator/tally.js", page_147, sizeof page_147},
+    {"operator/trial.js", page_148, sizeof page_148},
+    {"operator/verdict.js", page_149, sizeof page_149},
+    {"operator/watch.js", page_150, sizeof page_150},
+    {"operator/words.js", page_151, sizeof page_151},
+    {"organizer/admissions.js", page_152, sizeof page_152},
+    {"organizer/allotments.js", page_153, sizeof page_153},
+    {"organizer/amounts.js", page_154, sizeof page_154},
+    {"organizer/app.js", page_155, sizeof page_155},
+    {"organizer/basket.js", page_156, sizeof page_156},
+    {"organizer/booking.js", page_157, sizeof page_157},
+    {"organizer/cancel.js", page_158, sizeof page_158},
+    {"organizer/cashiers.js", page_159, sizeof page_159},
+    {"organizer/change.js", page_160, sizeof page_160},
+    {"organizer/checkout.js", page_161, sizeof page_161},
+    {"organizer/contacts.js", page_162, sizeof page_162},
+    {"organizer/controls.js", page_163, sizeof page_163},
+    {"organizer/corrections.js", page_164, sizeof page_164},
+    {"organizer/counter.js", page_165, sizeof page_165},
+    {"organizer/details.js", page_166, sizeof page_166},
+    {"organizer/doubts.js", page_167, sizeof page_167},
+    {"organizer/downloads.js", page_168, sizeof page_168},
+    {"organizer/fields.js", page_169, sizeof page_169},
+    {"organizer/figures.js", page_170, sizeof page_170},
+    {"organizer/finding.js", page_171, sizeof page_171},
+    {"organizer/halls.js", page_172, sizeof page_172},
+    {"organizer/holding.js", page_173, sizeof page_173},
+    {"organizer/holds.js", page_174, sizeof page_174},
+    {"organizer/index.html", page_175, sizeof page_175},
+    {"organizer/ledger.js", page_176, sizeof page_176},
+    {"organizer/lines.js", page_177, sizeof page_177},
+    {"organizer/lists.js", page_178, sizeof page_178},
+    {"organizer/newshow.js", page_179, sizeof page_179},
+    {"organizer/order.js", page_180, sizeof page_180},
+    {"organizer/orders.js", page_181, sizeof page_181},
+    {"organizer/payouts.js", page_182, sizeof page_182},
+    {"organizer/pictures.js", page_183, sizeof page_183},
+    {"organizer/presales.js", page_184, sizeof page_184},
+    {"organizer/prices.js", page_185, sizeof page_185},
+    {"organizer/problems.js", page_186, sizeof page_186},
+    {"organizer/queue.js", page_187, sizeof page_187},
+    {"organizer/reseating.js", page_188, sizeof page_188},
+    {"organizer/reservations.js", page_189, sizeof page_189},
+    {"organizer/run.js", page_190, sizeof page_190},
+    {"organizer/runchanges.js", page_191, sizeof page_191},
+    {"organizer/runlists.js", page_192, sizeof page_192},
+    {"organizer/sale.js", page_193, sizeof page_193},
+    {"organizer/sales.js", page_194, sizeof page_194},
+    {"organizer/saving.js", page_195, sizeof page_195},
+    {"organizer/search.js", page_196, sizeof page_196},
+    {"organizer/season.js", page_197, sizeof page_197},
+    {"organizer/seating.js", page_198, sizeof page_198},
+    {"organizer/seatkeys.js", page_199, sizeof page_199},
+    {"organizer/seatprices.js", page_200, sizeof page_200},
+    {"organizer/session.js", page_201, sizeof page_201},
+    {"organizer/shop.js", page_202, sizeof page_202},
+    {"organizer/show.js", page_203, sizeof page_203},
+    {"organizer/shows.js", page_204, sizeof page_204},
+    {"organizer/signin.js", page_205, sizeof page_205},
+    {"organizer/status.js", page_206, sizeof page_206},
+    {"organizer/style.css", page_207, sizeof page_207},
+    {"organizer/subscriptions.js", page_208, sizeof page_208},
+    {"organizer/takings.js", page_209, sizeof page_209},
+    {"organizer/target.js", page_210, sizeof page_210},
+    {"organizer/ticks.js", page_211, sizeof page_211},
+    {"organizer/till.js", page_212, sizeof page_212},
+    {"organizer/totals.js", page_213, sizeof page_213},
+    {"organizer/types.js", page_214, sizeof page_214},
+    {"organizer/unfinished.js", page_215, sizeof page_215},
+    {"organizer/used.js", page_216, sizeof page_216},
+    {"organizer/wishes.js", page_217, sizeof page_217},
+    {"organizer/zones.js", page_218, sizeof page_218},
+    {"payment/form.js", page_219, sizeof page_219},
+    {"payment/own.js", page_220, sizeof page_220},
+    {"payment/razorpay.js", page_221, sizeof page_221},
+    {"payment/script.js", page_222, sizeof page_222},
+    {"payment/simulated.js", page_223, sizeof page_223},
+    {"payment/stripe.js", page_224, sizeof page_224},
 };
 
 const struct holdfast_page *holdfast_pages(size_t *count) {

@@ -48,11 +48,10 @@ export class Hall {
 
   #show() {
     if (this.signal.aborted) return;
-    const { venue: { isDrawn }, plan: { box } } = this.scene;
-    const canvas = make("canvas",
-      { role: "img", "aria-label": isDrawn ? words.mapLabel : words.blocksLabel });
-    const tool = (sign, label, onclick) =>
-      make("button.round", { type: "button", "aria-label": label, title: label, onclick }, sign);
+    const { venue: { isDrawn }, plan: { box, floors } } = this.scene;
+    const canvas = make("canvas", { role: "img", "aria-label": words.mapLabel });
+    const tool = (sign, label, onclick) => make("button.round",
+      { type: "button", "aria-label": label, title: label, "data-repeats": "", onclick }, sign);
     const tools = [tool("+", words.zoomIn, () => this.map.zoom(1.6)),
       tool("−", words.zoomOut, () => this.map.zoom(1 / 1.6)),
       tool("⤢", words.wholeHall, () => this.map.showAll())];
@@ -64,7 +63,7 @@ export class Hall {
     frame.style.aspectRatio = `${box.right - box.left} / ${box.bottom - box.top}`;
     fill(this.#picture,
       make("div.tools", {}, make("div", {}, this.#title, make("p.hint", {}, hint)), tools),
-      !isDrawn && make("p.blocks", {}, words.notAPlan), frame);
+      frame, !isDrawn && floors.length > 1 && make("p.hint.simplified", {}, words.simplified));
     this.map = new SeatMap(canvas, this.scene, {
       ...this.actions, point: (found, x, y) => this.#describe(found, x, y),
       moved: ({ section, isWhole, isNearest }) => {
@@ -86,8 +85,7 @@ export class Hall {
   /** After a choice of the buyer's. */
   redraw(hasBasket) {
     this.#hasBasket = hasBasket;
-    this.#title.textContent = hasBasket ? words.addSeats
-      : this.scene.venue.isDrawn ? words.chooseOnMap : words.chooseYourself;
+    this.#title.textContent = hasBasket ? words.addSeats : words.chooseOnMap;
     this.map?.redraw();
     this.list.refresh();
   }

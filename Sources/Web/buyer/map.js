@@ -6,7 +6,7 @@ import { free } from "./seats.js";
 
 /** Pixels between neighbours from which a mouse can hit a seat, and from which a finger can. */
 const mouseFrom = 8, fingerFrom = 20, scaleMax = 60;
-/** A drawn hall of so few seats shows them even when they are only dots. */
+/** A hall of so few seats shows them even when they are only dots. */
 const fewSeatsMax = 5_000, dotsFrom = 2.5;
 const flightMs = 300;
 /** The picture needn't follow each of thousands of changes in a second. */
@@ -67,7 +67,7 @@ export class SeatMap {
   #paint() {
     const { venue, plan } = this.scene, { scale } = this.#camera, isWhole = this.#isWhole;
     if (!scale || !this.painter) return;
-    const hasSeats = scale >= (venue.isDrawn && venue.count <= fewSeatsMax ? dotsFrom : mouseFrom);
+    const hasSeats = scale >= (venue.count <= fewSeatsMax ? dotsFrom : mouseFrom);
     const [x, y] = this.#inPlan(0, 0);
     const named = this.painter.paint({ x, y, scale, hasSeats, isWhole, ratio: this.#size.ratio },
       this.#pointed);

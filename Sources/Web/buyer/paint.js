@@ -64,7 +64,7 @@ export class Painter {
   /** They are the style sheet's, so that the map is dark when the page is. */
   readColours() {
     const style = getComputedStyle(this.canvas);
-    const names = ["floor", "map", "ink", "soft", "taken", "chosen", "on-chosen", "stage"];
+    const names = ["floor", "ink", "soft", "taken", "chosen", "on-chosen", "stage"];
     for (const name of names) this.#colours[name] = style.getPropertyValue(`--${name}`).trim();
     this.#colours.prices = Array.from({ length: coloursMax }, (_, index) =>
       style.getPropertyValue(`--price-${index}`));
@@ -110,11 +110,9 @@ export class Painter {
     const open = floors.filter(({ section }) => hasSeats && !section.standing);
     const closed = floors.filter((floor) => !open.includes(floor));
     context.resetTransform();
-    context.fillStyle = this.#colours[this.scene.venue.isDrawn ? "floor" : "map"];
+    context.fillStyle = this.#colours.floor;
     context.fillRect(0, 0, canvas.width, canvas.height);
     context.setTransform(zoom, 0, 0, zoom, -x * zoom, -y * zoom);
-    context.fillStyle = this.#colours.floor;
-    for (const { area, heading } of open) if (heading) context.fill(area.path);
     for (const shape of shapes) this.#paintShape(shape, scale);
     for (const floor of closed) this.#paintFloor(floor);
     context.resetTransform();

@@ -1,7 +1,8 @@
-// Where everything is drawn: as in the venue's drawing or, without one, in plain blocks. The unit
+// Where everything is drawn: as in the venue's drawing or, without one, before a stage. The unit
 // is the usual distance between neighbouring seats, and y grows downwards.
 import { call } from "../common/api.js";
 import { Area, boxAround, boxAt, corners, distance, outlines, SeatGrid } from "./geometry.js";
+import { words } from "./words.js";
 
 /**
  * @typedef {import("./geometry.js").Point} Point
@@ -51,7 +52,7 @@ export function layOut(venue, drawing) {
   }
   // The drawing's `size` is the sheet, which is often much larger than the hall on it.
   const box = boxAround([...floors, ...shapes].flatMap(({ area }) => corners(area.box)),
-    drawing ? 1.5 : 0);
+    drawing ? 1.5 : 0.3);
   return { floors, shapes, grid, box };
 }
 
@@ -98,7 +99,8 @@ function usualDistance(/** @type {Point[]} */ points) {
 }
 
 /**
- * One block for each section, in the layout's order, like words on a page.
+ * One block for each section, in the layout's order, like centred words on a page. A venue lists
+ * its best sections and rows first, so the stage is above them.
  * @param {Venue} venue
  */
 function stack({ sections, x, y }) {
@@ -120,10 +122,9 @@ function stack({ sections, x, y }) {
   let top = 0;
   for (const line of lines) {
     const height = Math.max(...line.map((block) => block.height));
-    let left = 0;
-    for (const { section, index, width: own } of line) {
-      // All lines are equally long, so that the blocks look like a table and not like a hall.
-      const width = own + (widest - widthOf(line)) / line.length, middle = left + width / 2;
+    let left = (gap - widthOf(line)) / 2;
+    for (const { section, index, width } of line) {
+      const middle = left + width / 2;
       section.rows.forEach(({ places }, row) => places.forEach((seat, place) => {
         if (seat < 0) return;
         x[seat] = middle + place - (places.length - 1) / 2;
@@ -136,7 +137,16 @@ function stack({ sections, x, y }) {
     }
     top += height + gap;
   }
-  return { floors, shapes: /** @type {Shape[]} */ ([]) };
+  return { floors, shapes: [stage(widest * 0.6)] };
+}
+
+/** It ends above the first section, with a rounded front. @returns {Shape} */
+function stage(/** @type {number} */ width) {
+  const depth = Math.max(width / 7, 1.8);
+  const front = Array.from({ length: 17 }, (_, step) => step / 8 - 1)
+    .map((part) => [part * width / 2, -depth * 0.3 * part ** 2]);
+  const points = [...front, [width / 2, -depth], [-width / 2, -depth]];
+  return { points, text: words.stage, area: new Area([points]) };
 }
 
 /**

@@ -97,9 +97,8 @@ export default {
   touchHint: "Tippen Sie zum Vergrößern und dann auf Ihre Plätze.",
   mouseHint: (key) => `Klicken Sie auf Ihre Plätze. Zoomen: ${key} + Mausrad.`,
   controlKey: "Strg",
-  notAPlan: "Dies ist kein Saalplan. Die Blöcke zeigen nicht, wo die Bereiche liegen.",
-  blocksLabel: "Plätze nach Bereichen. "
-    + "In der Liste darunter finden Sie dieselben Plätze als Schaltflächen.",
+  stage: "Bühne",
+  simplified: "Der Plan ist vereinfacht. Die Bereiche können im Saal anders liegen.",
   mapLabel: "Saalplan. In der Liste darunter finden Sie dieselben Plätze als Schaltflächen.",
   zoomIn: "Vergrößern",
   zoomOut: "Verkleinern",

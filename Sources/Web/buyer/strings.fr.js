@@ -98,9 +98,8 @@ const words = {
   touchHint: "Touchez pour agrandir, puis touchez vos places.",
   mouseHint: (key) => `Cliquez sur vos places. Pour zoomer : ${key} + molette.`,
   controlKey: "Ctrl",
-  notAPlan: "Ceci n’est pas un plan de la salle. "
-    + "Les blocs n’indiquent pas où se trouvent les zones.",
-  blocksLabel: "Places par zone. La liste qui suit propose les mêmes places sous forme de boutons.",
+  stage: "Scène",
+  simplified: "Ce plan est simplifié. Les zones peuvent être disposées autrement.",
   mapLabel: "Plan de la salle. La liste qui suit propose les mêmes places sous forme de boutons.",
   zoomIn: "Agrandir",
   zoomOut: "Réduire",

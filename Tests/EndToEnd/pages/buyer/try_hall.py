@@ -21,9 +21,6 @@ SHAPES = [{"points": STAGE, "text": "Stage", "color": "#aa7711"}, {"points": PIT
 SECTIONS = [{"id": section, "name": section.title(), "rows": [
     {"id": row, "seats": {"from": 1, "to": len(seats)}} for row, seats in rows.items()]}
     for section, rows in SEATS.items()] + [{"id": "PIT", "name": "Pit", "standing": 50}]
-# The word for a map in each language. Only the sentence that denies it may have it.
-MAP_WORDS = {"en": "map|plan", "de": "plan|karte", "fr": "plan|carte", "es": "plano|mapa",
-             "it": "mappa|pianta"}
 
 # Keeps the texts of the latest frame, which begins with the background.
 FOLLOW_TEXTS = """{
@@ -165,16 +162,13 @@ def test_a_lost_seat_is_replaced_by_the_nearest(browser, cluster):
             page.get_by_role("button", name=f"Remove {nearest}", exact=True).wait_for()
 
 
-@pytest.mark.slow
-def test_a_hall_without_a_drawing_is_never_called_a_map(browser, cluster):
-    event = make_hall(cluster, is_drawn=False)
-    for language, words in MAP_WORDS.items():
-        with visit(browser, "about:blank", locale=language) as page:
-            enter(page, cluster, event)
-            denial = page.locator(".blocks").inner_text()
-            assert re.search(words, denial), denial
-            said = page.locator(".sale").aria_snapshot().replace(denial, "")
-            assert not re.search(rf"({words})\b", said, re.IGNORECASE), said
+def test_a_hall_without_a_drawing_has_a_stage(browser, cluster):
+    """Only several sections may lie otherwise than the page shows them."""
+    for sections in (SECTIONS[:1], SECTIONS):
+        with visit(browser, "about:blank") as page:
+            enter(page, cluster, cluster.make_event("Hall", sections, {"*": 4500}))
+            assert page.locator(".simplified").count() == (len(sections) > 1)
+            see_texts(page, "Stage", "Stalls · €45", "A")
 
 
 @pytest.mark.slow
@@ -186,11 +180,11 @@ def test_seats_sell_while_the_drawing_fails_or_hangs(browser, cluster):
         with visit(browser, "about:blank", refusals=[500]) as page:
             page.route("**/drawing", answer)
             enter(page, cluster, event)
-            page.get_by_text("This isn’t a plan of the hall").wait_for()
+            page.get_by_text("This plan is simplified").wait_for()
             if hanging:
                 hanging[0].fallback()
-                page.get_by_text("Choose on the map").wait_for()
-                see_texts(page, "Stage")
+                expect(page.locator(".simplified")).to_have_count(0)
+                see_drawing(page)
             page.get_by_role("button", name="Reserve the best").click()
             page.get_by_text("Time left to pay").wait_for()
 
