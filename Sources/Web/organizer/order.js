@@ -109,13 +109,14 @@ function receipt(orders) {
  * @type {import("./app.js").View}
  */
 export async function showOrder(main, [id, occasion], signal) {
-  const { show: tillsShow } = takePassed(), order = await readOrder(id, signal);
+  const { show: tillsShow, orders: earlier } = takePassed(), order = await readOrder(id, signal);
+  const hasOrigins = earlier && earlier[0].order_id === order.exchange?.order_id;
   const isAtTill = tillsShow?.event_id === order.event_id;
   /** @type {Show} */
   const show = isAtTill ? tillsShow : await read(`/events/${order.event_id}`, signal);
   const [hall, orders, admitted, dates] = await Promise.all([hallOf(show, signal),
-    withOrigins(order, signal), admissionsOf(order, show, signal),
-    datesOfSale({ order, show }, signal)]);
+    hasOrigins ? [order, ...earlier] : withOrigins(order, signal),
+    admissionsOf(order, show, signal), datesOfSale({ order, show }, signal)]);
   const isValid = order.status === "confirmed", venue = venueOf({ show, hall });
   const [badge, details, accounts] = [make("span"), make("div"), make("div.stack")];
   let shown = "", isRefunding = false;

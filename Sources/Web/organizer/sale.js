@@ -151,7 +151,7 @@ export class Sale {
         if (basket.chosen.size !== count) throw new Mistake("Check the seats, and try again.");
         return checkOut(basket, kind);
       });
-      await finish(basket.place, booking, { show: basket.show, holds });
+      await finish(basket.place, booking, { show: basket.show, holds, orders: settled(basket) });
     } catch (error) {
       till?.removeAttribute("inert");
       this.changed();
@@ -159,6 +159,14 @@ export class Sale {
     }
   }
 }
+
+/**
+ * An exchange's earlier orders, if they owe nothing afterwards. The new order's view needs only
+ * their payments then, so it needn't read them again.
+ * @param {Basket} basket
+ */
+const settled = ({ returned, due }) =>
+  (due >= 0 && returned?.orders.every((one) => !one.open_refunds) ? returned.orders : undefined);
 
 /** @param {Basket} basket */
 function whoPays({ due, returned, show, dates }) {

@@ -26,7 +26,7 @@ export function tell(news) {
 /**
  * Books and shows the order. Without an answer, the view is shown again, and finds it `unanswered`.
  * @param {string} place @param {Booking} booking
- * @param {{show?: import("./types.js").Show, holds?: import("./types.js").Hold[]}} [known]
+ * @param {import("./session.js").Known & {holds?: import("./types.js").Hold[]}} [known]
  */
 export async function finish(place, booking, known) {
   const isRetry = !place || unanswered(place)?.resumeUntil === 0;
@@ -34,7 +34,7 @@ export async function finish(place, booking, known) {
     const id = await book(place, booking, known?.holds), isExchange = booking.kind === "exchange";
     keep(`basket/${place}`, undefined);
     if (isExchange) toast("Exchanged. The buyer needs the new ticket.");
-    passOn({ show: known?.show });
+    passOn({ show: known?.show, orders: known?.orders });
     go(`#order/${id}${isExchange ? "" : "/sold"}`);
   } catch (error) {
     if (error instanceof Failure) tell(error.message);

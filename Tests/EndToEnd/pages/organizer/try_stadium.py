@@ -50,9 +50,13 @@ class Site:
         return {"*": amount} | {f"{row}-1..20": amount for row in self.rows[:PRICE_RUNS_MAX]}
 
     def add_show(self, name, **fields):
-        return self.cluster.ask("POST", "/events", {
+        show = self.cluster.ask("POST", "/events", {
             "name": name, "venue_id": self.hall, "currency": "EUR", "prices": self.prices(9000),
             "starts_at": in_days(800)} | fields)
+        # A blocked seat may be a presale's, so the till has more to ask.
+        self.cluster.ask("POST", f"/events/{show['event_id']}/blocks",
+                         {"seat_ids": [f"{self.rows[-1]}-1"], "blocked": True})
+        return show
 
     def add_sold_show(self, name):
         """Returns one of its orders, whose first guest has come in."""
