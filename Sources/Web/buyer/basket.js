@@ -179,7 +179,8 @@ export class Basket {
         else this.take(hold);
       }, { kind: "remove", id: `remove-${index}` });
       remove.setAttribute("aria-label", words.removeSeat(name));
-      return make("li", {}, make("span", {}, name), remove, this.#typeChoice(id, number, index));
+      return make("li", {}, make("span", {}, name, this.venue.tag(number)), remove,
+        this.#typeChoice(id, number, index));
     }));
   }
 

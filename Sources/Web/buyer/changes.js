@@ -4,7 +4,7 @@ import { alone, shortTime, words } from "./words.js";
 
 /**
  * @typedef {{name: string, starts_at: string, time_zone: string | null,
- *   venue_address?: string | null, prices?: object,
+ *   venue_address?: string | null, prices?: object, price_categories?: object[],
  *   ticket_types?: {sellers_only?: boolean}[]}} Show
  */
 
@@ -13,7 +13,14 @@ const prices = (show) =>
   JSON.stringify([show.prices, (show.ticket_types ?? []).filter((type) => !type.sellers_only)]);
 
 /** @type {(before: Show, now: Show) => boolean} */
-export const isRepriced = (before, now) => prices(before) !== prices(now);
+const isRepriced = (before, now) => prices(before) !== prices(now);
+
+/**
+ * Whether the prices or their categories have changed, so that the map needs other signs.
+ * @type {(before: Show, now: Show) => boolean}
+ */
+export const needsNewSigns = (before, now) => isRepriced(before, now)
+  || JSON.stringify(before.price_categories ?? []) !== JSON.stringify(now.price_categories ?? []);
 
 /**
  * Compares the times as buyers read them, because a hall's time zone can change too.

@@ -135,7 +135,7 @@ export class Choice {
     this.element.hidden = numbers.length === 0 && this.#alert.box.hidden;
     fill(this.element, make("h2", {}, words.yourChoice), this.#alert.box, this.#offer,
       make("ul.seats", {}, numbers.map((seat, index) => make("li", {},
-        make("span", {}, venue.name(seat)),
+        make("span", {}, venue.name(seat), venue.tag(seat)),
         make("span.price", {}, priceText(venue.price[seat], currency)),
         make("button.remove", { type: "button", id: `unchoose-${index}`,
           "aria-label": words.removeSeat(venue.name(seat)), onclick: () => this.toggle(seat) },

@@ -4,7 +4,7 @@ import { call, everyCall, Refusal } from "../common/api.js";
 import { fill, make, write } from "../common/dom.js";
 import { ignoreSecondPresses } from "../common/presses.js";
 import { areReadsOpen, isOpenSale } from "../common/settings.js";
-import { changeNotice, isRepriced } from "./changes.js";
+import { changeNotice, needsNewSigns } from "./changes.js";
 import { everySecond, learnTime, serverTime } from "./clock.js";
 import { Hall } from "./hall.js";
 import { loadDrawing } from "./plan.js";
@@ -157,7 +157,7 @@ function follow({ venue, seats, allotment }, update, signal) {
         venue.event = data;
         showEvent(venue);
       }
-      if (what === "event" && isRepriced(first, venue.event)) start();
+      if (what === "event" && needsNewSigns(first, venue.event)) start();
       else update();
     };
     // The stream knows only the public map.

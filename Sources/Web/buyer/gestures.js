@@ -4,11 +4,14 @@ const slackPixels = 8;
 
 /**
  * Calls `move(dx, dy)`, `zoom(factor, x, y)`, `tap(x, y, isFinger)`, `hover(x, y)`, and
- * `twice(x, y)` for the second click of a double click.
+ * `twice(x, y)` for the second click of a double click. If there is a `sweep(corners, isDone)`, a
+ * drag calls that instead of `move`, unless it has two fingers or Shift. No corners cancel it.
  */
-export function listen(canvas, { move, zoom, tap, twice, hover }) {
+export function listen(canvas, { move, zoom, tap, twice, hover, sweep }) {
   const pointers = new Map();
   let travelled = 0, isMouse = false;
+  /** @type {{x: number, y: number} | undefined} */
+  let corner;
 
   const at = (event) => {
     const box = canvas.getBoundingClientRect();
@@ -27,6 +30,8 @@ export function listen(canvas, { move, zoom, tap, twice, hover }) {
     isMouse = event.pointerType === "mouse";
     canvas.setPointerCapture(event.pointerId);
     if (pointers.size === 0) travelled = 0;
+    corner = sweep && pointers.size === 0 && !event.shiftKey ? at(event) : undefined;
+    sweep?.();
     pointers.set(event.pointerId, at(event));
   });
   canvas.addEventListener("pointermove", (event) => {
@@ -44,11 +49,13 @@ export function listen(canvas, { move, zoom, tap, twice, hover }) {
     }
     pointers.set(event.pointerId, now);
     travelled += Math.hypot(now.x - before.x, now.y - before.y);
-    if (travelled > slackPixels) move(now.x - before.x, now.y - before.y);
-    return undefined;
+    if (travelled <= slackPixels) return undefined;
+    return corner ? sweep([corner, now]) : move(now.x - before.x, now.y - before.y);
   });
   canvas.addEventListener("pointerup", (event) => {
     const { x, y } = at(event);
+    if (corner && travelled > slackPixels) sweep([corner, { x, y }], true);
+    corner = undefined;
     if (pointers.delete(event.pointerId) && travelled <= slackPixels && !isMouse) tap(x, y, true);
   });
   // The click that follows a tap would hit the selection, if that has just appeared there.
@@ -59,7 +66,10 @@ export function listen(canvas, { move, zoom, tap, twice, hover }) {
     if (isMouse && travelled <= slackPixels) (event.detail % 2 ? tap : twice)(x, y);
   });
   // The browser has taken the finger, to scroll the page.
-  canvas.addEventListener("pointercancel", (event) => pointers.delete(event.pointerId));
+  canvas.addEventListener("pointercancel", (event) => {
+    pointers.delete(event.pointerId);
+    sweep?.();
+  });
   canvas.addEventListener("pointerleave", (event) => {
     if (event.pointerType === "mouse") hover(Infinity, Infinity);
   });

@@ -1,11 +1,9 @@
 // Where seats are chosen by hand: the map, what its signs mean, and the same seats as a list.
 import { fill, make } from "../common/dom.js";
-import { groupBy } from "../common/grouping.js";
 import { describe, describeSection, SeatList } from "./list.js";
 import { SeatMap } from "./map.js";
-import { priceClass } from "./paint.js";
 import { layOut } from "./plan.js";
-import { priceText, words } from "./words.js";
+import { words } from "./words.js";
 
 /** If the drawing takes longer, buyers get blocks until it arrives. */
 const drawingPatienceMs = 4_000;
@@ -55,8 +53,8 @@ export class Hall {
     const tools = [tool("+", words.zoomIn, () => this.map.zoom(1.6)),
       tool("−", words.zoomOut, () => this.map.zoom(1 / 1.6)),
       tool("⤢", words.wholeHall, () => this.map.showAll())];
-    const hint = matchMedia("(pointer: coarse)").matches ? words.touchHint
-      : words.mouseHint(/Mac/.test(navigator.platform) ? "⌘" : words.controlKey);
+    const hint = this.actions.hint ?? (matchMedia("(pointer: coarse)").matches ? words.touchHint
+      : words.mouseHint(/Mac/.test(navigator.platform) ? "⌘" : words.controlKey));
     const frame = make("div.map", {}, canvas, this.#here, this.#tip);
     // A flat or small hall needs less height.
     frame.style.maxHeight = `min(var(--map-height, 75vh), ${(box.bottom - box.top) * 2.25}rem)`;
@@ -94,11 +92,11 @@ export class Hall {
     const { venue, currency } = this.scene;
     const sign = (kind, text) => make("li", {}, make(`i.sign.${kind}`), text);
     // Prices that share a sign: from the lowest to the highest.
-    const signs = groupBy(venue.prices, (price) => priceClass(venue, price));
     const range = (prices) => [...new Set([prices[0], prices.at(-1)])]
-      .map((price) => priceText(price, currency)).join(" – ");
+      .map((price) => venue.signs.label(price, currency)).join(" – ");
     return make("ul.legend", {},
-      Array.from(signs, ([kind, prices]) => sign(kind, range(prices))),
+      venue.signs.all.map(({ prices }) =>
+        make("li", {}, venue.signs.element(prices[0]), range(prices))),
       sign("chosen-sign", words.legendChosen), sign("held-sign", words.legendHeld),
       sign("taken-sign", words.legendTaken),
       venue.accessible.size > 0 && sign("accessible-sign", words.legendAccessible));

@@ -1,6 +1,5 @@
 // The seats as buttons, by section and row: for keyboards, screen readers, and whoever likes lists.
 import { fill, make } from "../common/dom.js";
-import { priceClass } from "./paint.js";
 import { free } from "./seats.js";
 import { number, priceFrom, priceText, words } from "./words.js";
 
@@ -11,7 +10,7 @@ const refreshEveryMs = 1_000;
 export function describe({ venue, seats, chosen, mine, currency }, seat) {
   const state = mine.has(seat) ? words.isYours : chosen.has(seat) ? words.isChosen
     : words.states[seats.states[seat]];
-  return `${venue.name(seat)}, ${priceText(venue.price[seat], currency)}, ${state}`;
+  return `${venue.name(seat)}, ${venue.signs.label(venue.price[seat], currency)}, ${state}`;
 }
 
 const priceOf = ({ first, count }, venue, currency) =>
@@ -70,7 +69,7 @@ export class SeatList {
     const count = make("span.count");
     this.#counts.push(count);
     const element = make("details.section", {}, make("summary", {},
-      make(`i.sign.${priceClass(venue, section.lowest)}`), make("strong", {}, section.name),
+      venue.signs.element(section.lowest), make("strong", {}, section.name),
       make("span", {}, priceOf(section, venue, currency)), count));
     const inside = make("div");
     element.append(inside);

@@ -1,4 +1,5 @@
 // The map: which part of the plan is in view, and what is under a finger or the mouse.
+import { make } from "../common/dom.js";
 import { between, boxAround, corners } from "./geometry.js";
 import { listen } from "./gestures.js";
 import { Painter } from "./paint.js";
@@ -22,20 +23,23 @@ export class SeatMap {
   #flight = null;
   #pointed = {};
   #tapped = {};
+  #lasso = make("div.lasso");
 
   /**
    * Calls `choose(seat)`, `enter(section)` for places without seats, `point(found, x, y)` with what
    * is under the mouse, and after each frame `moved({section, isWhole, isNearest})`, where
-   * `section` is in the middle of the view and its name isn't.
+   * `section` is in the middle of the view and its name isn't. If there is a `chooseAll(seats)`, a
+   * drag selects the seats in a rectangle.
    */
-  constructor(canvas, scene, { choose, enter, point, moved }, signal) {
-    Object.assign(this, { canvas, scene, choose, enter, point, moved });
+  constructor(canvas, scene, { choose, chooseAll, enter, point, moved }, signal) {
+    Object.assign(this, { canvas, scene, choose, chooseAll, enter, point, moved });
     listen(canvas, {
       move: (dx, dy) => this.#move(dx, dy),
       zoom: (factor, x, y) => this.zoom(factor, x, y, 0),
       tap: (x, y, isFinger) => this.#tap(x, y, isFinger),
       twice: (x, y) => this.#twice(x, y),
       hover: (x, y) => this.#point(this.#find(x, y), x, y),
+      sweep: chooseAll && ((ends, isDone) => this.#sweep(ends, isDone)),
     });
     const resizing = new ResizeObserver(() => this.#resize());
     resizing.observe(canvas);
@@ -189,6 +193,22 @@ export class SeatMap {
     this.choose(seat);
     // A finger's choice is listed below the map, where it covers no other seat.
     return this.#point(isFinger && this.scene.seats.states[seat] === free ? {} : { seat }, x, y);
+  }
+
+  #sweep(ends, isDone) {
+    this.#lasso.remove();
+    if (!ends) return;
+    this.#point({});
+    if (isDone) {
+      // A seat counts if the rectangle touches it.
+      const box = boxAround(ends.map(({ x, y }) => this.#inPlan(x, y)), 0.4);
+      this.chooseAll(this.scene.plan.grid.within(box));
+      return;
+    }
+    const { left, top, right, bottom } = boxAround(ends.map(({ x, y }) => [x, y]));
+    this.#lasso.style.cssText =
+      `left: ${left}px; top: ${top}px; width: ${right - left}px; height: ${bottom - top}px`;
+    this.canvas.after(this.#lasso);
   }
 
   /** A double click only zooms, so it undoes the choice that its first click made. */

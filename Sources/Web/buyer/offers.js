@@ -16,6 +16,7 @@ import { booked, free, held } from "./seats.js";
  * @property {boolean} together
  * @property {number} [accessible]
  * @property {string[]} [sections]
+ * @property {number} [price_min]
  * @property {number} [price_max]
  */
 
@@ -56,12 +57,13 @@ function* groups({ venue, seats }, rows, size, spaces) {
  * @param {Scene} scene @param {Pick} pick
  */
 export function quote(scene, pick) {
-  const { quantity, together, accessible = 0, sections: ids, price_max: max } = pick;
+  const { quantity, together, accessible = 0, sections: ids } = pick;
   const { venue, seats } = scene;
   const hasRows = venue.sections.some(({ rows }) => rows.length > 0);
   const sections = venue.sections.filter(({ id, rows }, index) => seats.free[index] > 0
     && (ids ? ids.includes(id) : !hasRows || rows.length > 0));
-  const fits = (/** @type {number} */ seat) => venue.price[seat] <= (max ?? Infinity);
+  const fits = (/** @type {number} */ seat) =>
+    venue.price[seat] >= (pick.price_min ?? 0) && venue.price[seat] <= (pick.price_max ?? Infinity);
   for (const row of sections.flatMap((section) => section.rows)) {
     const fitting = [...groups(scene, [row], quantity, accessible)]
       .filter((group) => group.every(fits));

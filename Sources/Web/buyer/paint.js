@@ -1,35 +1,18 @@
 // How the hall looks on the canvas. A free seat is large, and its sign tells its price.
-import { inkOn } from "./colour.js";
+import { channelsOf, inkOn } from "./colour.js";
 import { between, boxAround, corners, overlap } from "./geometry.js";
 import { Lettering } from "./lettering.js";
 import { free, held } from "./seats.js";
+import { diamond, shapes as signShapes } from "./signs.js";
 
-// Nobody can tell twelve colours apart, so each colour makes two signs: a circle and a diamond.
-const coloursMax = 6, signsMax = 2 * coloursMax;
-// In the order of their pictures: free seats of each sign, accessible ones, then these.
-const heldPicture = 2 * signsMax, takenPicture = heldPicture + 1, chosenPicture = heldPicture + 2;
-const minePicture = heldPicture + 3;
+// The order of the pictures. Each sign then has two: a free seat and a free wheelchair space.
+const heldPicture = 0, takenPicture = 1, chosenPicture = 2, minePicture = 3, firstFreePicture = 4;
+const freePicture = (sign) => firstFreePicture + 2 * sign.index;
 /** Pixels between neighbours from which seats have their numbers. */
 const numbersFrom = 19;
 /** The wheelchair sign, in a square of 24. */
 const wheelchair = new Path2D(
   "M10 5v.1M10 8v5.5h5l2 4.5h1.5M10 10.5h4M7.5 11a4.2 4.2 0 1 0 6.3 5.2");
-
-/** Up to six prices are circles. Where there are more prices than signs, neighbours share one. */
-const signOf = ({ prices }, price) =>
-  Math.floor(prices.indexOf(price) * signsMax / Math.max(prices.length, coloursMax));
-const colourIndex = (sign) => Math.floor(sign / 2);
-const isDiamond = (sign) => sign % 2 === 1;
-
-/** The classes that give a price its sign in the legend. */
-export function priceClass(venue, price) {
-  const sign = signOf(venue, price);
-  return `price-${colourIndex(sign)}${isDiamond(sign) ? ".diamond" : ""}`;
-}
-
-/** Red, green and blue of `#rgb` or `#rrggbb`. */
-const channels = (colour) => colour.match(colour.length > 4 ? /\w\w/g : /\w/g)
-  .map((digits) => parseInt(digits.padEnd(2, digits), 16));
 
 /** The contrast ratio of WCAG 2, from 1 to 21. Text needs 4.5. */
 function contrast(...pair) {
@@ -49,16 +32,15 @@ export class Painter {
     this.scene = scene;
     this.context = canvas.getContext("2d", { alpha: false });
     this.lettering = new Lettering(this.context, scene, this.#colours);
-    this.readColours();
     this.readPrices();
   }
 
   readPrices() {
     const { venue } = this.scene;
-    const signs = new Map(venue.prices.map((price) => [price, signOf(venue, price)]));
     /** The picture of each seat while it is free. */
     this.freePictures = Uint8Array.from(venue.price, (price, seat) =>
-      signs.get(price) + (venue.accessible.has(seat) ? signsMax : 0));
+      freePicture(venue.signs.of(price)) + venue.accessible.has(seat));
+    this.readColours();
   }
 
   /** They are the style sheet's, so that the map is dark when the page is. */
@@ -66,8 +48,7 @@ export class Painter {
     const style = getComputedStyle(this.canvas);
     const names = ["floor", "ink", "soft", "taken", "chosen", "on-chosen", "stage"];
     for (const name of names) this.#colours[name] = style.getPropertyValue(`--${name}`).trim();
-    this.#colours.prices = Array.from({ length: coloursMax }, (_, index) =>
-      style.getPropertyValue(`--price-${index}`));
+    this.#colours.prices = this.scene.venue.signs.colours;
     this.#colours.inks = this.#colours.prices.map(inkOn);
     this.#colours.font = style.fontFamily;
     this.#side = 0;
@@ -79,11 +60,12 @@ export class Painter {
    * page, and text keeps its colour only if it is readable on what lies below it.
    */
   #colourShapes() {
-    const [map, ink, stage] = ["floor", "ink", "stage"].map((one) => channels(this.#colours[one]));
+    const [map, ink, stage] = ["floor", "ink", "stage"]
+      .map((one) => channelsOf(this.#colours[one]));
     const black = [0, 0, 0], white = [255, 255, 255], below = [];
     const isDark = contrast(map, white) > contrast(map, black);
     this.shapes = this.scene.plan.shapes.map((shape) => {
-      const { points, area, color } = shape, own = color && channels(color);
+      const { points, area, color } = shape, own = color && channelsOf(color);
       const isPolygon = points.length > 2;
       const strength = area.isUnderSeats ? 0.25 : isDark && own ? 0.4 : 1;
       const ground = isPolygon ? between(map, own || stage, strength)
@@ -145,7 +127,7 @@ export class Painter {
   #floorColour({ section, index }) {
     const { venue, seats } = this.scene;
     return seats.free[index]
-      ? this.#colours.prices[colourIndex(signOf(venue, section.lowest))] : this.#colours.taken;
+      ? this.#colours.prices[venue.signs.of(section.lowest).index] : this.#colours.taken;
   }
 
   #paintFloor(floor) {
@@ -171,11 +153,11 @@ export class Painter {
   }
 
   #number(seats, scale) {
-    const { labels, x, y } = this.scene.venue;
+    const { labels, x, y, accessible, signs, price } = this.scene.venue;
     for (const seat of seats) {
       const size = Math.min(scale * 0.44, 15, (scale * 1.1) / labels[seat].length);
-      if (this.#pictureOf(seat) >= signsMax || size < 7) continue;
-      const colour = this.#colours.inks[colourIndex(this.freePictures[seat])];
+      if (this.#pictureOf(seat) < firstFreePicture || accessible.has(seat) || size < 7) continue;
+      const colour = this.#colours.inks[signs.of(price[seat]).index];
       this.lettering.draw([labels[seat]], [x[seat], y[seat]], { size, colour });
     }
   }
@@ -205,7 +187,8 @@ export class Painter {
     const side = Math.ceil(zoom);
     if (side === this.#side) return;
     this.#side = side;
-    this.#pictures.width = side * (minePicture + 1);
+    const signs = this.scene.venue.signs.all;
+    this.#pictures.width = side * (firstFreePicture + 2 * signs.length);
     this.#pictures.height = side;
     const context = this.#pictures.getContext("2d");
     const middle = side / 2, size = side * 0.42;
@@ -213,11 +196,13 @@ export class Painter {
       context.beginPath();
       context.arc(picture * side + middle, middle, radius, 0, 2 * Math.PI);
     };
-    const diamond = (picture) => {
+    const outline = (picture, shape) => {
+      const width = side * (shape === diamond ? 0.74 : shape ? 0.8 : 0.84);
       context.beginPath();
       context.translate(picture * side + middle, middle);
-      context.rotate(Math.PI / 4);
-      context.roundRect(-0.37 * side, -0.37 * side, 0.74 * side, 0.74 * side, 0.08 * side);
+      if (shape === diamond) context.rotate(Math.PI / 4);
+      context.roundRect(-width / 2, -width / 2, width, width,
+        signShapes[shape].map((radius) => radius * width));
       context.resetTransform();
     };
     const square = (picture, ink) => {
@@ -231,12 +216,11 @@ export class Painter {
       context.stroke(wheelchair);
       context.restore();
     };
-    for (let sign = 0; sign < signsMax; sign += 1) {
-      context.fillStyle = this.#colours.prices[colourIndex(sign)];
-      if (isDiamond(sign)) diamond(sign);
-      else circle(sign, size);
+    for (const sign of signs) {
+      context.fillStyle = this.#colours.prices[sign.index];
+      outline(freePicture(sign), sign.shape);
       context.fill();
-      square(signsMax + sign, this.#colours.inks[colourIndex(sign)]);
+      square(freePicture(sign) + 1, this.#colours.inks[sign.index]);
     }
     context.strokeStyle = context.fillStyle = this.#colours.taken;
     context.lineWidth = side * 0.08;

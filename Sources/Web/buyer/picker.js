@@ -29,6 +29,12 @@ export class Picker {
       ...venue.sections.map((section, index) => [index, section.name])]);
     this.priceMax = select("price-max", [["", words.anyPrice],
       ...venue.prices.map((price) => [price, priceText(price, currency)])]);
+    const { categories } = venue.signs;
+    this.category = Object.assign(select("category", [["", words.anyCategory],
+      ...categories.map(({ price }) => [price, venue.signs.label(price, currency)])]), {
+      hidden: categories.length === 0, onchange: () => this.#setQuantity(this.quantity),
+    });
+    this.category.setAttribute("aria-label", words.category);
     this.wishes = make("details", { onchange: () => this.#setQuantity(this.quantity) },
       make("summary", {}, words.wishes),
       make("label", { htmlFor: "where" }, words.where), this.where,
@@ -43,6 +49,7 @@ export class Picker {
       make("div.heading", {}, this.#title,
         make("div.stepper", { role: "group", "aria-label": words.howMany },
           step(-1, "−", words.fewer), this.#count, step(1, "+", words.moreSeats))),
+      this.category,
       button(this.#label, () => this.#ask(this.#wish(), this.price), this.#alert.tell,
         { kind: "main", id: "find" }),
       this.#hint, this.wishes, this.#alert.box, this.#offer, this.#invitation);
@@ -71,9 +78,16 @@ export class Picker {
       quantity: this.quantity, together: this.#together.checked,
       // One wheelchair space. The other seats are for companions, beside it.
       ...(this.#accessible.checked && { accessible: 1 }),
-      ...(section && { sections: [section.id] }),
       ...(this.priceMax.value && { price_max: Number(this.priceMax.value) }),
+      ...(this.category.value && this.scene.venue.pickAt(Number(this.category.value))),
+      ...(section && { sections: [section.id] }),
     };
+  }
+
+  /** A waiting list or ballot knows no lowest price. */
+  #wishForList() {
+    const { price_min: _, ...wish } = this.#wish();
+    return wish;
   }
 
   /** The price on the button is the pick's maximum, so the seats never cost more than it said. */
@@ -93,7 +107,8 @@ export class Picker {
     const { seats, venue, currency } = this.scene;
     if (!seats) return;
     const price = this.price = quote(this.scene, this.#wish());
-    this.hasNoMatch = !price;
+    this.hasNoMatch = !price && !(this.category.value && quote(this.scene, this.#wishForList()));
+    this.priceMax.disabled = Boolean(this.category.value);
     const hasTypes = venue.buyersTypes.length > 1;
     const label = this.scene.chosen.size > 0 ? words.findInstead : words.find(this.quantity);
     write(this.#label, this.#withPrice(label, price));
@@ -120,16 +135,19 @@ export class Picker {
     const { isBallot, title, hints, field, label, join } = invitation ?? {};
     const isOnlyWay = Boolean(invitation && (isBallot || this.why || !this.scene.seats));
     this.element.classList.toggle("wishing", isOnlyWay);
+    if (isOnlyWay) this.category.value = "";
     write(this.#title, isOnlyWay ? title : words.chooseForMe);
     if (JSON.stringify(invitation) === this.#invitationShown) return;
     this.#invitationShown = JSON.stringify(invitation);
     fill(this.#invitation, invitation && [field,
-      button(label, () => join(this.#wish()), this.#alert.tell, { kind: "main", id: "wish-join" }),
+      button(label, () => join(this.#wishForList()), this.#alert.tell,
+        { kind: "main", id: "wish-join" }),
       ...hints.map((hint) => make("p.hint", {}, hint))]);
   }
 
   choosePlace(section) {
     this.where.value = this.scene.venue.sections.indexOf(section);
+    this.category.value = "";
     this.wishes.open = true;
     this.update();
     this.element.scrollIntoView({ block: "nearest" });

@@ -3,7 +3,7 @@
 import { call, NoAnswer, pause } from "../common/api.js";
 import { fares } from "./about.js";
 import { Basket } from "./basket.js";
-import { isRepriced } from "./changes.js";
+import { needsNewSigns } from "./changes.js";
 import { Choice, seatLimit } from "./choice.js";
 import { everySecond, secondsUntil, serverTime } from "./clock.js";
 import { announce, fill, make } from "../common/dom.js";
@@ -223,7 +223,7 @@ export class Sale {
   async #eventChanged(event, isPolled = false) {
     // A cache may be behind what the page has read before a payment.
     if (this.signal.aborted || (isPolled && event.revision < this.event.revision)) return;
-    const hasNewPrices = isRepriced(this.event, event);
+    const hasNewPrices = needsNewSigns(this.event, event);
     // A new view would empty a basket's payment form.
     const needsView = (hasNewPrices && !this.#baskets.size)
       || (this.#isDraft && event.waiting_room && !this.isPresale);

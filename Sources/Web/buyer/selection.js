@@ -189,7 +189,7 @@ export class SeatSelection {
 
   #line(/** @type {number} */ seat) {
     const { venue, currency } = this.scene;
-    return make("li", {}, make("span", {}, venue.name(seat)),
+    return make("li", {}, make("span", {}, venue.name(seat), venue.tag(seat)),
       make("span.price", {}, priceText(venue.price[seat], currency)),
       make("button.remove",
         { "aria-label": words.removeSeat(venue.name(seat)), onclick: () => this.toggle(seat) },

@@ -78,6 +78,8 @@ export default {
   wishes: "Preis, Bereich und mehr",
   where: "Bereich",
   anywhere: "Alle Bereiche",
+  category: "Preiskategorie",
+  anyCategory: "Alle Kategorien",
   priceMax: "Höchstpreis pro Platz",
   anyPrice: "Alle Preise",
   together: "Plätze nebeneinander",

@@ -77,6 +77,8 @@ export default {
   wishes: "Price, section and more",
   where: "Section",
   anywhere: "Any section",
+  category: "Price category",
+  anyCategory: "Any category",
   priceMax: "Maximum price per seat",
   anyPrice: "Any price",
   together: "Seats together",

@@ -80,6 +80,8 @@ const words = {
   wishes: "Precio, zona y más",
   where: "Zona",
   anywhere: "Cualquier zona",
+  category: "Categoría de precio",
+  anyCategory: "Cualquier categoría",
   priceMax: "Precio máximo por entrada",
   anyPrice: "Cualquier precio",
   together: "Asientos juntos",

@@ -79,6 +79,8 @@ const words = {
   wishes: "Prix, zone et autres critères",
   where: "Zone",
   anywhere: "Toutes les zones",
+  category: "Catégorie de prix",
+  anyCategory: "Toutes les catégories",
   priceMax: "Prix maximum par place",
   anyPrice: "Tous les prix",
   together: "Places côte à côte",

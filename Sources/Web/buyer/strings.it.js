@@ -78,6 +78,8 @@ const words = {
   wishes: "Prezzo, settore e altro",
   where: "Settore",
   anywhere: "Tutti i settori",
+  category: "Categoria di prezzo",
+  anyCategory: "Qualsiasi categoria",
   priceMax: "Prezzo massimo per posto",
   anyPrice: "Qualsiasi prezzo",
   together: "Posti vicini",

@@ -1,6 +1,8 @@
 // Gives the embedded map the colours of the shop's page. The shop chooses three, and all others
 // follow from them, so that text stays readable and each state of a seat looks different.
-import { black, contrast, mix, opposite, shift, white } from "./colour.js";
+import {
+  black, contrast, distance, hexOf, mix, opposite, shapeContrast, shift, white,
+} from "./colour.js";
 
 /**
  * CSS colours, as computed in the shop's page. `backgrounds` has those of the element and its
@@ -8,15 +10,15 @@ import { black, contrast, mix, opposite, shift, white } from "./colour.js";
  * @typedef {{backgrounds: string[], text: string, accent: string}} ShopColours
  */
 
-/** WCAG's least contrasts. */
-const textContrast = 4.5, shapeContrast = 3;
+/** WCAG's least contrast for text. */
+const textContrast = 4.5;
 const priceCount = 6;
 /** Colours that are nearer than this in RGB look alike on a small seat. */
 const distanceMin = 100;
 /** The colours of style.css, and two spare ones for prices. */
 const palettes = {
   light: { warn: "#b42318", prices: [
-    "#1d4ed8", "#a37c00", "#660088", "#aa77ee", "#005544", "#009988", "#554400", "#774499"] },
+    "#1d4ed8", "#a37c00", "#660088", "#c05cff", "#005544", "#009988", "#554400", "#774499"] },
   dark: { warn: "#ffb4a9", prices: [
     "#99ccff", "#ddaa00", "#aa77ff", "#ffe066", "#aa7d00", "#00aa99", "#55eedd", "#99aaee"] },
 };
@@ -46,10 +48,9 @@ function paintOver(ground, css) {
  * @param {number[][]} colours @param {number[]} chosen
  */
 function unlike(colours, chosen) {
-  const distance = (/** @type {number[]} */ colour) =>
-    Math.hypot(...colour.map((part, index) => part - chosen[index]));
-  const alike = colours.filter((colour) => distance(colour) < distanceMin)
-    .sort((one, other) => distance(one) - distance(other)).slice(0, colours.length - priceCount);
+  const away = (/** @type {number[]} */ colour) => distance(colour, chosen);
+  const alike = colours.filter((colour) => away(colour) < distanceMin)
+    .sort((one, other) => away(one) - away(other)).slice(0, colours.length - priceCount);
   return colours.filter((colour) => !alike.includes(colour)).slice(0, priceCount);
 }
 
@@ -82,9 +83,6 @@ export function applyTheme({ backgrounds, text, accent }) {
   };
   const { style } = document.documentElement;
   style.colorScheme = scheme;
-  for (const [name, shade] of Object.entries(shades)) {
-    const digits = shade.map((part) => part.toString(16).padStart(2, "0"));
-    style.setProperty(`--${name}`, `#${digits.join("")}`);
-  }
+  for (const [name, shade] of Object.entries(shades)) style.setProperty(`--${name}`, hexOf(shade));
   dispatchEvent(new Event("themechange"));
 }

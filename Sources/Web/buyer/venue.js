@@ -1,6 +1,7 @@
 // A venue's seats by their numbers: the order in which the layout names them, from 0. Maps and
 // streams speak of seats by number, holds by id, people by section, row and seat.
 import { PriceKeys } from "./prices.js";
+import { PriceSigns } from "./signs.js";
 import { alone, words } from "./words.js";
 
 export class Venue {
@@ -82,6 +83,24 @@ export class Venue {
     }
     /** The prices that there are, the lowest first. */
     this.prices = [...new Set(this.price)].sort((one, other) => one - other);
+    this.signs = new PriceSigns(this.prices, this.event.price_categories);
+  }
+
+  /** The sign and the name of a seat's category, if it has one. */
+  tag(seat) {
+    return this.signs.tag(this.price[seat]);
+  }
+
+  /** The part of a hold's `pick` that asks for the seats of one price. */
+  pickAt(price) {
+    const sections = this.sections.filter(({ first, count }) =>
+      this.price.subarray(first, first + count).includes(price));
+    // A pick leaves out standing places unless it names their section.
+    const isStanding = sections.every(({ standing }) => standing);
+    return {
+      price_min: price, price_max: price,
+      ...isStanding && { sections: sections.map(({ id }) => id) },
+    };
   }
 
   /** Where a seat is: `{section, row}`; there is no row where people stand. */

@@ -1,6 +1,7 @@
 // The two dialogs of a new hall: one imports seats, and one names the hall before it is saved.
 import { Refusal } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
+import { textOf } from "../common/files.js";
 import { inGroup } from "../common/groups.js";
 import { button, dialog } from "./controls.js";
 import { tooLarge } from "./faults.js";
@@ -40,20 +41,6 @@ function summary(hall, reorder) {
 }
 
 /**
- * Spreadsheets also save UTF-16 and Windows-1252.
- * @param {File} file
- */
-async function textOf(file) {
-  const bytes = new Uint8Array(await file.arrayBuffer());
-  const marked = { 0xfffe: "utf-16le", 0xfeff: "utf-16be" }[bytes[0] << 8 | bytes[1]];
-  try {
-    return new TextDecoder(marked ?? "utf-8", { fatal: true }).decode(bytes);
-  } catch {
-    return new TextDecoder("windows-1252").decode(bytes);
-  }
-}
-
-/**
  * @param {HTMLElement} parent @param {import("./saving.js").Ask} ask
  * @param {number} group any that knows the key @param {import("./board.js").Board} board
  */
@@ -65,8 +52,7 @@ export function showImport(parent, ask, group, board) {
   const result = make("div.result", { role: "status" });
   const pasted = make("textarea", { rows: 6, placeholder: example, oninput: () => offer() });
   const file = make("input", { type: "file", onchange: async () => {
-    // The API refuses a text with NUL before it can name the file's format.
-    if (file.files[0]) await read((await textOf(file.files[0])).replaceAll("\0", "\x01"));
+    if (file.files[0]) await read(await textOf(file.files[0]));
   } });
   // Without this, choosing the same file again after correcting it isn't a change.
   file.onclick = () => { file.value = ""; };

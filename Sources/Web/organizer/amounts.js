@@ -6,12 +6,22 @@ import { Mistake } from "./controls.js";
  * Accepts a point or a comma before the decimals. It rejects thousands separators, because 1,500
  * means different amounts in different countries.
  * @param {string} text @param {string} currency
+ */
+export function amountOrNaN(text, currency) {
+  const decimals = decimalsOf(currency);
+  const [, whole, fraction = ""] = /^(\d{1,9})(?:[.,](\d+))?$/.exec(text.trim()) ?? [];
+  const isFit = whole && fraction.length <= decimals;
+  return isFit ? Number(whole + fraction.padEnd(decimals, "0")) : NaN;
+}
+
+/**
+ * Throws a `Mistake` if the text is no amount.
+ * @param {string} text @param {string} currency
  * @param {string} [id] of the input
  */
 export function parseAmount(text, currency, id) {
-  const decimals = decimalsOf(currency);
-  const [, whole, fraction = ""] = /^(\d{1,9})(?:[.,](\d+))?$/.exec(text.trim()) ?? [];
-  if (whole && fraction.length <= decimals) return Number(whole + fraction.padEnd(decimals, "0"));
+  const amount = amountOrNaN(text, currency), decimals = decimalsOf(currency);
+  if (!Number.isNaN(amount)) return amount;
   const example = decimals ? `25 or ${(12.5).toFixed(decimals)}` : "2500";
   throw new Mistake(`Enter an amount such as ${example}, without thousands separators.`, id);
 }

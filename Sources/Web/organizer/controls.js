@@ -31,8 +31,13 @@ const refusals = {
   hold_committed: "These seats were already paid for at another till.",
   refund_paid: "This refund was already paid out by somebody else. Don’t pay it twice.",
   payment_declined: "The reservation was released in the meantime.",
+  content_too_large: "This is too large. A file can have 8 MB, and a show about 3,000 prices for "
+    + "rows and groups of neighbouring seats. Give more neighbours the same price.",
   rate_limited: "There are too many requests right now. Try again in a moment.",
 };
+
+/** Nodes refuse these fields until all of them are newer than 0.6.0. */
+const newFields = ["price_categories", "event"];
 
 /** @param {unknown} error */
 export function explain(error) {
@@ -40,6 +45,9 @@ export function explain(error) {
   if (error instanceof NoAnswer) return "Holdfast isn’t answering. It’s safe to try again.";
   if (error instanceof Refusal && error.isBallotFirst) {
     return "The ballot is being drawn. You can sell seats as soon as it has finished.";
+  }
+  if (error instanceof Refusal && newFields.includes(error.problem.errors?.[0]?.field)) {
+    return "Price categories and seat lists work once all servers are upgraded.";
   }
   if (error instanceof Refusal) return refusals[error.code] ?? error.message;
   reportError(error);

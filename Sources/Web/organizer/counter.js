@@ -127,6 +127,9 @@ export function bestSeats(sale, seats, source, signal) {
   const { basket } = sale, { venue } = basket;
   /** @type {[string, object][]} */
   const wishes = [["Anywhere", {}]];
+  for (const { price } of venue.signs.categories) {
+    wishes.push([venue.signs.label(price, basket.show.currency), venue.pickAt(price)]);
+  }
   if (venue.sections.length > 1) {
     for (const { id, name } of venue.sections) wishes.push([name, { sections: [id] }]);
   }

@@ -2,6 +2,7 @@
 // typed survives a reload.
 import { fill, make } from "../common/dom.js";
 import { sendsMail } from "../common/settings.js";
+import { isSame } from "./change.js";
 import {
   bound, boundLines, button, card, choice, counted, entry, form, hint, link, Mistake, note,
   question, toast,
@@ -9,8 +10,9 @@ import {
 import { confirmDespite, otherShows, pastTimes } from "./doubts.js";
 import { bodyOf, checkBody, fieldsOf } from "./fields.js";
 import { pictureEntry } from "./pictures.js";
+import { priceWarnings } from "./pricecheck.js";
 import { priceCards } from "./prices.js";
-import { carryOver, changeDates, difference } from "./runchanges.js";
+import { carryOver, changeDates, difference, pricesOf } from "./runchanges.js";
 import { dateTicks } from "./runlists.js";
 import { keep, kept, refresh } from "./session.js";
 import { playOf, showsBeside } from "./shows.js";
@@ -101,6 +103,25 @@ function confirmMove(moved, zone, work) {
 }
 
 /**
+ * The warnings for the dates whose prices change. Another date adds only those that are its own.
+ * @param {DateChange[]} dates @param {import("./types.js").Hall} hall
+ */
+async function warningsOf(dates, hall) {
+  /** @type {Map<string, string>} */
+  const warnings = new Map();
+  for (const { known: { show }, body, changes } of dates) {
+    const isFirst = body === dates[0].body;
+    if (pricesOf(changes).every((part) => !part)) continue;
+    if (!isFirst && isSame(pricesOf(body), pricesOf(dates[0].body))) continue;
+    const date = isFirst ? "" : `${when(show.starts_at, hall.time_zone)}: `;
+    for (const text of await priceWarnings(hall, { ...body, currency: show.currency })) {
+      if (!warnings.has(text)) warnings.set(text, date + text);
+    }
+  }
+  return warnings.values();
+}
+
+/**
  * Checks the changes to all dates, and asks about doubtful ones, before `send` saves any.
  * @param {Draft} draft @param {import("./types.js").Show[]} ticked
  * @param {import("./types.js").Hall} hall @param {(dates: DateChange[]) => Promise<void>} send
@@ -122,6 +143,7 @@ async function review({ fields, before, known }, ticked, hall, send) {
     const times = { starts_at: String(body.starts_at), ends_at: body.ends_at };
     doubts.push(...await otherShows(hall, [times], show.event_id));
   }
+  doubts.push(...await warningsOf(dates, hall));
   await confirmDespite([...new Set(doubts)], () =>
     moved.length > 0 ? confirmMove(moved, zone, () => send(dates)) : send(dates));
 }

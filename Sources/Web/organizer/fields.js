@@ -38,14 +38,22 @@ export const priceAmounts = (texts, currency, type) => Object.fromEntries(Object
   .filter(([, text]) => text.trim())
   .map(([key, text]) => [key, parseAmount(text, currency, priceID(key, type))]));
 
+/**
+ * The form has no entry for `*`, so each section gets that price.
+ * @param {Prices} prices @param {string} currency @param {Hall} hall
+ */
+export function sectionTexts({ "*": usual, ...others }, currency, hall) {
+  const sections = usual === undefined ? [] : hall.sections.map(({ id }) => [id, usual]);
+  return priceTexts({ ...Object.fromEntries(sections), ...others }, currency);
+}
+
+/** @param {Show["price_categories"]} categories @param {string} currency */
+export const categoryTexts = (categories, currency) =>
+  categories?.map((one) => ({ ...one, price: amountText(one.price, currency) }));
+
 /** @param {Partial<Show> & {currency: string}} show @param {Hall} hall */
 export function fieldsOf(show, hall) {
-  // The form has no entry for `*`, so each section gets that price.
-  const texts = (/** @type {Prices} */ prices = {}) => {
-    const { "*": usual, ...others } = prices;
-    const sections = usual === undefined ? [] : hall.sections.map(({ id }) => [id, usual]);
-    return priceTexts({ ...Object.fromEntries(sections), ...others }, show.currency);
-  };
+  const texts = (/** @type {Prices} */ prices = {}) => sectionTexts(prices, show.currency, hall);
   const clock = (/** @type {string | null} */ time = null) => toClock(time, hall.time_zone);
   const holdSeconds = show.hold_ttl_seconds ?? usualHoldSeconds;
   return {
@@ -53,7 +61,7 @@ export function fieldsOf(show, hall) {
     description: show.description ?? "", image_url: show.image_url ?? "",
     starts_at: clock(show.starts_at), ends_at: clock(show.ends_at),
     on_sale_at: clock(show.on_sale_at), off_sale_at: clock(show.off_sale_at),
-    prices: texts(show.prices),
+    prices: texts(show.prices), categories: categoryTexts(show.price_categories, show.currency),
     types: (show.ticket_types ?? []).map((type) => ({ ...type, prices: texts(type.prices) })),
     seatsMax: String(show.max_seats_per_user ?? ""),
     holdMinutes: String(Math.ceil(holdSeconds.default / 60)), holdSeconds,
@@ -68,6 +76,27 @@ export function fieldsOf(show, hall) {
  */
 export const priceID = (key, type = "") => `price/${type}/${encodeURIComponent(key)}`;
 
+/** @param {number} index @param {string} name of the field */
+export const categoryID = (index, name) => `category/${index}/${name}`;
+
+/**
+ * The fields of the API's event that have prices. Throws a `Mistake` if one can't be read.
+ * @param {Fields} fields
+ */
+export const amountsOf = ({ prices: usual, types, categories, currency }) => ({
+  prices: priceAmounts(usual, currency),
+  ticket_types: types.map(({ id, name, prices: texts, sellers_only: isOurs }) => {
+    const prices = priceAmounts(texts, currency, id);
+    return {
+      id, name: name.trim(), prices: Object.keys(prices).length ? prices : undefined,
+      sellers_only: Boolean(isOurs),
+    };
+  }),
+  price_categories: categories?.map(({ name, price, color }, index) => ({
+    name: name.trim(), price: parseAmount(price, currency, categoryID(index, "price")), color,
+  })),
+});
+
 /**
  * The fields of the API's event. Throws a `Mistake` if a text can't be read.
  * @param {Fields} fields @param {Hall} hall
@@ -81,14 +110,7 @@ export function bodyOf(fields, hall) {
     image_url: webAddress(fields.image_url, "image_url"),
     starts_at: time("starts_at"), ends_at: time("ends_at"),
     on_sale_at: time("on_sale_at"), off_sale_at: time("off_sale_at"),
-    prices: priceAmounts(fields.prices, fields.currency),
-    ticket_types: fields.types.map(({ id, name, prices: texts, sellers_only: isOurs }) => {
-      const prices = priceAmounts(texts, fields.currency, id);
-      return {
-        id, name: name.trim(), prices: Object.keys(prices).length ? prices : undefined,
-        sellers_only: Boolean(isOurs),
-      };
-    }),
+    ...amountsOf(fields),
     max_seats_per_user: Number(fields.seatsMax) || null,
     hold_ttl_seconds:
       { min: Math.min(min, seconds), default: seconds, max: Math.max(max, seconds) },
@@ -114,7 +136,22 @@ export function checkBody(body, hall) {
   if (body.ticket_types[0]?.sellers_only) {
     throw new Mistake("The default type can’t be for the box office only.");
   }
+  checkCategories(body.price_categories ?? []);
   checkPrices(body.prices, hall);
+}
+
+/**
+ * A node would ignore a list that it can't use.
+ * @param {import("../buyer/signs.js").Category[]} categories
+ */
+function checkCategories(categories) {
+  categories.forEach(({ name, price }, index) => {
+    const id = categoryID(index, "name");
+    if (!name) throw new Mistake("Give the category a name.", id);
+    if (categories.slice(0, index).some((one) => one.name === name || one.price === price)) {
+      throw new Mistake("Each category needs a name and a price of its own.", id);
+    }
+  });
 }
 
 /**

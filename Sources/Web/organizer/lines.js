@@ -67,7 +67,7 @@ export const seatLines = (choice, changed) => choice.lines().map(({ seat, type, 
     choice.fields.types[seat] = id;
     changed();
   });
-  return make("li", {}, make("span", {}, name), menu,
+  return make("li", {}, make("span", {}, name, choice.venue.tag(seat)), menu,
     amount !== undefined && make("span.hint", {}, money(amount, choice.show.currency)),
     removeButton(name, () => choice.chosen.delete(seat) && changed()));
 });

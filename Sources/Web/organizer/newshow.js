@@ -6,6 +6,7 @@ import {
 } from "./controls.js";
 import { buyerEntries, playEntries } from "./details.js";
 import { confirmDespite, otherShows, pastTimes } from "./doubts.js";
+import { priceWarnings } from "./pricecheck.js";
 import { priceCards } from "./prices.js";
 import { copiedRun, moveRun, newRun, planOf } from "./run.js";
 import { dateList, presaleList } from "./runlists.js";
@@ -145,7 +146,8 @@ export async function showNewShow(main, [hallID, original], signal) {
     const plan = planOf(run, hall, !isDraftWanted);
     keep(place, run);
     const dates = plan.dates.map(({ body }) => body), saveRun = () => save(main, place, plan);
-    const doubts = [...pastTimes(dates[0], hall.time_zone), ...await otherShows(hall, dates)];
+    const doubts = [...pastTimes(dates[0], hall.time_zone), ...await otherShows(hall, dates),
+      ...await priceWarnings(hall, dates[0])];
     await confirmDespite(doubts, plan.isForSale ? () => askToSell(plan, hall, saveRun) : saveRun);
   }
   function saveDraft() {

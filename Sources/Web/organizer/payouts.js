@@ -43,13 +43,13 @@ const reasons = {
 
 /**
  * The id by which a shop knows its customer. Those of the till and of open sales are random.
- * @param {Buyer} [order]
+ * @param {Buyer} order
  */
-export const customerOf = ({ user_id: id = "" } = {}) => (/^(box-office-|hfu_)/.test(id) ? "" : id);
+export const customerOf = ({ user_id: id = "" }) => (/^(box-office-|hfu_)/.test(id) ? "" : id);
 
 /** @param {Buyer} [order] */
 export const buyerOf = (order) => order?.holder?.name || order?.holder?.email
-  || (customerOf(order) ? `Customer ${customerOf(order)}` : "No name");
+  || (order && customerOf(order) ? `Customer ${customerOf(order)}` : "No name");
 
 /** @param {number} countMax @returns {Record<string, string>} */
 const pageFor = (countMax) => (countMax === Infinity ? {} : { limit: String(countMax) });

@@ -1,24 +1,30 @@
 // The part of a show's form that has its prices and ticket types.
 import { newKey } from "../common/api.js";
 import { fill, make } from "../common/dom.js";
+import { amountOrNaN } from "./amounts.js";
+import { categoryCard } from "./categories.js";
 import { bound, button, card, choice, counted, entry, hint, input, select } from "./controls.js";
-import { priceable, priceID } from "./fields.js";
+import { categoryID, priceable, priceID } from "./fields.js";
+import { seatListEntry } from "./pricecheck.js";
 import { seatName, unpricedVenue } from "./seating.js";
 import { splitPrices } from "./seatkeys.js";
 import { openSeatPrices } from "./seatprices.js";
 
 const typesMax = 20;
+/** A seat list may give a price to each of a stadium's rows. */
+const unfoldedMax = 16;
 
 /**
  * One entry for all seats that have the same price of their own.
  * @param {import("./types.js").Venue} venue @param {import("./fields.js").PriceTexts} texts
- * @param {string} [type]
+ * @param {string | undefined} type @param {(text: string) => boolean} isShown
  */
-function seatEntries(venue, texts, type) {
+function seatEntries(venue, texts, type, isShown) {
   const { usual, own } = splitPrices(venue, texts);
   const seatKeys = Object.keys(texts).filter((key) => !(key in usual));
   const keysByText = Map.groupBy(seatKeys, (key) => texts[key]);
-  return Array.from(Map.groupBy(Object.keys(own), (seat) => own[seat]), ([value, seats]) => {
+  const groups = [...Map.groupBy(Object.keys(own), (seat) => own[seat])];
+  return groups.filter(([value]) => isShown(value)).map(([value, seats]) => {
     const keys = keysByText.get(value) ?? [];
     const price = input(
       { id: priceID(keys[0], type), value, inputMode: "decimal", placeholder: "As their row" });
@@ -36,10 +42,12 @@ function seatEntries(venue, texts, type) {
 export function priceCards(fields, hall, currency) {
   const element = make("div.stack");
   const places = priceable(hall), venue = unpricedVenue(hall);
+  const seatList = seatListEntry(fields, hall, changed);
 
   /** @param {string} focus an element's id */
   function changed(focus) {
     draw();
+    document.getElementById(focus)?.closest("details")?.setAttribute("open", "");
     document.getElementById(focus)?.focus();
     element.dispatchEvent(new Event("input", { bubbles: true }));
   }
@@ -48,12 +56,32 @@ export function priceCards(fields, hall, currency) {
   const isShown = ({ key, section }) =>
     key === section || key in fields.prices || fields.types.some((type) => key in type.prices);
 
+  /** @param {string} text */
+  const hasCategory = (text) => fields.categories?.some(({ price }) =>
+    amountOrNaN(price, fields.currency) === amountOrNaN(text, fields.currency));
+
   /** @param {import("./fields.js").PriceTexts} texts @param {string} [type] */
-  const priceEntries = (texts, type) => places.filter(isShown).map(({ key, label, section }) =>
-    entry(label, bound(texts, key, {
-      id: priceID(key, type), inputMode: "decimal",
-      placeholder: key !== section ? "As its section" : type ? "Usual price" : "",
-    }))).concat(seatEntries(venue, texts, type));
+  function priceEntries(texts, type) {
+    const placeEntry = (/** @type {(typeof places)[0]} */ { key, label, section }) =>
+      entry(label, bound(texts, key, {
+        id: priceID(key, type), inputMode: "decimal",
+        placeholder: key !== section ? "As its section" : type ? "Usual price" : "",
+      }));
+    // A category's card has the price of its seats.
+    const isUsual = !type || type === fields.types[0].id;
+    const seats = seatEntries(venue, texts, type, (text) => !isUsual || !hasCategory(text));
+    const shown = places.filter(isShown), rows = shown.filter((one) => one.key !== one.section);
+    if (rows.length + seats.length <= unfoldedMax) return [...shown.map(placeEntry), ...seats];
+    return [...places.filter((one) => one.key === one.section).map(placeEntry),
+      make("details", {}, make("summary", {}, "Prices of rows and seats"),
+        make("div.entries", {}, rows.map(placeEntry), seats))];
+  }
+
+  /** @param {number} [index] of the category whose seats are to be selected */
+  function openMap(index) {
+    const opener = index === undefined ? "price-seats" : categoryID(index, "seats");
+    openSeatPrices(fields, hall, { opener, category: index, edited: () => changed(opener) });
+  }
 
   function addType() {
     // Buyers get the first type unless they choose another, so it has the usual prices.
@@ -87,14 +115,17 @@ export function priceCards(fields, hall, currency) {
       fields.prices[row.value] = "";
       return changed(priceID(row.value));
     };
-    const openMap = () => openSeatPrices(fields, hall, () => changed("price-seats"));
+    const categories = categoryCard(fields, venue, { changed, openMap });
+    element.oninput = categories.update;
     fill(element,
       card("Prices", hint("Enter what one seat costs in each section."),
         make("div.entries", {}, currency, priceEntries(fields.prices)),
         hall.sections.some(({ rows }) => rows) && make("div.actions", {},
-          Object.assign(button("Price seats on the map", openMap), { id: "price-seats" })),
+          Object.assign(button("Price seats on the map", () => openMap()), { id: "price-seats" })),
         others.length > 0 && make("details", {}, make("summary", {}, "Give a row its own price"),
-          make("div.inline", {}, entry("Row", row), button("Add its price", addRow)))),
+          make("div.inline", {}, entry("Row", row), button("Add its price", addRow))),
+        seatList),
+      categories.element,
       card("Ticket types",
         hint("Offer reductions, such as for children. Buyers choose a type for each seat, "
           + "but don’t see those that are for the box office only."),

@@ -70,6 +70,25 @@ function carriedTypes(venue, own, before, after) {
 }
 
 /**
+ * A date keeps its own price for a category that only gets another name or colour.
+ * @param {Body["price_categories"]} own
+ * @param {Body["price_categories"]} before @param {Body["price_categories"]} after
+ */
+function carriedCategories(own, before = [], after = []) {
+  /** @type {(list: typeof before, category: (typeof before)[0]) => typeof category | undefined} */
+  const twin = (list, { name, price }) =>
+    list.find((one) => one.name === name) ?? list.find((one) => one.price === price);
+  const kept = (own ?? []).flatMap((category) => {
+    const old = before.find(({ name }) => name === category.name), now = old && twin(after, old);
+    return !old ? [category] : now ? [{ ...category, ...difference(old, now) }] : [];
+  });
+  return own && [...kept, ...after.filter((one) => !twin(before, one) && !twin(kept, one))];
+}
+
+/** @param {Partial<Body>} body */
+export const pricesOf = (body) => [body.prices, body.ticket_types, body.price_categories];
+
+/**
  * A new time of day applies to the other days, but a move to another day doesn't. The end and the
  * close of sales are measured from each date's own start.
  * @param {Body} own @param {Edit} edit @param {Hall} hall
@@ -119,9 +138,11 @@ export async function carryOver(date, edit, hall) {
       ...own, ...difference(before, after), ...carriedTimes(own, edit, hall), listed: own.listed,
       prices: carriedPrices(venue, own.prices, before.prices, after.prices),
       ticket_types: carriedTypes(venue, own.ticket_types, before.ticket_types, after.ticket_types),
+      price_categories:
+        carriedCategories(own.price_categories, before.price_categories, after.price_categories),
     };
     const changes = difference(own, body);
-    if (show.currency !== edit.currency && (changes.prices || changes.ticket_types)) {
+    if (show.currency !== edit.currency && pricesOf(changes).some(Boolean)) {
       throw new Mistake(`Its prices are in ${show.currency}.`);
     }
     checkBody(body, hall);

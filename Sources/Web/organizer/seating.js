@@ -127,7 +127,8 @@ export const checkArchived = async (show, signal) => !isAhead(show.ends_at ?? sh
  * A map on which a click chooses a free seat, or gives a chosen one back.
  * @param {Staged} staged @param {import("./types.js").Seats} seats
  * @param {{chosen: Set<number>, mine?: Set<number>, changed: () => void, seatsMax?: number,
- *   refused?: (seat: number) => void}} choice `refused` gets a seat that is taken or one too many
+ *   refused?: (seat: number) => void, mayDrag?: boolean}} choice `refused` gets a seat that is
+ *   taken or one too many. With `mayDrag`, a drag selects seats, or deselects them if all were
  * @param {AbortSignal} signal
  */
 export function seatPicker(staged, seats, choice, signal) {
@@ -151,7 +152,15 @@ export function seatPicker(staged, seats, choice, signal) {
   /** A click on a standing area takes one more of its places. */
   const enter = (/** @type {import("./types.js").Section} */ section) =>
     choose(seatsIn(section).find(isFree));
-  const view = new Hall(element, scene, { choose, enter }, signal);
+  const chooseAll = (/** @type {number[]} */ some) => {
+    const isOn = some.some(isFree);
+    for (const seat of some) chosen[isOn ? "add" : "delete"](seat);
+    redraw();
+  };
+  const way = matchMedia("(pointer: coarse)").matches ? "use two fingers" : "hold Shift";
+  const dragging = choice.mayDrag
+    && { chooseAll, hint: `Drag over seats to select them. To move the map, ${way}.` };
+  const view = new Hall(element, scene, { choose, enter, ...dragging }, signal);
   view.redraw(false);
   const follow = () => seats.follow(() => view.update(), signal);
   const reprice = () => {

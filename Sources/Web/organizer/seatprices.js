@@ -2,9 +2,9 @@
 import { free } from "../buyer/seats.js";
 import { money } from "../buyer/words.js";
 import { make } from "../common/dom.js";
-import { parseAmount } from "./amounts.js";
+import { amountText, parseAmount } from "./amounts.js";
 import { button, counted, entry, form, hint, input, Mistake, select } from "./controls.js";
-import { checkPrices, priceAmounts, priceTexts } from "./fields.js";
+import { amountsOf, checkPrices, priceTexts } from "./fields.js";
 import { manyAtOnce, seatPicker, venueOf } from "./seating.js";
 import { joinPrices, splitPrices } from "./seatkeys.js";
 
@@ -27,21 +27,26 @@ function blockBetween(venue, corners) {
 /**
  * Edits `fields` in place. Throws a `Mistake` if the form's prices can't be shown on a map yet.
  * @param {import("./fields.js").Fields} fields @param {import("./types.js").Hall} hall
- * @param {() => void} edited
+ * @param {{opener: string, category?: number, edited: () => void}} options `opener` is the id of
+ *   the button that gets the focus back
  */
-export function openSeatPrices(fields, hall, edited) {
+export function openSeatPrices(fields, hall, { opener, category = -1, edited }) {
   const { currency, types } = fields, closing = new AbortController();
-  const lists = [priceAmounts(fields.prices, currency),
-    ...types.map((type) => priceAmounts(type.prices, currency, type.id))];
+  const { price_categories: categories = [], ...amounts } = amountsOf(fields);
+  const lists = [amounts.prices, ...amounts.ticket_types.map((type) => type.prices ?? {})];
   checkPrices(lists[0], hall);
-  const show = /** @type {import("./types.js").Show} */ ({ currency, prices: lists[0] });
+  const show = /** @type {import("./types.js").Show} */ (
+    { currency, prices: lists[0], price_categories: categories });
   const venue = venueOf({ show, hall }), chosen = /** @type {Set<number>} */ (new Set());
   // Sold seats can get a price too, because they may be returned, and are free on other dates.
   const seats = /** @type {import("./types.js").Seats} */ ({ venue,
     states: new Uint8Array(venue.count).fill(free), free: venue.sections.map((one) => one.count) });
   const status = make("p", { role: "status" }), price = input({ inputMode: "decimal" });
   const list = select([["", "Usual price"], ...types.map(({ id, name }) => [id, name])]);
-  const picker = seatPicker({ show, hall }, seats, { chosen, changed }, closing.signal);
+  const named = select([["", "None"], ...categories.map((one) =>
+    [amountText(one.price, currency), one.name || money(one.price, currency)])]);
+  const picker =
+    seatPicker({ show, hall }, seats, { chosen, changed, mayDrag: true }, closing.signal);
 
   function changed() {
     const standing = [...chosen].filter((seat) => venue.sections[venue.sectionOf[seat]].standing);
@@ -51,8 +56,13 @@ export function openSeatPrices(fields, hall, edited) {
     between.disabled = chosen.size < 2;
   }
   function showPrices() {
-    Object.assign(show,
-      { prices: lists[0], ticket_types: [{ prices: lists[list.selectedIndex] }] });
+    // Categories are about the default type's prices.
+    const isDefault = list.selectedIndex <= 1;
+    Object.assign(show, {
+      prices: lists[0], ticket_types: [{ prices: lists[list.selectedIndex] }],
+      price_categories: isDefault ? categories : [],
+    });
+    named.disabled = !isDefault;
     picker.reprice();
   }
   /** @param {number} [amount] without it, the seats lose their own price */
@@ -83,8 +93,9 @@ export function openSeatPrices(fields, hall, edited) {
   /** @type {HTMLDialogElement} */
   const dialog = make("dialog.question.pricing", { "aria-label": "Seat prices" },
     make("div.picking", {}, picker.element, make("div.stack", {},
-      form([status, between, make("div.pair", {}, entry(`Price (${currency})`, price),
-        types.length > 0 && entry("Ticket type", list))],
+      form([status, between, categories.length > 0 && entry("Category", named),
+        make("div.pair", {}, entry(`Price (${currency})`, price),
+          types.length > 0 && entry("Ticket type", list))],
       { label: "Set price", work, beside: [button("Remove own price", () => setPrice())] }),
       manyAtOnce(seats, chosen, picker.redraw),
       hint("A ticket type’s price replaces the usual one. Prices apply once you save the show."),
@@ -92,12 +103,16 @@ export function openSeatPrices(fields, hall, edited) {
   dialog.onclose = () => {
     closing.abort();
     dialog.remove();
-    document.getElementById("price-seats")?.focus();
+    document.getElementById(opener)?.focus();
   };
   addEventListener("hashchange", () => closing.abort(), { signal: closing.signal });
   // The default type's prices would hide a change to the usual ones from buyers.
   list.selectedIndex = Object.keys(lists[1] ?? {}).length > 0 ? 1 : 0;
   list.onchange = showPrices;
+  named.selectedIndex = category + 1;
+  price.value = named.value;
+  named.onchange = () => { price.value = named.value; };
+  price.oninput = () => { named.value = ""; };
   showPrices();
   document.getElementById("main")?.append(dialog);
   dialog.showModal();

@@ -18,6 +18,7 @@
  * @property {string} currency
  * @property {Prices} prices
  * @property {TicketType[]} ticket_types
+ * @property {import("../buyer/signs.js").Category[]} [price_categories] an older node has none
  * @property {{min: number, default: number, max: number}} hold_ttl_seconds
  * @property {number | null} max_seats_per_user
  * @property {"on_sale" | "paused" | "ended" | "cancelled"} status
@@ -55,6 +56,9 @@
  * @property {(seat: number) => string} name
  * @property {(ids: string[]) => number[]} numbers
  * @property {(seat: number, type?: TicketType) => number} priceAs
+ * @property {(seat: number) => HTMLElement | undefined} tag
+ * @property {(price: number) => object} pickAt
+ * @property {import("../buyer/signs.js").PriceSigns} signs
  * @property {Show} event
  * @property {() => void} reprice
  * @property {import("../buyer/prices.js").PriceKeys} priceKeys

@@ -184,7 +184,7 @@ def test_seats_sell_while_the_drawing_fails_or_hangs(browser, cluster):
             if hanging:
                 hanging[0].fallback()
                 expect(page.locator(".simplified")).to_have_count(0)
-                see_drawing(page)
+                assert page.locator("canvas.whole").evaluate(FIND_PATCHES, STAGE_COLOUR)
             page.get_by_role("button", name="Reserve the best").click()
             page.get_by_text("Time left to pay").wait_for()
 

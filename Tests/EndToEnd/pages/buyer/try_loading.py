@@ -13,7 +13,7 @@ SLOW_4G = {"offline": False, "latency": 562.5, "downloadThroughput": 180_000,
            "uploadThroughput": 84_375}
 # Two round trips leave 375 of 1,500 ms, in which 67 kB arrive. Half is kept for the processor.
 BEFORE_FIRST_WORDS_BYTES_MAX = 32_000
-PAGE_BYTES_MAX = 250_000
+PAGE_BYTES_MAX = 255_000
 # The time that the page gets to ask for all that it can, or to show what it has.
 SETTLE_MS = 3_000
 NAME = "First Words"

@@ -93,6 +93,19 @@ def test_a_phone_shows_the_notice_of_a_lost_seat_on_its_screen(browser, cluster,
         expect(frame.get_by_role("alert")).not_to_be_in_viewport()
 
 
+@pytest.mark.slow
+def test_the_legend_and_the_selection_follow_the_categories(browser, cluster, site, event):
+    with site.showing(browser, cluster.url, element(event)) as (page, frame):
+        frame.locator("canvas.whole").wait_for()
+        assign(page, selected=seats(3))
+        price = await_event(page, "change", seat_ids=seats(3))["amount"]
+        cluster.ask("PATCH", f"/events/{event}", {
+            "price_categories": [{"name": "Premium", "price": price, "color": "#7a0a8c"}]})
+        expect(frame.locator(".legend")).to_contain_text("Premium · €45")
+        expect(frame.locator(".selection .sign")).to_have_css(
+            "background-color", "rgb(122, 10, 140)")
+
+
 def test_the_selection_follows_sales_prices_and_properties(browser, cluster, site, event):
     early = f"<script>map.selected = {[*seats(3, 4, 5, 6, 7), 'NO-1']}; map.max = 4</script>"
     with site.showing(browser, cluster.url, element(event) + early, "type=module") as (page, frame):
