@@ -18,12 +18,16 @@ from visit import visit
 # In the venue's time zone, the pages don't name a zone.
 IN_DUBLIN = {"timezone_id": "Europe/Dublin"}
 GAP = 24
+CENTRE = {f"STALLS-{row}-8..17": 6000 for row in "EFG"}
+CATEGORIES = [{"name": "Premium", "price": 6000, "color": "#7a0a8c"}]
 
 
 @pytest.fixture(scope="module")
 def theatre(demo):
-    """The demo, after some parties have bought seats for The Tempest."""
+    """The demo, after The Tempest has got a premium centre, and some parties have bought seats."""
     for number, show in enumerate(demo.ask("GET", "/events?q=tempest")["data"]):
+        demo.ask("PATCH", f"/events/{show['event_id']}",
+                 {"prices": show["prices"] | CENTRE, "price_categories": CATEGORIES})
         for party in range(14 - 2 * number):
             hold = demo.client().hold(show["event_id"], key=f"party-{party}", user_id=f"u{party}",
                                       pick={"quantity": 2 + party % 3})

@@ -182,7 +182,8 @@ def test_a_seat_list_gives_a_new_show_its_prices_and_categories(till, theatre, s
     upload(page, ["Section,Row,Seat,Price,Category", *(
         f"{section},R{row},{seat},{band(row, seat)}"
         for section in sections for row in range(50) for seat in range(1, 41))])
-    see(page, "Found 3 prices in seats.csv")
+    # An unoptimised node needs a long time for 80,000 lines.
+    page.get_by_text("Found 3 prices in seats.csv").wait_for(timeout=300_000)
     see(page, f"{200 * section_count:,} seats")
     press(page, "Save as draft")
     see(page, "is saved")
