@@ -31,8 +31,13 @@ const refusals = {
   hold_committed: "These seats were already paid for at another till.",
   refund_paid: "This refund was already paid out by somebody else. Don’t pay it twice.",
   payment_declined: "The reservation was released in the meantime.",
+  content_too_large: "This is too large. A file can have 8 MB, and a show about 3,000 prices for "
+    + "rows and groups of neighbouring seats. Give more neighbours the same price.",
   rate_limited: "There are too many requests right now. Try again in a moment.",
 };
+
+/** Nodes refuse these fields until all of them are newer than 0.6.0. */
+const newFields = ["price_categories", "event"];
 
 /** @param {unknown} error */
 export function explain(error) {
@@ -40,6 +45,9 @@ export function explain(error) {
   if (error instanceof NoAnswer) return "Holdfast isn’t answering. It’s safe to try again.";
   if (error instanceof Refusal && error.isBallotFirst) {
     return "The ballot is being drawn. You can sell seats as soon as it has finished.";
+  }
+  if (error instanceof Refusal && newFields.includes(error.problem.errors?.[0]?.field)) {
+    return "Price categories and seat lists work once all servers are upgraded.";
   }
   if (error instanceof Refusal) return refusals[error.code] ?? error.message;
   reportError(error);
@@ -190,15 +198,14 @@ export function button(text, work, kind = "") {
 
 /**
  * Only a press of the button itself submits the form. Enter in a field doesn't, and neither does a
- * key that is held down, or the second click of a double click that has opened the form.
- * @param {HTMLFormElement} element @param {HTMLElement} submit
+ * key that is held down.
+ * @param {HTMLFormElement} element
  */
-function requirePress(element, submit) {
+function requirePress(element) {
   element.addEventListener("keydown", (event) => {
     const isInField = event.target instanceof Element && event.target.matches("input, select");
     if (event.key === "Enter" && (isInField || event.repeat)) event.preventDefault();
   });
-  submit.addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
 }
 
 /**
@@ -214,7 +221,7 @@ export function form(inside, { label, work, kind = "", beside = [], needsPress }
     problem.remove();
     element.querySelector("[aria-invalid]")?.removeAttribute("aria-invalid");
   };
-  if (needsPress || kind === ".danger") requirePress(element, submit);
+  if (needsPress || kind === ".danger") requirePress(element);
   element.addEventListener("input", clear);
   element.addEventListener("submit", (/** @type {Event} */ event) => {
     event.preventDefault();

@@ -9,7 +9,7 @@ import { askForContact, correctionButtons } from "./corrections.js";
 import { table } from "./figures.js";
 import { byTime, kinds, moneyOf, wayOf } from "./ledger.js";
 import { isReserved, orderBadge } from "./orders.js";
-import { buyerOf, recordedPayouts, refundsOfOrder } from "./payouts.js";
+import { buyerOf, customerOf, recordedPayouts, refundsOfOrder } from "./payouts.js";
 import { reservationCard } from "./reservations.js";
 import { hallOf, nameSeats, numberOf, seatName, seatType, venueOf } from "./seating.js";
 import {
@@ -109,13 +109,14 @@ function receipt(orders) {
  * @type {import("./app.js").View}
  */
 export async function showOrder(main, [id, occasion], signal) {
-  const { show: tillsShow } = takePassed(), order = await readOrder(id, signal);
+  const { show: tillsShow, orders: earlier } = takePassed(), order = await readOrder(id, signal);
+  const hasOrigins = earlier && earlier[0].order_id === order.exchange?.order_id;
   const isAtTill = tillsShow?.event_id === order.event_id;
   /** @type {Show} */
   const show = isAtTill ? tillsShow : await read(`/events/${order.event_id}`, signal);
   const [hall, orders, admitted, dates] = await Promise.all([hallOf(show, signal),
-    withOrigins(order, signal), admissionsOf(order, show, signal),
-    datesOfSale({ order, show }, signal)]);
+    hasOrigins ? [order, ...earlier] : withOrigins(order, signal),
+    admissionsOf(order, show, signal), datesOfSale({ order, show }, signal)]);
   const isValid = order.status === "confirmed", venue = venueOf({ show, hall });
   const [badge, details, accounts] = [make("span"), make("div"), make("div.stack")];
   let shown = "", isRefunding = false;
@@ -205,11 +206,11 @@ function facts(orders, show) {
     make("a", { href: `#order/${id}` }, text);
   const all = {
     Email: order.holder?.email, Phone: order.metadata?.phone, Note: order.metadata?.note,
-    Reference: order.reference,
+    Reference: order.reference, "Customer ID": customerOf(order),
     Ordered: time && when(time, show.time_zone),
     Payment: time && payment && !exchange && wayOf(payment),
     Refunded: order.refunded > owed && money(order.refunded - owed, order.currency),
-    "Still owed": owed > 0 && money(owed, order.currency),
+    "You have yet to refund": owed > 0 && money(owed, order.currency),
     "Exchanged from": exchange && another(exchange.order_id, "the earlier order"),
     "Exchanged for": next && another(next, "the new order"),
     "Order number": order.number,
