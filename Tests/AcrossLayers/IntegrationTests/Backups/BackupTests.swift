@@ -162,7 +162,11 @@ extension ClusterTests {
                 #expect(again.exitCode == 1)
                 #expect(again.errors.contains("already exists"))
                 #expect(try backUp(cluster, 1, to: file, ["--replace"]).exitCode == 0)
-                #expect(try cluster.metric("holdfast_backups_total{outcome=\"given\"}", of: 1) == 2)
+                // The node counts a backup after it has sent the last byte.
+                _ = try eventually("both backups are counted") {
+                    try cluster.metric("holdfast_backups_total{outcome=\"given\"}", of: 1) == 2
+                        ? true : nil
+                }
                 #expect(try cluster.messages(of: 1).contains("backup sent"))
                 // Backups of another cluster, of this cluster, and a truncated one.
                 let config = cluster.files.config(of: 1)

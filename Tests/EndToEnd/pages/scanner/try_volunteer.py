@@ -217,9 +217,9 @@ def test_a_long_search_by_name_shows_progress_and_ends_when_the_name_changes(bro
 
 
 @pytest.mark.slow
-def test_a_valid_orders_number_is_never_called_no_ticket(browser, cluster):
+def test_an_orders_number_finds_its_tickets(browser, cluster):
     event, order, _ = show_with_tickets(cluster, "Numbered", 1)
     with scanner(browser, cluster, event, "North", link_key(cluster, event)) as (page, _):
         page.keyboard.type(cluster.ask("GET", f"/orders/{order}")["number"] + "\n")
         said = page.locator(".guests > :is(.note, ul)").inner_text()
-        assert "Zoë" in said or "may still be valid" in said, said
+        assert "Zoë" in said, said

@@ -119,14 +119,15 @@ extension OrderSearch.Pass {
         return findsWords(in: texts)
     }
 
-    /// The search for stewards, who check tickets at the entrance. It only matches a name, a seat
-    /// or a whole email address. Stewards may not read ids and addresses, so they must not be able
-    /// to guess them by trying their beginnings.
+    /// The search for stewards, who check tickets at the entrance. It only matches a name, a seat,
+    /// an order's number or a whole email address. Stewards may not read ids and addresses, so they
+    /// must not be able to guess them by trying their beginnings.
     mutating func findsGuest(ofOrder index: OrderIndex, in shard: borrowing some KernelView) -> Bool
     {
         let row = shard.orders[index].row
         effortLeft -= OrderSearch.effortPerOrder
         if let seat, row.seats.contains(seat) { return true }
+        if search.number == OrderNumber(row.id) { return true }
         let holder = shard.annotations(ofHold: row.holdNumber).holder
         if let email = holder?.email {
             // Text outside ASCII takes much longer to convert.
