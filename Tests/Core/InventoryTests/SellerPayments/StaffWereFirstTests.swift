@@ -135,7 +135,7 @@ struct StaffWereFirstTests {
         #expect(sale.payOut(third, method: "same_money") == refused)
 
         (sale, refund) = try inReview()
-        sale.dispute(.won, of: "pi_1")
+        sale.dispute(.open, of: "pi_1")
         #expect(sale.payOut(refund, method: "same_money") == refused)
 
         sale = try HostedSale()

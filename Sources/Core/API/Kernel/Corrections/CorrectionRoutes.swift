@@ -44,9 +44,10 @@ extension RouteGroup {
             ) { request, _ throws(Problem) in
                 let order: OrderID = try request.id(.order)
                 let key = try request.incoming.requiredIdempotencyKey()
-                let amount = try request.body(GoodwillBody()).amount
-                return .write(
-                    .correctOrder(OrderCorrection(order: order, key: key.text, .refund(amount))))
+                let body = try request.body(GoodwillBody())
+                var correction = OrderCorrection(order: order, key: key.text, .refund(body.amount))
+                correction.payment = body.payment
+                return .write(.correctOrder(correction))
             },
         ], documents: [.reissue, .goodwill])
 }
@@ -71,9 +72,21 @@ private struct ReissueBody: RequestBody {
 /// `POST /orders/{id}/refunds`
 private struct GoodwillBody: RequestBody {
     var amount: Int64 = 0
+    var payment: PaymentID?
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("amount", &amount, IntegerKind(1...Int64.max))
+        fields.ignoringIfInvalid { $0.nullable("payment_id", &payment, PaymentIDKind()) }
+    }
+}
+
+private struct PaymentIDKind: FieldKind {
+    var schema: Schema { .id(PaymentID.self) }
+
+    func read(_ body: inout BodyReader) throws(JSONError) -> PaymentID {
+        if let id = PaymentID(try body.json.string()) { return id }
+        body.reject(.invalid(body.json.path, "must be a payment's id"))
+        return .blank
     }
 }
 

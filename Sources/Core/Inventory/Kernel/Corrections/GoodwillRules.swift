@@ -7,15 +7,63 @@ import Primitives
 /// For example, an order has kept a fee of 5 EUR, and still has seats for 60 EUR and 40 EUR. A
 /// goodwill refund of 25 EUR returns the fee, and is a rebate of 12 EUR on the first seat and 8 EUR
 /// on the second. Cancelling the first seat later refunds 48 EUR.
+///
+/// After an exchange, several payments may hold the order's money. A refund that names one of them
+/// only takes the fees and the money that this payment holds.
 extension EventShard {
-    func refusal(toRefund amount: Int64, ofOrder index: OrderIndex) -> Refusal? {
+    func refusal(toRefund amount: Int64, from payment: PaymentID?, _ index: OrderIndex) -> Refusal?
+    {
         let row = orders[index].row
         let worth = price(of: row.seats, ofHold: row.holdNumber, event: row.eventIndex)
         let fees = ordersWithRefundableFees(ofOrder: index).reduce(0) {
-            $0 + keptFees(ofOrder: $1).total
+            $0 + total(of: keptFees(ofOrder: $1), in: payment)
         }
-        let paid = fees + (row.status == .confirmed ? min(worth, row.amount) : 0)
+        let held = payment == nil ? row.amount : total(of: holdings(ofOrder: index), in: payment)
+        let paid = fees + (row.status == .confirmed ? min(worth, held) : 0)
         return 0 < amount && amount <= paid ? nil : .refundTooHigh(max: paid)
+    }
+
+    /// The order's money, by the payment that holds it.
+    private func holdings(ofOrder index: OrderIndex) -> [OrderCredit] {
+        let credits = orders[index].row.terms?.credits ?? []
+        let own = orders[index].row.amount - credits.total
+        guard own > 0, let paid = payingPayment(ofOrder: index) else { return credits }
+        return credits + [OrderCredit(paymentNumber: paid.number, amount: own)]
+    }
+
+    private func total(of credits: [OrderCredit], in payment: PaymentID?) -> Int64 {
+        credits.filter { payment == nil || payments[$0.paymentIndex].row.id == payment }.total
+    }
+
+    /// Removes `amount` from those of the credits that the payment holds, or from any if it is nil.
+    private func take(_ amount: Int64, of credits: inout [OrderCredit], in payment: PaymentID?)
+        -> [Fund]
+    {
+        guard let payment else { return credits.take(amount) }
+        var funds: [Fund] = []
+        var rest = amount
+        for slot in credits.indices.reversed()
+        where rest > 0 && payments[credits[slot].paymentIndex].row.id == payment {
+            let part = min(rest, credits[slot].amount)
+            funds.append(Fund(payment: credits[slot].paymentIndex, amount: part))
+            credits[slot].amount -= part
+            rest -= part
+        }
+        credits.removeAll { $0.amount == 0 }
+        return funds
+    }
+
+    private mutating func takeRebate(_ amount: Int64, from payment: PaymentID?, _ index: OrderIndex)
+        -> [Fund]
+    {
+        var credits = orders[index].row.terms?.credits ?? []
+        // `takeFunds` begins with the order's own payment, which holds no credits.
+        guard payment != nil, total(of: credits, in: payment) > 0 else {
+            return takeFunds(amount, ofOrder: index)
+        }
+        let funds = take(amount, of: &credits, in: payment)
+        updateOrder(index) { $0.changeTerms { $0.credits = credits } }
+        return funds
     }
 
     /// The orders whose fees a goodwill refund may return: this order, and the orders that it has
@@ -43,16 +91,17 @@ extension EventShard {
 
     /// - Parameter key: tells the refund apart from others of the same amount.
     mutating func performRefund(
-        _ amount: Int64, key: UInt128, ofOrder index: OrderIndex, at now: WallTime
+        _ amount: Int64, from payment: PaymentID?, key: UInt128, ofOrder index: OrderIndex,
+        at now: WallTime
     ) {
         var rebate = amount
         var funds = [Fund]()
         for keeper in ordersWithRefundableFees(ofOrder: index) {
             var fees = keptFees(ofOrder: keeper)
-            let part = min(rebate, fees.total)
+            let part = min(rebate, total(of: fees, in: payment))
             guard part > 0 else { continue }
             rebate -= part
-            funds += fees.take(part)
+            funds += take(part, of: &fees, in: payment)
             updateOrder(keeper) { row in
                 row.changeTerms { terms in
                     terms.keptFees = fees
@@ -63,7 +112,7 @@ extension EventShard {
         // `retain` records a fee that the seller keeps, so a negative amount gives the fee up.
         for fund in funds { retain(-fund.amount, of: fund.payment, forOrder: index) }
         if rebate > 0 {
-            funds += takeFunds(rebate, ofOrder: index)
+            funds += takeRebate(rebate, from: payment, index)
             grant(rebate, toOrder: index)
             endImpossibleExchanges(ofOrder: index, at: now)
         }

@@ -16,10 +16,22 @@ package struct OrderCorrection: Hashable, Sendable {
     /// The idempotency key, scoped to the order and the kind of action.
     package var key: String
     package var action: Action
+    /// The only payment from which a refund may take its money. Nil for any.
+    package var payment: PaymentID?
     package init(order: OrderID, key: String, _ action: Action) {
         self.order = order
         self.key = key
         self.action = action
+    }
+
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Failure) { try visitor.added(1, "payment_id", &payment, since: .v15) }
+
+    fileprivate var record: CorrectionRecord {
+        var record = CorrectionRecord(self)
+        if let payment { record.body &+= KeyDigest.of(.correction, payment.text) }
+        return record
     }
 }
 
@@ -42,7 +54,7 @@ package struct Reissue: Hashable, Sendable {
 /// A correction that was made, so that a repeated request is recognised.
 struct CorrectionRecord: Hashable, Sendable {
     var key: UInt128 = 0
-    /// A refund's amount, or a digest of a reissue's user and of whether it had a name.
+    /// A refund's amount and payment, or a digest of a reissue's user and of whether it had a name.
     var body: UInt128 = 0
 
     /// The number of corrections after which an order takes no more goodwill refunds.
@@ -54,7 +66,7 @@ extension EventShard {
     func decideCorrection(_ command: OrderCorrection) -> Decision<OrderIndex> {
         guard let index = orderIndex(command.order) else { return .refuse(.notFound(.order)) }
         let row = orders[index].row
-        let record = CorrectionRecord(command)
+        let record = command.record
         let earlier = row.terms?.corrections ?? []
         if let same = earlier.first(where: { $0.key == record.key }) {
             return same == record ? replay(command, ofOrder: index) : .refuse(.idempotencyKeyReused)
@@ -66,7 +78,7 @@ extension EventShard {
             case .reissue(let reissue): refusal(to: reissue, order: index)
             case .refund where earlier.count >= CorrectionRecord.countMax:
                 Refusal.limitExceeded(.refunds(max: UInt32(CorrectionRecord.countMax)))
-            case .refund(let amount): refusal(toRefund: amount, ofOrder: index)
+            case .refund(let amount): refusal(toRefund: amount, from: command.payment, index)
             }
         // If an exchange or a reissue has replaced the order, the refusal names the new order.
         return refusal.map { .refuse(self.refusal(ifReplaced: index) ?? $0) } ?? .perform(index)
@@ -91,12 +103,13 @@ extension EventShard {
     mutating func performCorrection(
         _ command: OrderCorrection, _ index: OrderIndex, at now: WallTime
     ) -> Outcome {
-        let record = CorrectionRecord(command)
+        let record = command.record
         updateOrder(index) { $0.changeTerms { $0.corrections.append(record) } }
         var result = index
         switch command.action {
         case .reissue(let reissue): result = performReissue(reissue, ofOrder: index, at: now)
-        case .refund(let amount): performRefund(amount, key: record.key, ofOrder: index, at: now)
+        case .refund(let amount):
+            performRefund(amount, from: command.payment, key: record.key, ofOrder: index, at: now)
         }
         advanceRevisions()
         return .order(view(ofOrder: result), .first)

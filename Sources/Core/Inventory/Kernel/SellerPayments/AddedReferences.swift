@@ -61,15 +61,17 @@ extension EventShard {
         }
     }
 
-    /// Whether the report claims `same_money` for a refund of which that can't be recorded. A
-    /// dispute would stay with the second charge, where it covers no refund of the first payment.
+    /// Whether the report claims `same_money` for a refund of which that can't be recorded. An
+    /// open or lost dispute would stay with the second charge, where it covers no refund of the
+    /// first payment.
     func isWrongClaim(_ report: ObserveRefund, _ index: RefundIndex) -> Bool {
         let refund = refunds[index].row
         let isRepeated = refund.payoutMethod == ObserveRefund.sameMoney
         guard level.addsReferences, report.claimsSameMoney, !isRepeated else { return false }
         guard let first = firstPayment(beside: index) else { return true }
+        let disputes = payments[refund.paymentIndex].row.disputes
         return report.payoutStatus == .pending || openRefund(index)?.wait != .review
-            || !payments[refund.paymentIndex].row.disputes.isEmpty
+            || disputes.contains { $0.status != .won }
             || payments[first].row.addedReference != nil
     }
 
@@ -81,11 +83,24 @@ extension EventShard {
         let second = payments[refunds[index].row.paymentIndex].row
         if refunds[index].row.payoutMethod == ObserveRefund.sameMoney {
             addReference(second.reference, by: second.seller, to: first)
+            copyWonDisputes(ofRefund: index, to: first)
         } else if payments[first].row.hasAdded(second.reference) {
             updatePayment(first) { row in
                 row.addedReference = nil
                 row.reporter = ""
             }
+        }
+    }
+
+    /// Late notices about the charge now reach the first payment. It must know the disputes that
+    /// were won, or it would take them for new ones.
+    private mutating func copyWonDisputes(ofRefund index: RefundIndex, to first: PaymentIndex) {
+        let refund = refunds[index].row
+        guard let now = refund.settledAt else { return }
+        for dispute in payments[refund.paymentIndex].row.disputes where dispute.status == .won {
+            let report = ObserveDispute(payment: payments[first].row.id, dispute: dispute)
+            guard case .perform(let plan) = decideDispute(report) else { continue }
+            _ = performDispute(report, plan, at: now)
         }
     }
 }
