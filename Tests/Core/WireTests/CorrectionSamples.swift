@@ -50,6 +50,10 @@ extension CommandSamples {
                     Reissue(order: id(2), hold: id(3), user: "v", annotations: name))
             },
         ]),
+        CommandForms(
+            "unreleased", "correctOrder", OrderCorrection(order: id(1), key: "k", .refund(500)),
+            { .correctOrder($0) }
+        ).only(["of a payment": { $0.payment = id(5) }]),
         CommandForms("6a18edf", "hold", Release.hold, { .hold($0) }).only([
             "with inherited types": {
                 $0.options = HoldOptions(exchange: SeatExchange(order: id(1), seats: seats))
