@@ -87,6 +87,7 @@ package enum OrderCommand {
                     .positional("AMOUNT"),
                     .option(
                         "--key WORD", "the same command pays only once. To pay again, add a word"),
+                    .option("--payment ID", "take the money only from this payment"),
                 ],
                 examples: ["holdfast order refund ord_… 5.00"], action: refund),
             .client(
@@ -174,9 +175,14 @@ package enum OrderCommand {
         let order = try client.pathOfOrder(arguments.positionals[0])
         let currency = (try client.read(order).document ?? .null).currency
         let amount = try currency.minorUnits(of: arguments.positionals[1])
-        let body = jsonBody { $0.field("amount", amount) }
-        client.printOrder(
-            try client.create(order + "/refunds", body, key: arguments.value("--key")), arguments)
+        let payment = arguments.value("--payment")
+        let body = jsonBody { object in
+            object.field("amount", amount)
+            if let payment { object.field("payment_id", payment) }
+        }
+        let answer = try client.create(
+            order + "/refunds", body, key: arguments.value("--key"), isStrict: payment != nil)
+        client.printOrder(answer, arguments)
     }
 }
 

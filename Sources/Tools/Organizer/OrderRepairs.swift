@@ -24,6 +24,9 @@ enum OrderRepairs {
                     .positional("AMOUNT"),
                     .option("--method WORD", "how the seller was paid, such as cash"),
                     .option("--reference TEXT", "the seller's own id for the payment"),
+                    .option(
+                        "--refund-if-unused",
+                        "the money is already taken, so it becomes due back if it buys nothing"),
                 ], example: "holdfast order paid ord_… 45.00 --method cash", reportPayment),
             verb(
                 "release", "free the seats of a reservation or an open payment that wasn't paid",
@@ -74,6 +77,7 @@ enum OrderRepairs {
             object.field("expected_amount", amount)
             if let method = arguments.value("--method") { object.field("method", method) }
             if let text = arguments.value("--reference") { object.field("reference", text) }
+            if arguments.has("--refund-if-unused") { object.field("refund_if_unused", true) }
         }
         try client.report(body, to: payment(of: order))
     }

@@ -107,7 +107,7 @@ struct OrderOverview {
     let confirmedAt: RecordedTime?
     let holder: Holder
     let payments: [Payment]
-    let wasExchanged, hasLostDispute: Bool
+    let isExchange, wasExchanged, hasLostDispute: Bool
 
     init(_ document: JSONValue?) {
         let order = document ?? .null
@@ -145,6 +145,7 @@ struct OrderOverview {
                 amount: $0["amount"]?.integer ?? 0,
                 disputes: $0.list("disputes").compactMap(Dispute.init))
         }
+        isExchange = order["exchange"] != nil
         wasExchanged = order.wasExchanged
         hasLostDispute = order["dispute_lost"] != nil
     }

@@ -61,6 +61,15 @@ class Books:
         self.charge = self.read(order)["payments"][0]["reference"]
         return order
 
+    def exchange(self, order, event=None, **payment):
+        """Exchanges the seat S-A-1 for S-A-9."""
+        name = f"h{next(numbers)}"
+        hold = self.post(
+            f"/events/{event or self.event}/reservations", client_reservation_id=name,
+            user_id=order["user_id"], seat_ids=["S-A-9"],
+            exchange={"order_id": order["order_id"], "seat_ids": ["S-A-1"]})["hold_id"]
+        return self.post(f"/reservations/{hold}/commit", idempotency_key=name, **payment)
+
     def read(self, order):
         return self.admin.order(order["order_id"])
 
@@ -150,7 +159,8 @@ def test_each_command_of_the_guide_works_with_the_keys_of_a_new_cluster(tmp_path
         books.export(OWN)
         assert "missing from the file" in books.type(first, 3)
         books.export(OWN, "$,40,EUR,", "re_1,5,EUR,$")
-        books.type(record.replace("46DS-9KQ2", order["number"]))
+        books.type(record.replace("46DS-9KQ2", order["number"]),
+                   PAYMENT_ID=order["payment"]["payment_id"])
         assert books.type(first) == ""
 
         for method in ("card", "transfer", "cash"):
@@ -235,6 +245,15 @@ def test_a_charge_is_matched_once_the_shop_reports_what_staff_have_recorded(book
     books.line("missing from the file")
 
 
+@pytest.mark.slow
+def test_a_charge_that_staff_have_recorded_under_their_own_reference_is_not_recorded_again(books):
+    books.sell(reference=f"R-{books.charge}")
+    books.export(STRIPE, "ch_1,40,0,eur,Paid,$")
+    assert "put that in the file" in books.type("holdfast reconcile payments.csv", 3)
+    books.export(STRIPE, "ch_1,40,0,eur,Paid,R-$")
+    books.assert_settled(4000)
+
+
 def test_a_failed_debit_is_recorded_as_a_loss_and_never_refunded(books):
     order = books.sell()
     books.export(OWN, "$,40,EUR,,failed")
@@ -287,12 +306,139 @@ def test_a_refund_from_the_dashboard_closes_due_refunds(books, refunded, takings
     books.assert_settled(takings, owed)
 
 
+def upgrade(books, cluster, is_move=False):
+    """A charge of 40.00 buys a seat, and 20.00 in cash pay for a better one."""
+    prices = {"S": 4000, "S-A-9": 6000}
+    books.event = cluster.make_event(f"Upgrade {next(numbers)}", HALL, prices)
+    order = books.sell()
+    other = cluster.make_event(f"Other {next(numbers)}", HALL, prices) if is_move else None
+    cash = {"method": "cash", "reference": "till-1", "amount": 2000, "currency": "EUR"}
+    new = books.exchange(order, other, paid=cash)
+    wait_until(lambda: "moved_to" in books.read(order))
+    return order, new
+
+
+@pytest.mark.slow_except("False-None")
+@pytest.mark.parametrize(("is_move", "kept"), [(False, None), (False, 50), (True, None)])
+def test_a_refund_from_the_dashboard_stays_on_its_charge_after_an_upgrade(
+        books, cluster, is_move, kept):
+    order, new = upgrade(books, cluster, is_move)
+    if kept:
+        books.type(f"holdfast order cancel {new['number']} --refund {60 - kept} --yes\n"
+                   f"holdfast order payout {new['number']} {60 - kept}")
+    for refunded in (30, 40):
+        books.export(STRIPE, f"ch_1,40,{refunded},eur,Paid,$,,")
+        books.follow("provider has less")
+        assert books.type(f"holdfast reconcile payments.csv {books.options}") == ""
+        assert books.sums()[1] == 0
+    charge = order["payment"]["payment_id"]
+    assert sum(row["amount"] for row in books.ledger() if row["payment_id"] == charge) == 0
+
+
+@pytest.mark.slow
+def test_a_refund_takes_no_more_than_the_payment_that_it_names_holds(books, cluster):
+    order, new = upgrade(books, cluster)
+    charge, cash = (one["payment"]["payment_id"] for one in (order, new))
+    foreign = books.sell(reference="pi_foreign")["payment"]["payment_id"]
+    command = f"holdfast order refund {new['number']}"
+    for payment, held in ((charge, 4000), (cash, 2000), (foreign, 0)):
+        assert f"at most {held}" in books.type(f"{command} 40.01 --payment {payment}", 1)
+    assert "payment_id" in books.type(f"{command} 5 --payment pi_1", 1)
+    books.type(f"{command} 5 --payment {charge} --key k")
+    assert "already used" in books.type(f"{command} 5 --payment {cash} --key k", 1)
+    books.type(f"{command} 20 --payment {cash}\nholdfast order cancel {new['number']} --yes")
+    owed = [(one["payment_id"], one["amount"]) for one in rows(books.admin, "/ledger/owed")
+            if one["event_id"] == books.event]
+    assert sorted(owed) == sorted([(charge, 500), (cash, 2000), (charge, 3500)])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("refunded", "lost"), [(5, 35), (30, 10)])
+def test_a_refund_from_the_dashboard_is_recorded_after_a_chargeback(books, refunded, lost):
+    order = books.sell()
+    books.export(STRIPE, f"ch_1,40,{refunded},eur,Paid,$,{lost},lost")
+    books.follow("have lost", DISPUTE_ID="dp_1")
+    books.follow("provider has less")
+    books.assert_settled(0)
+    books.dispute(order, "won", 100 * lost)
+    assert books.sums() == (100 * lost, 0)
+
+
+@pytest.mark.slow
+def test_a_refund_from_the_dashboard_leaves_a_second_charges_refund_open(books):
+    books.report(books.sell(), reference="pi_second")
+    books.export(STRIPE, "ch_1,40,40,eur,Refunded,$,,", "ch_2,40,0,eur,Paid,pi_second,,")
+    books.follow("provider has less")
+    books.assert_settled(4000, owed=4000)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("staff_method", ["cash", "card", None])
+def test_a_lost_report_of_money_that_buys_nothing_makes_it_due(books, staff_method):
+    books.sell(reference=f"{books.charge}b")
+    order = books.commit(paying={})
+    if staff_method:
+        books.type(f"holdfast order paid {order['number']} 40 --method {staff_method}")
+    else:
+        books.type(f"holdfast order release {order['number']}")
+        books.seller.hold(books.event, key="rival", user_id="rival", seat_ids=["S-A-2"])
+    books.export(STRIPE, "ch_0,40,0,eur,Paid,$b", "ch_1,40,0,eur,Paid,$")
+    books.follow("unknown to the ledger", ORDER=order["number"])
+    for _ in range(2):
+        books.assert_settled(12000 if staff_method else 8000, owed=4000)
+        books.report(order)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("outcome", ["won", "lost"])
+def test_the_runbook_settles_a_disputed_payment_that_was_recorded_twice(books, outcome):
+    runbook = (MANUAL / "Operations/Runbook/Payments.md").read_text()
+    _, same_money, loss = blocks(runbook.split("## One payment, recorded twice")[1])[:3]
+    order = books.commit(paying={})
+    books.type(f"holdfast order paid {order['order_id']} 40.00 --method card")
+    (refund,) = books.report(order)["open_refunds"]
+    payment = order["payment"]["payment_id"]
+
+    def notify(status):
+        books.post(f"/payments/{payment}/disputes", reference="dp_1", status=status, amount=4000,
+                   payment_reference=books.charge)
+
+    def follow(recipe, code=0):
+        books.type(recipe.replace("http://NODE:8101", books.url), code, AMOUNT="40.00",
+                   REFUND_ID=refund["refund_id"], ORDER_ID=order["order_id"], PAYMENT_ID=payment,
+                   DISPUTE_ID="dp_1")
+
+    notify("open")
+    follow(same_money, 1)
+    notify(outcome)
+    follow(same_money if outcome == "won" else loss)
+    for late in ("open", "lost"):
+        notify(late)
+    books.export(STRIPE, f"ch_1,40,0,eur,Paid,$,40,{outcome}")
+    books.assert_settled(4000 if outcome == "won" else 0)
+    assert "disputed" not in books.read(order)
+
+
 def test_a_refund_from_the_dashboard_of_holdfasts_provider_is_never_made_due(books):
     order = books.sell_by_card()
     books.export(STRIPE, "ch_1,40,40,eur,Refunded,$")
     books.follow("this line stays")
     assert (books.read(order)["status"], books.read(order)["refunded"]) == ("cancelled", 0)
     assert books.sums() == (4000, 0)
+
+
+@pytest.mark.slow
+def test_razorpays_fee_or_offer_gets_no_line_but_a_refund_does(tmp_path):
+    with NewCluster(tmp_path, "--payments", "simulated") as cluster, cluster.running_provider():
+        cluster.start({'"simulated"': '"razorpay"'})
+        books = Books(cluster.client("admin"), cluster.client("seller"),
+                      cluster.make_event(prices={"*": 4000}), cluster.folder, cluster.nodes[0])
+        books.sell_by_card()
+        for charged in (41, 36):
+            books.export(OWN, f"$,{charged},EUR,")
+            books.assert_settled(4000)
+        books.export(OWN, "$,36,EUR,", "re_1,5,EUR,$")
+        books.line("provider has less")
 
 
 def test_a_failed_refund_of_holdfasts_provider_can_be_made_in_the_dashboard(books):
@@ -395,7 +541,8 @@ def test_lines_of_an_archived_show_are_settled(start_cluster):
 def test_one_charge_for_several_orders_is_settled_by_their_shares(books):
     orders = [books.sell() for _ in range(3)]
     books.export(STRIPE, "ch_1,120,5,eur,Paid,$")
-    books.follow("provider has less", ORDER=orders[1]["number"], SHARE="5.00")
+    books.follow("provider has less", ORDER=orders[1]["number"], SHARE="5.00",
+                 PAYMENT=orders[1]["payment"]["payment_id"])
     books.export(STRIPE, "ch_1,120,5,eur,Paid,$,115,lost")
     for order, share in zip(orders, ("40", "35", "40"), strict=True):
         books.follow("have lost", ORDER=order["number"], PAYMENT=order["payment"]["payment_id"],

@@ -20,8 +20,11 @@ extension Reconciliation.Difference {
     private var adviceForUnknownCharge: String {
         // A shop reports Stripe's PaymentIntent, and another reference would be a second charge.
         let id = charge?.names.first { $0.hasPrefix("pi_") } ?? reference
-        return "If it is for an order, send its notice to your shop again, or "
-            + run("paid ORDER \(text(charge?.amount ?? 0)) --reference \(shellLine([id]))")
+        let paid = "paid ORDER \(text(charge?.amount ?? 0)) --reference \(shellLine([id]))"
+        // If one key reports two references, the second one's refund is due without a review.
+        return "If staff have recorded it under another reference, put that in the file. If it is "
+            + "otherwise for an order, send its notice to your shop again, or "
+            + run("\(paid) --refund-if-unused")
             + ". Refund it at the provider only if it has bought nothing"
     }
 
@@ -38,7 +41,7 @@ extension Reconciliation.Difference {
         guard isExternal else { return convert }
         return "\(convert). To undo the sale instead, stop your refund job, refund the whole "
             + "charge at the provider, and "
-            + run("cancel \(order) --yes", "payout \(order) \(share(payments.sum(\.net)))")
+            + run("cancel \(order) --yes", payout(payments.sum(\.net)))
     }
 
     private var adviceForExcess: String {
@@ -69,7 +72,7 @@ extension Reconciliation.Difference {
     private var adviceForShortfall: String {
         func recordLoss(_ amount: Int64) -> String {
             let id = payments.compactMap(\.openDispute).first?.id ?? "DISPUTE_ID"
-            return run(dispute(id, .lost, amount, of: payments.count == 1 ? payments[0] : nil))
+            return run(dispute(id, .lost, amount, of: only))
         }
         let unrecorded = (charge?.chargedBack ?? 0) &- lostAmount
         if unrecorded > 0 { return "You have lost a dispute, so " + recordLoss(unrecorded) }
@@ -95,10 +98,26 @@ extension Reconciliation.Difference {
             return "this line stays, because Holdfast would pay a recorded refund again. To free "
                 + "the seats, " + run("cancel \(order) --refund 0 --yes")
         }
-        // Without its own key, a second refund of the same amount would count as a repetition.
-        let refund = "refund \(order) \(share(rest)) --key left-\(charge?.net ?? 0)"
+        // A refund can't name a payment of another event.
+        if payments.contains(where: { $0.hasMoved && $0.hasSiblings }) {
+            return "pay nothing. The order has moved to another event, so to record the loss, "
+                + run(payouts + [dispute("refund-\(charge?.net ?? 0)", .lost, rest, of: only)])
+        }
         return "pay nothing, stop your refund job, and "
-            + run(payouts + [refund, "payout \(order) \(share(rest))"])
+            + run(payouts + refunds(of: rest) + [payout(rest)])
+    }
+
+    /// A payout can't be recorded in full for a refund that a lost dispute covers in part, so the
+    /// covered part is a refund of its own.
+    private func refunds(of amount: Int64) -> [String] {
+        let covered = min(amount, only?.lostAmount ?? 0)
+        // Older nodes refuse the option, so it is left out where there is no choice.
+        let source = payments.contains(where: \.hasSiblings) ? " --payment \(payment)" : ""
+        // Without its own key, a second refund of the same amount would count as a repetition.
+        let key = "\(payment)-\(payments.sum(\.net))-\(charge?.net ?? 0)"
+        return [covered, amount - covered].filter { $0 > 0 }.enumerated().map { index, part in
+            "refund \(order) \(share(part))\(source) --key \(key)-\(index)"
+        }
     }
 
     private var adviceForDispute: String {
@@ -121,8 +140,14 @@ extension Reconciliation.Difference {
     private var lostAmount: Int64 { payments.flatMap(\.lostDisputes).sum(\.amount) }
 
     // If one charge has paid for several orders, only a person knows each order's share.
-    private var order: String { payments.count == 1 ? payments[0].currentOrderNumber : "ORDER" }
-    private func share(_ amount: Int64) -> String { payments.count == 1 ? text(amount) : "SHARE" }
+    private var only: LedgerPayment? { payments.count == 1 ? payments[0] : nil }
+    private var order: String { only?.currentOrderNumber ?? "ORDER" }
+    private var payment: String { only?.id ?? "PAYMENT" }
+    private func share(_ amount: Int64) -> String { only == nil ? "SHARE" : text(amount) }
+
+    private func payout(_ amount: Int64) -> String {
+        "payout \(only?.orderNumber ?? "ORDER") \(share(amount)) --payment \(payment)"
+    }
 
     private func text(_ amount: Int64) -> String {
         (payments.first?.currency ?? charge?.currency)?.text(amount) ?? ""

@@ -31,6 +31,12 @@ struct LedgerPayment {
     var hasEndedDispute = false
     /// The number of the order that has replaced the payment's, after a reissue or an exchange.
     var successorNumber: String?
+    /// Whether a refund of the current order could take another payment's money.
+    var hasSiblings = false
+    /// Whether the seats were exchanged for those of another event.
+    var hasMoved = false
+    /// What lost disputes have taken, even if the export doesn't show them.
+    var lostAmount: Int64 = 0
 
     var mayBeCharge: Bool { method != .cash && method != .imported }
     var currentOrderNumber: String { successorNumber ?? orderNumber }

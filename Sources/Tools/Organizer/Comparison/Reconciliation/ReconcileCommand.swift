@@ -104,9 +104,16 @@ package enum ReconcileCommand {
         var payment = payment
         payment.openDispute = disputes.first { $0.status == .open }
         payment.hasEndedDispute = disputes.contains { $0.status != .open }
+        payment.lostAmount = disputes.filter { $0.status == .lost }.sum(\.amount)
+        func hasSibling(_ order: OrderOverview?) -> Bool {
+            order?.payments.contains { $0.id != payment.id && $0.status == "succeeded" } == true
+        }
+        payment.hasSiblings = order?.isExchange == true || hasSibling(order)
         while order?.wasExchanged == true, let next = order?.movedTo {
             order = try client.readIfKnown(path("/orders", next)).map(OrderOverview.init)
             payment.successorNumber = order?.number
+            if hasSibling(order) { payment.hasSiblings = true }
+            if order?.event != payment.event { payment.hasMoved = true }
         }
         return payment
     }

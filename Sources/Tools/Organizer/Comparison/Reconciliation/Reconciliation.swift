@@ -104,13 +104,20 @@ enum Reconciliation {
     private static func difference(_ charge: Charge, _ matched: [LedgerPayment]) -> Difference? {
         let payments = matched.map { $0.asExported(with: charge.dispute) }
         let shortfall = payments.sum(\.net) &- charge.net
+        // Razorpay adds a fee to the order's amount, or deducts an offer. The nodes have checked
+        // the order's amount, so then only the refunds must agree.
+        let isRazorpay = payments.first?.provider == "razorpay" && payments[0].amount > 0
+        let surcharge = isRazorpay ? charge.amount &- payments.sum(\.amount) : 0
+        let possibleRefunds = payments.flatMap(\.possibleRefunds)
         let kind: Difference.Kind
         let hasOtherCurrency = payments.contains { $0.currency.code != charge.currency.code }
         if !charge.unknownStatuses.isEmpty {
             kind = .unknownStatus
         } else if hasOtherCurrency, charge.net != 0 {
             kind = .otherCurrency
-        } else if isSum(shortfall, ofSome: payments.flatMap(\.possibleRefunds)) {
+        } else if isSum(shortfall, ofSome: possibleRefunds)
+            || surcharge != 0 && isSum(shortfall &+ surcharge, ofSome: possibleRefunds)
+        {
             guard [.won, .lost, .prevented].contains(charge.dispute) else { return nil }
             kind = .disputeEnded
         } else if payments.isEmpty {
