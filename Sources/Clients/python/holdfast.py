@@ -169,6 +169,7 @@ class HoldFields(Annotations, total=False):
     # - sections: The ids of the sections to choose from. By default, these are all sections with
     #   seats, or standing places if the venue has nothing else.
     # - price_max: The highest price of a seat with the default ticket type, in minor units.
+    # - price_min: The lowest such price. Only holds take it, and wishes ignore it.
     # - together: If true, which is the default, the seats must be neighbours in one row. If false
     #   and there are no such seats, you get those nearest to one another.
     # - accessible: How many of the seats must be wheelchair places, or true for as many as
@@ -389,6 +390,17 @@ class TicketType(TypedDict):
     sellers_only: NotRequired[bool | None]
 
 
+class PriceCategory(TypedDict):
+    """A name for the seats that have a price. It changes no price."""
+
+    # The name that buyers see, such as `Premium`.
+    name: str
+    # The seats' price with the default ticket type, in minor units.
+    price: int
+    # The seats' color on the map, such as `#7a0a8c`.
+    color: NotRequired[str | None]
+
+
 class Event(TypedDict):
     """One show at a venue, and what its seats cost."""
 
@@ -440,6 +452,8 @@ class Event(TypedDict):
     venue_address: str | None
     # The number of the cluster that has this object. It is 0 unless several share an address.
     group: int
+    # Up to 32 names for prices. No two have the same price or the same name.
+    price_categories: NotRequired[list[PriceCategory]]
 
 
 class SeatRow(TypedDict):

@@ -139,6 +139,8 @@ export interface HoldFields extends Annotations {
     sections?: string[];
     /** The highest price of a seat with the default ticket type, in minor units. */
     price_max?: number;
+    /** The lowest such price. Only holds take it, and wishes ignore it. */
+    price_min?: number;
     /**
      * If true, which is the default, the seats must be neighbours in one row. If false and there
      * are no such seats, you get those nearest to one another.
@@ -388,6 +390,16 @@ export interface TicketType {
   sellers_only?: boolean | null;
 }
 
+/** A name for the seats that have a price. It changes no price. */
+export interface PriceCategory {
+  /** The name that buyers see, such as `Premium`. */
+  name: string;
+  /** The seats' price with the default ticket type, in minor units. */
+  price: number;
+  /** The seats' color on the map, such as `#7a0a8c`. */
+  color?: string | null;
+}
+
 /** One show at a venue, and what its seats cost. */
 export interface Event {
   /** The event's id, which begins with `evt_`. */
@@ -442,6 +454,8 @@ export interface Event {
   venue_address: string | null;
   /** The number of the cluster that has this object. It is 0 unless several share an address. */
   group: number;
+  /** Up to 32 names for prices. No two have the same price or the same name. */
+  price_categories?: PriceCategory[];
 }
 
 /** A row of seats. */

@@ -146,6 +146,8 @@
     case seatAtRowPrice = "seat-at-row-price"
     /// After a change of prices, a pick's limit is still compared with the former prices.
     case pickedByFormerPrices = "picked-by-former-prices"
+    /// A pick also accepts the next price below its `price_min`.
+    case pickedBelowMinimum = "picked-below-minimum"
     /// A former price list is read without its differences from the later ones.
     case priceDifferencesIgnored = "price-differences-ignored"
 

@@ -11,6 +11,8 @@ struct HeaderLine {
     private(set) var chosen: [Column: Int] = [:]
     /// The indexes of the columns that aren't read at all.
     private(set) var ignored: Set<Int> = []
+    /// Whether the reader returns the lines below, so that their other columns can be read.
+    var keepsLines = false
 
     private static let separators = [",", ";", "\t", "|"].map { UInt8(ascii: $0) }
     /// How many lines of notes may precede the header.

@@ -69,10 +69,12 @@ package struct PlanFile: Sendable {
         try plan.sellFirst(sections)
     }
 
-    private static func table(
-        _ bytes: [UInt8], _ overrides: [ColumnOverride]
+    static func table(
+        _ bytes: [UInt8], _ overrides: [ColumnOverride], keepsLines: Bool = false
     ) throws(PlanErrors) -> TableReader.Table {
-        do { return try TableReader.read(bytes, overrides: overrides) } catch {
+        do {
+            return try TableReader.read(bytes, overrides: overrides, keepsLines: keepsLines)
+        } catch {
             throw ForeignFormat.refusal(ofText: bytes) ?? error
         }
     }

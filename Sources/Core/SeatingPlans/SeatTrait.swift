@@ -63,7 +63,7 @@ enum SeatTrait: CaseIterable {
         case .aisle: "all seats of a row are neighbours; write aisle between seats that aren't"
         case .price:
             "the whole row has one price; give its seats their own prices in the event, "
-                + "such as Stalls-C-5..12"
+                + "such as Stalls-C-5..12, or use this file for the event's prices"
         }
     }
 }

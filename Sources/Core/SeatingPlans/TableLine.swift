@@ -37,6 +37,9 @@ struct TableLine {
         return cells[index]
     }
 
+    /// The text in the column with this index. Empty if there is none.
+    subscript(at index: Int) -> String { index < cells.count ? cells[index] : "" }
+
     /// The text in a column, or nil if there is none.
     func text(_ column: Column) -> String? { self[column].isEmpty ? nil : self[column] }
 

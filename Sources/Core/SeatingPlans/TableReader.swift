@@ -17,12 +17,22 @@ struct TableReader {
         var isUsed = false
     }
 
+    /// A line and the places that it names. For standing places, it has no rows.
+    struct PlacedLine {
+        let line: TableLine
+        let section: String
+        var rows: [String] = []
+        var seats = RowDraft()
+    }
+
     /// The result of reading a table.
     struct Table {
         let plan: SeatingPlan
         let header: TableHeader
         let columns: [ColumnReading]
         var notes: [String]
+        /// Empty unless the caller has asked for them.
+        let lines: [PlacedLine]
     }
 
     private let header: TableHeader
@@ -50,15 +60,19 @@ struct TableReader {
     private var linesBelow: [Int] = []
     /// Labels that may also be remarks, with their lines.
     private var doubtfulLabels: [String] = []
+    private var lines: [PlacedLine] = []
 
     /// Reads the table. If it is refused, this tries again without the header cells that are only
     /// remarks, such as `120 seats`. All retries in this file happen only after a refusal, so they
     /// never change the seat ids of a table that works.
-    static func read(_ text: [UInt8], overrides: [ColumnOverride]) throws(PlanErrors) -> Table {
-        let line: HeaderLine
+    static func read(
+        _ text: [UInt8], overrides: [ColumnOverride], keepsLines: Bool
+    ) throws(PlanErrors) -> Table {
+        var line: HeaderLine
         do { line = try HeaderLine(in: text, overrides: overrides) } catch {
             throw error.with(columns: [])
         }
+        line.keepsLines = keepsLines
         do { return try read(text, below: line) } catch {
             let remarks = line.remarks(in: text)
             guard !remarks.isEmpty else { throw error }
@@ -133,7 +147,7 @@ struct TableReader {
         let shared = [reader.shared.note(for: order.plan)].compactMap(\.self)
         return Table(
             plan: neighbours.plan, header: header, columns: columns,
-            notes: reader.notes + order.notes + neighbours.notes + shared)
+            notes: reader.notes + order.notes + neighbours.notes + shared, lines: reader.lines)
     }
 
     private mutating func finish() throws(PlanErrors) -> SeatingPlan {
@@ -207,6 +221,7 @@ struct TableReader {
             if let places = try line.standingPlaces() {
                 describing.readHall(of: line)
                 builder.add(standing: places, to: section, at: line.location(.section))
+                if header.source.keepsLines { lines.append(.init(line: line, section: section.id)) }
             } else {
                 try addSeats(of: line, to: section)
             }
@@ -238,6 +253,8 @@ struct TableReader {
         for row in rows {
             builder.add(places, toRow: row, of: section, at: line.location(.seat))
         }
+        guard header.source.keepsLines else { return }
+        lines.append(PlacedLine(line: line, section: section.id, rows: rows, seats: places))
     }
 
     /// The section that the line names, or the one above it.

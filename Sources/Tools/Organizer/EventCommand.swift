@@ -16,6 +16,13 @@ package enum EventCommand {
         "Repeat for each"
     ).repeatable
     private static let settings: [Parameter] = [
+        .option(
+            "--prices FILE", "a table of the venue's seats, with a column of prices.",
+            "A column of categories names them. --price applies on top"),
+        .option(
+            "--column NAME=ROLE", "how to read a column of that table, as for `venue add`.",
+            "The role may also be price"
+        ).repeatable,
         .option("--ends TIME", "end of the event, until which it counts as running; none: unknown"),
         .option("--on-sale TIME", "start of the sale; none: immediately"),
         .option("--off-sale TIME", "end of the sale to the public; none: no end"),
@@ -52,8 +59,8 @@ package enum EventCommand {
                     name.required,
                     starts.required,
                     .option("--currency CODE", "the currency, such as EUR").required,
-                    price.required,
                     .option("--key WORD", "create another event with the same details"),
+                    price,
                 ] + settings,
                 examples: [
                     "holdfast event add --venue ven_… --name 'Winter Concert' --starts "
@@ -66,7 +73,10 @@ package enum EventCommand {
                 "set", "change what the options name",
                 description: "Prices that you don't name stay. --price SECTION=none removes one.",
                 parameters: [id, name, starts, price] + settings,
-                examples: ["holdfast event set evt_… --price Stalls-A=60"], action: EventEdit.set),
+                examples: [
+                    "holdfast event set evt_… --price Stalls-A=60",
+                    "holdfast event set evt_… --prices seats.csv",
+                ], action: EventEdit.set),
         ]
     }
 

@@ -1,5 +1,6 @@
 import CommandSupport
 import HTTPProtocol
+import Inventory
 import Primitives
 import SystemIO
 
@@ -27,6 +28,11 @@ struct EventSummary {
             }
         }
         add(event.prices)
+        for category in event.priceCategories {
+            let price = "\(event.currency.text(category.price)) \(event.currency.code)"
+            let color = category.color.map { "  \($0)" } ?? ""
+            lines.append(("category", "\(price)  \(category.name)\(color)"))
+        }
         for type in event.ticketTypes {
             lines.append(("type", "\(type.id ?? "")  \(type.name ?? "")"))
             add(type.prices)

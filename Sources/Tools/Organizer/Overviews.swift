@@ -46,6 +46,7 @@ struct EventOverview {
     let endsAt, onSaleAt, offSaleAt, cancelAt: RecordedTime?
     let currency: Currency
     let prices: [Price]
+    let priceCategories: [PriceCategory]
     let ticketTypes: [TicketType]
     let seatsPerUserMax: Int64?
     let refunds: (done: Int64, due: Int64)?
@@ -68,6 +69,7 @@ struct EventOverview {
         (onSaleAt, offSaleAt) = (time("on_sale_at"), time("off_sale_at"))
         cancelAt = time("cancel_at")
         prices = decodePrices(of: event)
+        priceCategories = event.priceCategories
         ticketTypes = event.list("ticket_types").map {
             TicketType(id: $0["id"]?.text, name: $0["name"]?.text, prices: decodePrices(of: $0))
         }

@@ -21,7 +21,7 @@ struct SeatFile {
         do { overrides = try ColumnOverride.parse(arguments.values("--column")) } catch {
             throw CommandError.misused("--column \(error.errors[0])")
         }
-        let bytes = try readFile(path == "-" ? "/dev/stdin" : path)
+        let bytes = try Self.bytes(at: path)
         do throws(PlanErrors) {
             file = try PlanFile(bytes, overrides: overrides, drawingError: drawingError)
             try file.sellFirst(arguments.values("--first"))
@@ -34,6 +34,10 @@ struct SeatFile {
         address = document?["address"]?.text
     }
 
+    static func bytes(at path: String) throws -> [UInt8] {
+        try readFile(path == "-" ? "/dev/stdin" : path)
+    }
+
     /// The file's name, without its folders and its extension.
     private static func name(of path: String) -> String {
         let file = path.split(separator: "/").last.map(String.init) ?? path
@@ -41,7 +45,8 @@ struct SeatFile {
         return path == "-" ? "Venue" : stem.nonEmpty ?? file
     }
 
-    private static func failure(
+    /// Prints the errors, and returns the one that ends the command.
+    static func failure(
         _ error: PlanErrors, of path: String, _ form: ParsedArguments.Form
     ) -> CommandError {
         if form == .json {

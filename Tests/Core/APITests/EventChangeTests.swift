@@ -132,7 +132,8 @@ func cancelAtThatDoesNotFitIsIgnoredUnlessHandlingIsStrict(fields: String) throw
     let tail =
         #""ends_at":"\#(Sample.nowText)","ticket_types":[{"id":"a","name":"A"},"#
         + #"{"id":"c","name":"C","prices":{"P":2}}],"cancel_at":null,"#
-        + #""description":null,"image_url":null,"venue_address":null,"group":0}"#
+        + #""description":null,"image_url":null,"venue_address":null,"group":0,"#
+        + #""price_categories":[]}"#
     let bytes = [UInt8].json(.event, Sample.eventView(content))
     #expect(String(decoding: bytes, as: UTF8.self).hasSuffix(tail))
 }

@@ -53,6 +53,8 @@ public struct Event: Decodable, Hashable, Sendable {
     public let venueAddress: String?
     /// The number of the cluster that has this object. It is 0 unless several share an address.
     public let group: Int?
+    /// Up to 32 names for prices. No two have the same price or the same name.
+    public let priceCategories: [PriceCategory]?
 
     /// A kind of ticket that can be chosen for a seat, such as a child's.
     public struct TicketType: Decodable, Hashable, Sendable {
@@ -73,6 +75,16 @@ public struct Event: Decodable, Hashable, Sendable {
         }
     }
 
+    /// A name for the seats that have a price. It changes no price.
+    public struct PriceCategory: Decodable, Hashable, Sendable {
+        /// The name that buyers see, such as `Premium`.
+        public let name: String
+        /// The seats' price with the default ticket type, in minor units.
+        public let price: Int64
+        /// The seats' color on the map, such as `#7a0a8c`.
+        public let color: String?
+    }
+
     private enum CodingKeys: String, CodingKey {
         case name, currency, prices, status, listed, refunds, revision, description, group
         case id = "event_id"
@@ -89,6 +101,7 @@ public struct Event: Decodable, Hashable, Sendable {
         case cancelAt = "cancel_at"
         case imageURL = "image_url"
         case venueAddress = "venue_address"
+        case priceCategories = "price_categories"
     }
 }
 

@@ -64,6 +64,8 @@ public struct HoldFields: Encodable, Hashable, Sendable {
         public var sections: [String]?
         /// The highest price of a seat with the default ticket type, in minor units.
         public var priceMax: Int64?
+        /// The lowest such price. Only holds take it, and wishes ignore it.
+        public var priceMin: Int64?
         /// If true, which is the default, the seats must be neighbours in one row. If false and
         /// there are no such seats, you get those nearest to one another.
         public var together: Bool?
@@ -83,9 +85,23 @@ public struct HoldFields: Encodable, Hashable, Sendable {
             self.accessible = accessible
         }
 
+        /// Each argument sets the property of the same name.
+        public init(
+            quantity: Int, sections: [String]? = nil, priceMin: Int64?, priceMax: Int64? = nil,
+            together: Bool? = nil, accessible: Int? = nil
+        ) {
+            self.quantity = quantity
+            self.sections = sections
+            self.priceMin = priceMin
+            self.priceMax = priceMax
+            self.together = together
+            self.accessible = accessible
+        }
+
         private enum CodingKeys: String, CodingKey {
             case quantity, sections, together, accessible
             case priceMax = "price_max"
+            case priceMin = "price_min"
         }
     }
 

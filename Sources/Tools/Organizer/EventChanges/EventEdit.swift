@@ -8,52 +8,44 @@ import SystemIO
 struct EventEdit {
     private let arguments: ParsedArguments
     private let times: EventTimes
-    /// Each section's price as it was typed, because an amount can't be parsed until the event's
-    /// currency is known.
-    private let priceTexts: [(section: String, amount: String)]
+    private let prices: EventPrices
 
     /// How many times to try if somebody else changes the event first.
     private static let attemptsMax = 5
 
-    private init(_ arguments: ParsedArguments, _ times: EventTimes) throws(CommandError) {
+    private init(_ arguments: ParsedArguments, _ times: EventTimes) throws {
         self.arguments = arguments
         self.times = times
-        var texts: [(section: String, amount: String)] = []
-        for text in arguments.values("--price") {
-            guard let equals = text.lastIndex(of: "=") else {
-                throw .misused("--price must be SECTION=AMOUNT, not \(text)")
-            }
-            let section = String(text[..<equals])
-            guard !texts.contains(where: { $0.section == section }) else {
-                throw .misused("--price sets two prices for \(section)")
-            }
-            texts.append((section, String(text[text.index(after: equals)...])))
-        }
-        priceTexts = texts
+        prices = try EventPrices(arguments)
     }
 
     static func add(_ arguments: ParsedArguments) throws {
         let venue = try arguments.required("--venue")
         let edit = try EventEdit(arguments, EventTimes(arguments, atVenue: venue))
         let currency = Currency(try arguments.required("--currency"))
-        let prices = try edit.prices(currency, changing: [])
+        guard !edit.prices.isEmpty else {
+            throw CommandError.misused("add requires --price or --prices")
+        }
         var fields = try edit.fields()
         fields.append(.init("venue_id", .string(venue)))
         fields.append(.init("currency", .string(currency.code)))
-        fields.append(.init("prices", .object(prices)))
+        let client = try OrganizerClient(arguments)
+        let change = try edit.prices.change(of: .object(fields), client)
+        try confirm(despite: change.warnings, arguments)
+        fields += change.fields
         // A second request sets `off_sale_at`. `OrganizerClient.create` derives the idempotency key
         // from the body, and earlier releases had no `off_sale_at` there. Leaving it out keeps the
         // key the same, so a command that is repeated after an upgrade creates no second event.
         let offSaleIndex = fields.firstIndex { $0.key == "off_sale_at" }
         let offSaleField = offSaleIndex.map { fields.remove(at: $0) }
-        let client = try OrganizerClient(arguments)
         // The event is created in the group (cluster) that has its venue.
         let group = GroupID(ofID: venue.utf8)
         let warnings = DateWarnings(arguments, client, edit.times)
         // A person is asked before the event is created. A script is only warned, further below.
         if arguments.allowsQuestions { try confirm(despite: warnings.ofNewEvent(nil), arguments) }
-        var answer = try client.create(
-            path("/events", in: group), jsonBody(fields), key: arguments.value("--key"))
+        var answer = try EventPrices.send(fields) {
+            try client.create(path("/events", in: group), $0, key: arguments.value("--key"))
+        }
         if let offSaleField, let id = EventOverview(answer.document).id {
             answer = try client.sendWrite(.patch, path("/events", id), jsonBody([offSaleField]))
         }
@@ -73,7 +65,7 @@ struct EventEdit {
         let warnings = try DateWarnings(arguments, client, edit.times).ofChange(
             to: arguments.positionals[0])
         try confirm(despite: warnings, arguments)
-        guard arguments.value("--price") != nil else {
+        guard !edit.prices.isEmpty else {
             guard !fields.isEmpty else {
                 throw CommandError.misused(
                     "set requires an option that says what to change")
@@ -83,14 +75,16 @@ struct EventEdit {
         }
         // The API replaces all prices at once, so read the current prices first. If the event
         // changes between the read and the write, the write returns nil, and the loop tries again.
+        var confirmed: [String] = []
         for _ in 0..<attemptsMax {
             let old = try client.read(eventPath + "?consistency=linearizable")
-            let currency = (old.document ?? .null).currency
-            let prices = try edit.prices(currency, changing: old.document?["prices"]?.members ?? [])
-            let body = jsonBody(fields + [.init("prices", .object(prices))])
-            if let new = try client.sendWrite(.patch, eventPath, body, ifUnchangedSince: old) {
-                return EventCommand.printEvent(new, arguments)
+            let change = try edit.prices.change(of: old.document ?? .null, client)
+            try confirm(despite: change.warnings.filter { !confirmed.contains($0) }, arguments)
+            confirmed = change.warnings
+            let new = try EventPrices.send(fields + change.fields) {
+                try client.sendWrite(.patch, eventPath, $0, ifUnchangedSince: old)
             }
+            if let new { return EventCommand.printEvent(new, arguments) }
         }
         throw CommandError("somebody else keeps changing this event; try again")
     }
@@ -134,24 +128,6 @@ struct EventEdit {
             throw .misused("\(option) must be a whole number")
         }
         return Int64(number)
-    }
-
-    /// The old prices with the `--price` options applied.
-    private func prices(
-        _ currency: Currency, changing old: [JSONValue.Member]
-    ) throws(CommandError) -> [JSONValue.Member] {
-        var prices = old
-        for (section, amount) in priceTexts {
-            let index = prices.firstIndex { $0.key == section }
-            if amount == "none" {
-                guard let index else { throw CommandError("\(section) has no price to remove") }
-                prices.remove(at: index)
-                continue
-            }
-            let price = JSONValue.Member(section, .integer(try currency.minorUnits(of: amount)))
-            if let index { prices[index] = price } else { prices.append(price) }
-        }
-        return prices
     }
 }
 

@@ -70,7 +70,8 @@ extension ClusterTests {
                     + #""max_seats_per_user":null,"off_sale_at":null,"status":"on_sale","#
                     + #""listed":true,"revision":0,"waiting_room":false,"#
                     + #""ends_at":null,"ticket_types":[],"cancel_at":null,"#
-                    + #""description":null,"image_url":null,"venue_address":null,"group":0}"#
+                    + #""description":null,"image_url":null,"venue_address":null,"group":0,"#
+                    + #""price_categories":[]}"#
                 #expect(made.text == text)
                 let read = try cluster.send(.get("/events/\(id)"), to: 1)
                 #expect(read.text == text)

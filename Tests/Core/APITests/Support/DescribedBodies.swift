@@ -39,7 +39,9 @@ struct DescribedBodies {
             return .array(
                 (0..<count).map { value(schema["items"] ?? .null, edge, number: $0) })
         case "integer":
-            return schema[edge == .low ? "minimum" : "maximum"] ?? .integer(0)
+            let least = schema["minimum"]?.integer ?? 0
+            guard edge == .high else { return .integer(least) }
+            return .integer(schema["maximum"]?.integer.map { max(least, $0 - Int64(number)) } ?? 0)
         case "string":
             let length = Int(schema[edge == .low ? "minLength" : "maxLength"]?.integer ?? 0)
             return .string(String(("x".repeated(length) + "\(number)").suffix(length)))

@@ -76,7 +76,8 @@ enum Sample {
         + #""hold_ttl_seconds":{"min":1,"default":600,"max":900},"#
         + #""max_seats_per_user":null,"off_sale_at":null,"status":"on_sale","listed":true,"#
         + #""revision":9,"waiting_room":false,"ends_at":null,"ticket_types":[],"cancel_at":null,"#
-        + #""description":null,"image_url":null,"venue_address":null,"group":0}"#
+        + #""description":null,"image_url":null,"venue_address":null,"group":0,"#
+        + #""price_categories":[]}"#
 
     static let seatHistory = SeatHistoryView(
         event: eventView(), seat: SeatIndex(0), state: .booked,

@@ -61,6 +61,27 @@ private func list(_ prices: KeyValuePairs<String, Int64>) -> [SectionPrice] {
         #expect(world.hold(event, pair).tag == "refused too few, 1 free")
     }
 
+    @Test(arguments: ["S-B", "S-B-1..5"])
+    mutating func pickSkipsSeatsBelowItsLowestPrice(dearRow: String) {
+        set(["*": 100, dearRow: 500, "T": 900])
+        let middle = SeatPick(quantity: 5, priceMin: 101, priceMax: 500)
+        #expect(world.hold(event, middle).hold?.seats.map(\.rawValue) == [5, 6, 7, 8, 9])
+        #expect(world.hold(event, middle).tag == "refused too few, 0 free")
+        #expect(world.hold(event, SeatPick(quantity: 4, priceMin: 500)).tag.hasSuffix(" 3 free"))
+        #expect(world.hold(event, SeatPick(quantity: 1, priceMin: 901)).tag.hasSuffix(" 0 free"))
+    }
+
+    @Test mutating func categoriesSurviveARestartAndChangeNoPrice() throws {
+        let names = [PriceCategory(name: "Premium", price: 7, color: "#7a0a8c")]
+        set(["*": 500])
+        #expect(world.change(event) { $0.priceCategories = names }.tag == "event")
+        world.inventory = try world.restored()
+        #expect(world.inventory.event(event)?.content.event.priceCategories == names)
+        #expect(try world.held(event, [0]).amount == 500)
+        _ = world.change(event) { $0.priceCategories = [] }
+        #expect(world.inventory.event(event)?.content.event.priceCategories == nil)
+    }
+
     @Test mutating func waitingListOffersCheapSeatsAtTheEndOfADearRow() throws {
         set(["*": 500, "S-A-4..5": 100])
         let hold = try world.held(event, Array(0..<13))
@@ -148,7 +169,7 @@ private func list(_ prices: KeyValuePairs<String, Int64>) -> [SectionPrice] {
 
 /// There are more prices than an event keeps indexes for.
 @Test(arguments: 1...20 as ClosedRange<UInt64>)
-func pickWithALimitChoosesAsIfDearerSeatsWereTaken(seed: UInt64) {
+func pickWithALimitChoosesAsIfOtherSeatsWereTaken(seed: UInt64) {
     var random = PRNG(seed: seed)
     let kinds: [SeatMarks] = [.accessible, .aisleBefore] + Array(repeating: [], count: 10)
     let marks = (0..<160).map { _ in kinds[random.next(in: 0...11)] }
@@ -172,16 +193,20 @@ func pickWithALimitChoosesAsIfDearerSeatsWereTaken(seed: UInt64) {
     var priced = ballot(of: free, prices)
     for _ in 0..<80 {
         let limit = Int64(random.next(in: 0...210))
+        let lowest = seed.isMultiple(of: 2) ? 0 : Int64(random.next(in: 0...Int(limit / 2)))
         let pick = SeatPick(
-            quantity: UInt32(random.next(in: 1...3)), priceMax: limit,
+            quantity: UInt32(random.next(in: 1...3)), priceMin: lowest, priceMax: limit,
             isTogether: random.next(below: 2) == 0,
             accessibleCount: random.next(below: 6) == 0 ? 1 : nil)
         // An ordinary pick spares the companions of all free accessible seats.
         let accepted = free.filter {
-            prices[$0].amount <= limit || !pick.needsAccessible && marks[$0].contains(.accessible)
+            lowest...limit ~= prices[$0].amount
+                || !pick.needsAccessible && marks[$0].contains(.accessible)
         }
         var unpriced = ballot(of: accepted, [])
-        let (seats, expected) = (priced.serve(pick), unpriced.serve(pick))
+        var anyPrice = pick
+        anyPrice.priceMin = 0
+        let (seats, expected) = (priced.serve(pick), unpriced.serve(anyPrice))
         #expect(seats == expected)
         free.subtract((seats ?? []).map { Int($0.rawValue) })
     }

@@ -11,6 +11,13 @@ extension RowSample {
             $0.events = [event(1, seats: 5)]
             $0.events[0].terms = terms
         },
+        RowSample("unreleased event, price categories") {
+            $0.events = [event(1, seats: 5)]
+            $0.events[0].content.priceCategories = [
+                PriceCategory(name: "Premium", price: 7_500, color: "#7a0a8c"),
+                PriceCategory(name: "Free", price: 0),
+            ]
+        },
         RowSample("unreleased log entry, patch of prices") {
             var row = EventLogRow(
                 eventNumber: 1, at: WallTime(5), owner: nil, action: .eventChanged)

@@ -53,7 +53,7 @@ struct WishBody: RequestBody {
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.userID(&_user)
-        let blank = PickBody(seatsMax: pick.seatsMax)
+        let blank = PickBody(seatsMax: pick.seatsMax, isOfWish: true)
         fields.required("pick", &pick, .object(blank, .pick))
         fields.nullable("valid_until", &validUntil, .time)
         fields.ignoringIfInvalid { annotations.visitHolder(&$0) }

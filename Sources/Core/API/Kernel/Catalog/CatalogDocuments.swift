@@ -65,6 +65,10 @@ extension NamedSchema {
         fields.nullable("image_url", content?.event.imageURL)
         fields.nullable("venue_address", location?.address)
         fields.always("group", content?.event.event.group.rawValue)
+        // This version always sends the list, but earlier ones don't.
+        fields.when(true) {
+            $0.list("price_categories", content?.event.priceCategories, .shownCategory)
+        }
     }
 
     static let refundCounts = ResponseBody<RefundCounts>("RefundCounts") { counts, fields in

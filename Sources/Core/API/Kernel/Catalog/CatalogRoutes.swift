@@ -98,7 +98,7 @@ extension RouteGroup {
         documents: [
             .newVenue, .newSection, .newRow, .seatRange, .namedSeat, .newEvent, .eventChange,
             .venue, .section, .row, .layout, .event, .refundCounts, .holdSeconds, .eventPage,
-            .ticketType,
+            .ticketType, .priceCategory,
         ])
 }
 

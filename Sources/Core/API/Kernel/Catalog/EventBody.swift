@@ -21,6 +21,7 @@ struct EventBody: RequestBody {
     private var endsAt: WallTime?
     private var ticketTypes: TicketTypeList?
     private var description, imageURL: String?
+    private(set) var priceCategories: [PriceCategory]?
     private var draft = DraftIndicators()
 
     init(bounds: HoldTTL) { self.bounds = bounds }
@@ -38,6 +39,7 @@ struct EventBody: RequestBody {
             $0.nullable("off_sale_at", &offSaleAt, .time)
             $0.nullable("ends_at", &endsAt, .time)
             $0.nullable("ticket_types", &ticketTypes, TicketTypesKind())
+            $0.nullable("price_categories", &priceCategories, PriceCategoriesKind())
             $0.nullable("listed", &isListed, .flag)
             $0.nullable("description", &description, .description)
             $0.nullable("image_url", &imageURL, .link)
@@ -106,6 +108,7 @@ struct EventBody: RequestBody {
         command.endsAt = endsAt
         command.description = description
         command.imageURL = imageURL
+        command.priceCategories = priceCategories == [] ? nil : priceCategories
         command.ticketTypes = ticketTypes?.types ?? []
         command.sellersTypes = ticketTypes?.sellersTypes
         return command
@@ -116,6 +119,7 @@ extension Request {
     mutating func newEvent() throws(Problem) -> WriteOperation {
         let key = try incoming.requiredIdempotencyKey()
         let event = try body(EventBody(bounds: configuration.holdTTL))
+        if event.priceCategories != nil { incoming.decoding.newField = "price_categories" }
         return try key.operation { key throws(Problem) in
             let id = EventID.derived(
                 owner: incoming.owner, key: key, in: configuration.group,

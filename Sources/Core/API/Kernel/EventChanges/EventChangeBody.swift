@@ -10,6 +10,7 @@ struct EventChangeBody: RequestBody {
     var change: AmendEvent
     private var ttl: TTLBody?
     private var ticketTypes: TicketTypeList??
+    private(set) var priceCategories: [PriceCategory]??
     /// The name of an unknown field that asks to keep some money, such as `"refund": false`.
     /// Cancelling an event refunds everything, so a cancellation with such a field is rejected.
     private var fieldThatLimitsRefunds: String?
@@ -35,6 +36,7 @@ struct EventChangeBody: RequestBody {
             $0.removable("cancel_at", &change.cancelAt, .time)
             $0.removable("description", &change.description, .description)
             $0.removable("image_url", &change.imageURL, .link)
+            $0.removable("price_categories", &priceCategories, PriceCategoriesKind())
         }
     }
 
@@ -69,6 +71,7 @@ struct EventChangeBody: RequestBody {
         command.ticketTypes = ticketTypes.map { $0?.types ?? [] }
         command.sellersTypes = ticketTypes??.sellersTypes
         command.publicTypes = ticketTypes??.publicTypes
+        command.priceCategories = priceCategories.map { $0 ?? [] }
         command.seen = revision
         if change.status == .cancelled { command.cancelAt = nil }
         return command
@@ -110,8 +113,14 @@ extension Request {
         // that field ignored (see `DecodingState`). `refusal` is then set. If nothing else is left
         // to change, the client gets the error after all.
         let refusal = incoming.decoding.ignored.invalidValueProblem("cancel_at")
+        let categories = "price_categories"
         let sent = try body(EventChangeBody(of: event, bounds: configuration.holdTTL))
-        if let refusal, sent.command(seen: nil) == AmendEvent(event: event) { throw refusal }
+        if let refusal = refusal ?? incoming.decoding.ignored.invalidValueProblem(categories),
+            sent.command(seen: nil) == AmendEvent(event: event)
+        {
+            throw refusal
+        }
+        if sent.priceCategories != nil { incoming.decoding.newField = categories }
         // `"status": "cancelled"` cancels at once, so a time in `cancel_at` is ignored with a
         // warning.
         if sent.change.status == .cancelled, case .some(.some) = sent.change.cancelAt {

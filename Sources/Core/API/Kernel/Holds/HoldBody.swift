@@ -136,8 +136,11 @@ extension Request {
             seats: hold.seats ?? InlineTexts(),
             ttlSeconds: hold.ttlSeconds, amounts: hold.amounts,
             options: hold.options(mayChangeHands: incoming.isByOrganizer), holdBits: random())
-        if let order = new.options?.exchange?.order {
-            try configuration.requireOwnGroup(order.group)
+        if let options = new.options {
+            if let order = options.exchange?.order {
+                try configuration.requireOwnGroup(order.group)
+            }
+            if hold.pick?.priceMin != nil { incoming.decoding.newField = "price_min" }
         }
         new.ticket = try incoming.ticket(inBody: hold.ticket, for: event)
         if hold.annotations.areGiven { new.annotations = hold.annotations.additions }

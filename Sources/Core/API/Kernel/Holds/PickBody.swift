@@ -7,29 +7,40 @@ import Primitives
 /// example, `{"quantity": 2, "price_max": 6000}` asks for two adjacent seats of at most 6000 each.
 struct PickBody: RequestBody {
     let seatsMax: Int
+    private let isOfWish: Bool
     private var quantity: UInt32 = 0
     private(set) var sections: [String]?
     private var priceMax: Int64?
+    private(set) var priceMin: Int64?
     private var isTogether: Bool?
     private var accessible: AccessibleKind.Value?
 
-    init(seatsMax: Int) { self.seatsMax = seatsMax }
+    init(seatsMax: Int, isOfWish: Bool = false) {
+        (self.seatsMax, self.isOfWish) = (seatsMax, isOfWish)
+    }
 
     var pick: SeatPick {
         SeatPick(
-            quantity: quantity, priceMax: priceMax, isTogether: isTogether ?? true,
-            isAccessible: accessible?.isAny ?? false, accessibleCount: accessible?.count)
+            quantity: quantity, priceMin: priceMin ?? 0, priceMax: priceMax,
+            isTogether: isTogether ?? true, isAccessible: accessible?.isAny ?? false,
+            accessibleCount: accessible?.count)
     }
 
     mutating func visitFields(_ fields: inout BodyReader) {
         fields.required("quantity", &quantity, IntegerKind(1...UInt32(seatsMax)))
         fields.optional("sections", &sections, SectionsKind())
-        fields.nullable("price_max", &priceMax, PriceMaxKind())
+        fields.nullable("price_max", &priceMax, PriceKind())
+        if !isOfWish {
+            fields.ignoringIfInvalid { $0.nullable("price_min", &priceMin, PriceKind()) }
+        }
         fields.optional("together", &isTogether, .flag)
         fields.optional("accessible", &accessible, AccessibleKind(seatsMax: seatsMax))
     }
 
     func check() throws(Problem) {
+        if priceMin ?? 0 > priceMax ?? .max {
+            throw .unprocessable("pick.price_min", "must not be more than price_max")
+        }
         guard accessible?.count ?? 0 > quantity else { return }
         throw .unprocessable("pick.accessible", "must not be more than quantity")
     }
@@ -58,7 +69,7 @@ private struct SectionsKind: FieldKind {
     }
 }
 
-private struct PriceMaxKind: FieldKind {
+struct PriceKind: FieldKind {
     var schema: Schema { .price }
 
     func read(_ body: inout BodyReader) throws(JSONError) -> Int64 {

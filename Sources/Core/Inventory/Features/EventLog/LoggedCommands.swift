@@ -261,7 +261,7 @@ extension AmendEvent {
     fileprivate var setsOnlyPrices: Bool {
         var rest = self
         (rest.seen, rest.prices, rest.ticketTypes) = (nil, nil, nil)
-        (rest.sellersTypes, rest.publicTypes) = (nil, nil)
+        (rest.sellersTypes, rest.publicTypes, rest.priceCategories) = (nil, nil, nil)
         return rest == AmendEvent(event: event)
     }
 }

@@ -150,7 +150,7 @@ struct WishMatcher {
         guard let content = event.content else { return }
         // Pool 0 has the public's seats, and ticket type 0 is the default.
         let layout = content.layout
-        let index = event.indexOfVacancies(for: 0, below: nil)
+        let index = event.indexOfVacancies(for: 0, within: nil)
         var runs: [UInt32: Int] = [:]
         openSections = 0
         cheapest = cheapest.map { _ in .max }
@@ -182,7 +182,7 @@ struct WishMatcher {
             cheapest[run] = min(cheapest[run], cheapest[run + 1])
         }
         let accessible = event.freeAccessibleSeats(
-            in: [layout.rows.indices], for: 0, below: nil, layout)
+            in: [layout.rows.indices], for: 0, within: nil, layout)
         for seat in accessible {
             cheapest[0] = min(
                 cheapest[0], WishSummary.clampedPrice(content.price(of: seat, asType: 0)))
@@ -215,7 +215,7 @@ extension EventState {
     /// Whether these rows have fewer free seats than a pick of ordinary seats wants.
     fileprivate mutating func hasTooFew(for pick: SeatPick, in rows: [Range<Int>]) -> Bool {
         guard !pick.needsAccessible else { return false }
-        let index = indexOfVacancies(for: 0, below: content?.tooDear(for: pick))
+        let index = indexOfVacancies(for: 0, within: content?.band(for: pick))
         return vacancies[index].freeCount(in: rows) < pick.quantity
     }
 }

@@ -3,7 +3,7 @@ import Primitives
 // Chooses accessible seats, such as wheelchair places, for buyers who ask for them, and keeps the
 // seats beside them free for companions while other seats are left. `rows` are ranges of row
 // indices that the buyer accepts, and `pool` is the set of seats that they may take from.
-// They don't accept a seat that costs `tooDear` or more.
+// They accept only seats whose price is in `band`.
 
 extension EventState {
     /// Finds adjacent seats with as many accessible ones as the buyer asks for. Without a number,
@@ -17,10 +17,10 @@ extension EventState {
         let wanted = Int(pick.accessibleCount ?? pick.quantity)
         let accepted = (pick.accessibleCount == nil ? 1 : wanted)...wanted
         var best: (accessible: Int, first: Int)?
-        let tooDear = content?.tooDear(for: pick)
+        let band = content?.band(for: pick)
         for row in layout.accessibleRows where rows.containsRow(row) {
             let found = neighbours(
-                count, with: accepted, inRow: row, for: pool, below: tooDear, layout)
+                count, with: accepted, inRow: row, for: pool, within: band, layout)
             if let found, found.accessible > best?.accessible ?? 0 { best = found }
             if best?.accessible == wanted { break }
         }
@@ -28,36 +28,36 @@ extension EventState {
         // No row has enough adjacent seats, so the seats have to be apart.
         guard !pick.isTogether else { return nil }
         let seats = Array(
-            freeAccessibleSeats(in: rows, for: pool, below: tooDear, layout).prefix(wanted))
+            freeAccessibleSeats(in: rows, for: pool, within: band, layout).prefix(wanted))
         guard seats.count == wanted else { return nil }
         guard count > wanted else { return seats }
-        let index = indexOfVacancies(for: pool, below: tooDear)
+        let index = indexOfVacancies(for: pool, within: band)
         return vacancies[index].closest(count - wanted, to: seats[0], in: rows).map { seats + $0 }
     }
 
     /// The free accessible seats in these rows, in the layout's order.
     func freeAccessibleSeats(
-        in rows: [Range<Int>], for pool: UInt8, below tooDear: Int64?, _ layout: Layout
+        in rows: [Range<Int>], for pool: UInt8, within band: PriceBand?, _ layout: Layout
     ) -> some Sequence<SeatIndex> {
         layout.accessibleRows.lazy.filter { rows.containsRow($0) }
             .flatMap { row in
                 layout.seats(ofRow: row).lazy.filter { layout.isAccessible($0, inRow: row) }
             }
             .map { SeatIndex(UInt32($0)) }
-            .filter { isFree($0, for: pool, below: tooDear) }
+            .filter { isFree($0, for: pool, within: band) }
     }
 
-    private func isFree(_ seat: SeatIndex, for pool: UInt8, below tooDear: Int64?) -> Bool {
+    private func isFree(_ seat: SeatIndex, for pool: UInt8, within band: PriceBand?) -> Bool {
         guard isFree(seat, for: pool) else { return false }
-        guard let tooDear, let content else { return true }
-        return content.price(of: seat, asType: 0) < tooDear
+        guard let band, let content else { return true }
+        return band.contains(content.price(of: seat, asType: 0))
     }
 
     /// Finds the `count` adjacent free seats in the row that include the most accessible seats,
     /// within the accepted numbers.
     private func neighbours(
         _ count: Int, with accepted: ClosedRange<Int>, inRow row: Int, for pool: UInt8,
-        below tooDear: Int64?, _ layout: Layout
+        within band: PriceBand?, _ layout: Layout
     ) -> (accessible: Int, first: Int)? {
         var best: (accessible: Int, first: Int)?
         // Slides a window of at most `count` seats along the row. It begins at `first`, has
@@ -65,7 +65,7 @@ extension EventState {
         var first = layout.seats(ofRow: row).lowerBound
         var accessible = 0
         for seat in layout.seats(ofRow: row) {
-            let isFree = isFree(SeatIndex(UInt32(seat)), for: pool, below: tooDear)
+            let isFree = isFree(SeatIndex(UInt32(seat)), for: pool, within: band)
             // `aisle` returns the first seat between its bounds that has an aisle before it, or
             // else the upper bound.
             let isAfterAisle = layout.aisle(inRow: row, after: seat - 1, before: seat + 1) == seat

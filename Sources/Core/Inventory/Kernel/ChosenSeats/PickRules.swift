@@ -34,13 +34,13 @@ extension EventShard {
         if let seats = events[index].seats(for: pick, in: rows, pool: pool, level) {
             return .seats(seats)
         }
-        let tooDear = content.tooDear(for: pick)
+        let band = content.band(for: pick)
         if pick.needsAccessible {
             let free = events[index].freeAccessibleSeats(
-                in: rows, for: pool, below: tooDear, content.layout)
+                in: rows, for: pool, within: band, content.layout)
             return .tooFew(available: free.reduce(0) { count, _ in count + 1 })
         }
-        let vacancyIndex = events[index].indexOfVacancies(for: pool, below: tooDear)
+        let vacancyIndex = events[index].indexOfVacancies(for: pool, within: band)
         return .tooFew(available: events[index].vacancies[vacancyIndex].freeCount(in: rows))
     }
 
@@ -84,13 +84,13 @@ extension EventState {
     ) -> [SeatIndex]? {
         guard let layout = content?.layout else { return nil }
         if pick.needsAccessible { return accessibleSeats(pick, in: rows, for: pool, layout) }
-        let tooDear = content?.tooDear(for: pick)
+        let band = content?.band(for: pick)
         // First tries without the seats beside free accessible ones, which companions may need.
         if !layout.accessibleRows.isEmpty, level.sparesCompanionSeats {
-            let index = indexOfVacancies(for: pool, below: tooDear, sparingCompanions: true)
+            let index = indexOfVacancies(for: pool, within: band, sparingCompanions: true)
             if let seats = vacancies[index].seats(for: pick, in: rows) { return seats }
         }
-        let index = indexOfVacancies(for: pool, below: tooDear)
+        let index = indexOfVacancies(for: pool, within: band)
         return vacancies[index].seats(for: pick, in: rows)
     }
 
@@ -100,21 +100,21 @@ extension EventState {
 
     /// The position in `vacancies` of the pool's `Vacancies`, which is built at its first use.
     mutating func indexOfVacancies(
-        for pool: UInt8, below tooDear: Int64?, sparingCompanions: Bool = false
+        for pool: UInt8, within band: PriceBand?, sparingCompanions: Bool = false
     ) -> Int {
         let index = vacancies.firstIndex {
-            $0.pool == pool && $0.tooDear == tooDear && $0.sparesCompanions == sparingCompanions
+            $0.pool == pool && $0.band == band && $0.sparesCompanions == sparingCompanions
         }
         if let index { return index }
         guard let content else {
             invariantFailure("INV-42: seats of event \(row.number) are chosen without its layout")
         }
-        let limited = vacancies.indices.filter { vacancies[$0].tooDear != nil }
-        if tooDear != nil, limited.count == Self.limitedVacanciesMax {
+        let limited = vacancies.indices.filter { vacancies[$0].band != nil }
+        if band != nil, limited.count == Self.limitedVacanciesMax {
             vacancies.remove(at: limited[0])
         }
         vacancies.append(
-            Vacancies(of: content, for: pool, below: tooDear, states, pools: pools.numbers))
+            Vacancies(of: content, for: pool, within: band, states, pools: pools.numbers))
         if sparingCompanions { spareCompanions(inVacancies: vacancies.count - 1, content.layout) }
         return vacancies.count - 1
     }
@@ -143,31 +143,37 @@ extension EventContent {
     /// Whether `rows(for:)` has to look at each row's price.
     var hasRowPrices: Bool { prices.areByRow || ownPrices(ofType: 0)?.areByRow == true }
 
-    /// The lowest price above the pick's limit, so that all limits between two prices share one
-    /// index. Nil if there is none, or if prices go by rows, which `rows(for:)` then leaves out.
-    func tooDear(for pick: SeatPick) -> Int64? {
-        guard let limit = pick.priceMax, let amounts = pricesBySeat?.amounts else { return nil }
-        return amounts[amounts.partitionIndex { $0 > limit }...].first
+    /// The pick's limits, moved to the event's next prices, so that all limits between two prices
+    /// share one index. With prices of 10, 20, 30 and 40, the limits 15 and 35 give `20..<40`. Nil
+    /// if the pick accepts all prices, or if they go by rows, which `rows(for:)` then leaves out.
+    func band(for pick: SeatPick) -> PriceBand? {
+        guard let amounts = pricesBySeat?.amounts else { return nil }
+        var first = amounts.partitionIndex { $0 >= pick.priceMin }
+        plant(.pickedBelowMinimum) { first = max(0, first - 1) }
+        let end = amounts.partitionIndex { $0 > pick.priceMax ?? .max }
+        guard first < end else { return 0..<0 }
+        if end < amounts.count { return amounts[first]..<amounts[end] }
+        return first == 0 ? nil : amounts[first]..<Int64.max
     }
 
     /// The rows whose seats the buyer would accept, in the layout's order. If the buyer names no
     /// section, only seated sections count, provided the venue has any.
     func rows(for pick: SeatPick) -> [Range<Int>] {
-        let priceMax = pricesBySeat == nil ? pick.priceMax : nil
+        let limits = pricesBySeat == nil ? (pick.priceMin, pick.priceMax ?? .max) : (0, .max)
         let isAnySeat =
-            pick.sections.isEmpty && priceMax == nil
+            pick.sections.isEmpty && limits == (0, .max)
             && layout.seatedSections.count == layout.sections.count
         guard !isAnySeat else { return [0..<layout.rows.count] }
         let sections =
             pick.sections.isEmpty
             ? layout.seatedSections
             : Set(pick.sections.map { Int($0) }).sorted().filter(layout.sections.indices.contains)
-        // The price limit applies to the default ticket type, which is the first.
+        // The price limits apply to the default ticket type, which is the first.
         let defaultType = ownPrices(ofType: 0)
         var ranges: [Range<Int>] = []
         for section in sections {
             let affordable = prices.rows(
-                ofSection: section, upTo: priceMax ?? .max, under: defaultType, in: layout)
+                ofSection: section, within: limits, under: defaultType, in: layout)
             for range in affordable {
                 if let last = ranges.last, last.upperBound == range.lowerBound {
                     ranges[ranges.count - 1] = last.lowerBound..<range.upperBound
@@ -182,26 +188,31 @@ extension EventContent {
 
 /// A buyer's conditions if the cluster chooses the seats.
 package struct SeatPick: Hashable, Sendable {
-    /// 1…`HoldSeats.seatsMax`.
-    package var quantity: UInt32
+    // The order of the properties keeps a pick within 40 bytes, because every wish has one.
+
     /// Positions in the layout's list of sections. If empty, any section will do.
     package var sections: [UInt32]
-    /// The limit for each seat, in minor units.
+    /// The lowest price of a seat, in minor units. Only holds have one, as an added field.
+    package var priceMin: Int64
+    /// The highest price of a seat.
     package var priceMax: Int64?
     /// Whether the seats must be next to each other.
     package var isTogether: Bool
     /// Whether as many of the seats as possible should be accessible.
     package var isAccessible: Bool
+    /// 1…`HoldSeats.seatsMax`.
+    package var quantity: UInt32
     /// Exactly how many of the seats must be accessible, 1…`quantity`. The log stores it after the
     /// hold's reference, because the pick's own encoding must stay as it was released.
     package var accessibleCount: UInt32?
     package init(
-        quantity: UInt32, sections: [UInt32] = [], priceMax: Int64? = nil, isTogether: Bool = true,
-        isAccessible: Bool = false, accessibleCount: UInt32? = nil
+        quantity: UInt32, sections: [UInt32] = [], priceMin: Int64 = 0, priceMax: Int64? = nil,
+        isTogether: Bool = true, isAccessible: Bool = false, accessibleCount: UInt32? = nil
     ) {
         self.accessibleCount = accessibleCount
         self.quantity = quantity
         self.sections = sections
+        self.priceMin = priceMin
         self.priceMax = priceMax
         self.isTogether = isTogether
         self.isAccessible = isAccessible

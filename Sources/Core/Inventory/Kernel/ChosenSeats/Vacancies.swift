@@ -1,5 +1,8 @@
 import Primitives
 
+/// The prices with the default ticket type that a buyer accepts.
+typealias PriceBand = Range<Int64>
+
 /// An index of an event's seats that can be chosen, for finding adjacent seats without scanning
 /// every seat. It is derived entirely from the seats' states, so no choice depends on when the
 /// index was built.
@@ -21,14 +24,14 @@ struct Vacancies: Sendable {
     let pool: UInt8
     /// Whether seats beside a free accessible seat count as taken.
     var sparesCompanions = false
-    /// Seats with this price or a higher one count as taken. Nil if prices don't matter.
-    let tooDear: Int64?
+    /// Seats with a price outside this band count as taken. Nil if prices don't matter.
+    let band: PriceBand?
     private let layout: Layout
     /// A bit for each seat, set if the seat can be chosen, which this file calls *free*. Seat `n`
     /// is bit `n & 63` of word `n >> 6`.
     private var free: [UInt64]
-    /// A bit for each seat, set if the seat is too dear, or only for buyers who ask for accessible
-    /// seats. Empty if there are no such seats.
+    /// A bit for each seat, set if the seat is outside the band, or only for buyers who ask for
+    /// accessible seats. Empty if there are no such seats.
     private var excluded: [UInt64]
     private var rows: [Row]
     /// A binary tree in an array. Node 1 is the root, node `n` is the union of its children `2n`
@@ -42,16 +45,16 @@ struct Vacancies: Sendable {
 
     /// - Parameter pools: each seat's pool number. Empty if all seats are for everybody.
     init(
-        of content: EventContent, for pool: UInt8, below tooDear: Int64?, _ states: [SeatState],
+        of content: EventContent, for pool: UInt8, within band: PriceBand?, _ states: [SeatState],
         pools: [UInt8]
     ) {
         self.pool = pool
-        self.tooDear = tooDear
+        self.band = band
         layout = content.layout
         // A pool's unsold seats have the state `blocked`, which keeps the public from them.
         free = Self.bits(
             ofSeats: states, in: pool == 0 ? .available : .blocked, pool, pools)
-        let offersAll = tooDear == nil && content.layout.accessibleRows.isEmpty
+        let offersAll = band == nil && content.layout.accessibleRows.isEmpty
         excluded = offersAll ? [] : Array(repeating: 0, count: free.count)
         rows = layout.rows.map { Row(first: $0.start) }
         changedRows = Array(rows.indices)
@@ -64,8 +67,8 @@ struct Vacancies: Sendable {
                 excluded[seat >> 6] |= 1 << UInt64(seat & 63)
             }
         }
-        if let tooDear {
-            for span in content.pricesBySeat?.spans ?? [] where span.amount >= tooDear {
+        if let band {
+            for span in content.pricesBySeat?.spans ?? [] where !band.contains(span.amount) {
                 for seat in span.seats { excluded[seat >> 6] |= 1 << UInt64(seat & 63) }
             }
         }

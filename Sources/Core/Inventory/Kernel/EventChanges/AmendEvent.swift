@@ -68,6 +68,8 @@ package struct AmendEvent: Hashable, Sendable {
     /// Pauses the sale now, and cancels the event at this time. Removing it takes both back.
     package var cancelAt: WallTime??
     package var description, imageURL: String??
+    /// Replaces all categories.
+    package var priceCategories: [PriceCategory]?
     package init(event: EventID) { self.event = event }
 
     package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
@@ -75,6 +77,8 @@ package struct AmendEvent: Hashable, Sendable {
     ) throws(Visitor.Failure) {
         try visitor.added(1, "sellers_only_types", &sellersTypes, since: .v11)
         try visitor.added(2, "public_types", &publicTypes, since: .v11, before: .omitted)
+        try visitor.added(
+            3, "price_categories", &priceCategories, since: .v15, before: .ignoredWithWarning)
     }
 
     /// The same change without the removal of fields that no event has at this level. A client that
@@ -86,6 +90,7 @@ package struct AmendEvent: Hashable, Sendable {
         change.omit(\.imageURL, if: nil, at: level)
         change.omit(\.endsAt, if: nil, at: level)
         change.omit(\.ticketTypes, if: [], at: level)
+        change.omit(\.priceCategories, if: [], at: level)
         return change
     }
 }

@@ -157,6 +157,9 @@ extension AmendEvent {
         row.content.name = name ?? row.content.name
         row.content.description = description ?? row.content.description
         row.content.imageURL = imageURL ?? row.content.imageURL
+        if let priceCategories {
+            row.content.priceCategories = priceCategories.isEmpty ? nil : priceCategories
+        }
         row.content.startsAt = startsAt ?? row.content.startsAt
         row.content.endsAt = endsAt ?? row.content.endsAt
         row.content.ticketTypes = ticketTypes ?? row.content.ticketTypes

@@ -192,7 +192,7 @@ package final class Layout: Sendable {
     }
 
     /// The rows of a section.
-    func rows(ofSection section: Int) -> Range<Int> {
+    package func rows(ofSection section: Int) -> Range<Int> {
         sectionRowStarts[section]..<sectionRowStarts[section + 1]
     }
 
@@ -380,7 +380,7 @@ package struct SeatMarks: OptionSet, Hashable, Sendable {
 // Rows by their index in `rows`, and their seats as numbers, for searches for neighbouring seats.
 
 extension Layout {
-    func seats(ofRow row: Int) -> Range<Int> {
+    package func seats(ofRow row: Int) -> Range<Int> {
         Int(rows[row].start)..<(row + 1 < rows.count ? Int(rows[row + 1].start) : seatCount)
     }
 

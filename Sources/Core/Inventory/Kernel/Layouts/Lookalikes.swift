@@ -164,7 +164,7 @@ extension TicketType {
 
 extension [SectionPrice] {
     /// The same prices, with the venue's spelling of their ids.
-    fileprivate func spelled(as layout: Layout) -> [SectionPrice] {
+    package func spelled(as layout: Layout) -> [SectionPrice] {
         map { price in
             layout.spelling(ofPriced: price.section).map {
                 SectionPrice(section: $0, amount: price.amount)

@@ -10,7 +10,37 @@ enum SeatKey {
     case run(first: SeatIndex, last: SeatIndex)
 }
 
+/// The seats to which a key of a price list applies, unless a more specific key names them.
+package struct PriceScope: Equatable {
+    /// From the most specific kind to the least.
+    package enum Kind: Comparable { case seat, run, row, section, rest }
+
+    package let kind: Kind
+    package let seats: [Range<Int>]
+    package init(_ kind: Kind, _ seats: [Range<Int>]) { (self.kind, self.seats) = (kind, seats) }
+}
+
 extension Layout {
+    /// Nil if a price list can't have this key.
+    package func scope(ofPriced key: String) -> PriceScope? {
+        let id = Array(key.utf8)
+        if id == PriceList.all { return PriceScope(.rest, [0..<seatCount]) }
+        if let section = sectionsByID[SeatPrefix(bytes: id)] {
+            return PriceScope(.section, [seats(ofSection: section)])
+        }
+        guard let named = seatKey(id) else {
+            let rows = rows(withPrefix: id).sorted()
+            return rows.isEmpty ? nil : PriceScope(.row, rows.map(seats(ofRow:)))
+        }
+        guard firstError(in: [(key, named)]) == nil else { return nil }
+        let (kind, first, last): (PriceScope.Kind, SeatIndex, SeatIndex) =
+            switch named {
+            case .seat(let seat): (.seat, seat, seat)
+            case .run(let first, let last): (.run, first, last)
+            }
+        return PriceScope(kind, [Int(first.rawValue)..<Int(last.rawValue) + 1])
+    }
+
     /// Whether a price with this id is for a section, or for all sections, and not for a row.
     func isPriced(asSection id: [UInt8]) -> Bool {
         id == PriceList.all || sectionsByID[SeatPrefix(bytes: id)] != nil

@@ -57,20 +57,21 @@ struct SeatPrices: Sendable {
     var areByRow: Bool { !rows.isEmpty }
     var areBySeat: Bool { !layers.isEmpty }
 
-    /// The rows of a section whose price is at most this much. It ignores the prices of seats.
+    /// The rows of a section whose price is within the limits. It ignores the prices of seats.
     /// - Parameter own: a ticket type's prices, which win over these.
     func rows(
-        ofSection section: Int, upTo amount: Int64, under own: SeatPrices?, in layout: Layout
+        ofSection section: Int, within limits: (min: Int64, max: Int64), under own: SeatPrices?,
+        in layout: Layout
     ) -> [Range<Int>] {
-        func isAffordable(_ row: Int) -> Bool {
+        func isAccepted(_ row: Int) -> Bool {
             let rowPrice = own?.price(ofRow: row, in: section) ?? price(ofRow: row, in: section)
-            return (rowPrice ?? 0) <= amount
+            return limits.min <= rowPrice ?? 0 && rowPrice ?? 0 <= limits.max
         }
         let all = layout.rows(ofSection: section)
-        if amount == .max || rows.isEmpty && own?.rows.isEmpty ?? true {
-            return isAffordable(all.lowerBound) ? [all] : []
+        if limits == (0, .max) || rows.isEmpty && own?.rows.isEmpty ?? true {
+            return isAccepted(all.lowerBound) ? [all] : []
         }
-        return all.filter(isAffordable).map { $0..<$0 + 1 }
+        return all.filter(isAccepted).map { $0..<$0 + 1 }
     }
 
     /// Nil if the prices are partial, and have none for this seat.

@@ -60,9 +60,10 @@ package final class EventContent: Sendable {
     /// Empty if the event has none. The first one is the default.
     package var ticketTypes: [TicketType] { event.ticketTypes }
 
-    /// How many prices and ticket types an answer with the event lists.
+    /// How many prices, categories and ticket types an answer with the event lists.
     package var partCount: Int {
         ticketTypes.reduce(event.prices.count) { $0 + 1 + $1.prices.count }
+            + (event.priceCategories?.count ?? 0)
     }
 
     /// A seat's price according to the event's lists. All other prices begin here.

@@ -83,7 +83,7 @@ struct EventState: Sendable {
             cancelAt: row.scheduledCancellation?.at, formerTypes: row.formerTypes, before: before)
         if stock != nil { repriceStock(after: before) }
         if Mutant.pickedByFormerPrices.isPlanted { return }
-        vacancies.removeAll { $0.tooDear != nil }
+        vacancies.removeAll { $0.band != nil }
     }
 
     /// Called when the organizer has changed the event.

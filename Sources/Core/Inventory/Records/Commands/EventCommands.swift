@@ -73,6 +73,8 @@ package struct CreateEvent: Hashable, Sendable {
     /// The ids of the ticket types that only sellers may choose. Nil if there are none.
     package var sellersTypes: [String]?
     package var description, imageURL: String?
+    /// Nil if there are none.
+    package var priceCategories: [PriceCategory]?
     package var terms = InitialTerms()
     package init(
         event: EventID, owner: String, bodyHash: UInt128, name: String, venue: VenueID,
@@ -96,6 +98,8 @@ package struct CreateEvent: Hashable, Sendable {
         _ visitor: inout Visitor
     ) throws(Visitor.Failure) {
         try visitor.added(1, "sellers_only_types", &sellersTypes, since: .v11)
+        try visitor.added(
+            2, "price_categories", &priceCategories, since: .v15, before: .ignoredWithWarning)
     }
 }
 

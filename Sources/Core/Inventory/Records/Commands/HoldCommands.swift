@@ -46,6 +46,16 @@ package struct HoldSeats: Hashable, Sendable {
         self.annotations = annotations
     }
 
+    package mutating func visitAddedFields<Visitor: NumberedFieldVisitor>(
+        _ visitor: inout Visitor
+    ) throws(Visitor.Failure) {
+        // A plain hold has no options, and returns before anything is copied.
+        guard case .present = _options, let former = options?.pick?.priceMin else { return }
+        var priceMin = former == 0 ? nil : former
+        try visitor.added(1, "price_min", &priceMin, since: .v15, before: .ignoredWithWarning)
+        if let priceMin, priceMin != former { options?.pick?.priceMin = priceMin }
+    }
+
     /// Whether `annotations` is set. Comparing it with nil would copy it.
     var isAnnotated: Bool { if case .present = _annotations { true } else { false } }
 

@@ -65,6 +65,8 @@ package struct HoldOptions: Hashable, Sendable {
             for section in pick.sections { hash.combine(UInt64(section)) }
             // Shifted, so that it can't be mistaken for a section's number.
             if let count = pick.accessibleCount { hash.combine(UInt64(count) << 32) }
+            // Inverted, for the same reason.
+            if pick.priceMin != 0 { hash.combine(UInt64(bitPattern: ~pick.priceMin)) }
         }
         if let allotment {
             hash.combine(allotment.name)

@@ -250,6 +250,7 @@ struct EventState {
     private static let settingNames = [
         "name", "starts_at", "ends_at", "on_sale_at", "off_sale_at", "prices", "ticket_types",
         "hold_ttl_seconds", "max_seats_per_user", "description", "image_url", "listed",
+        "price_categories",
     ]
 
     let id, name, venue, currency: String

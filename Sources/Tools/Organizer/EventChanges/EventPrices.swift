@@ -1,0 +1,142 @@
+import CommandSupport
+import HTTPProtocol
+import Inventory
+import SeatingPlans
+import SystemIO
+
+/// Turns `--price` and `--prices` into a request's fields, and warns of prices without effect.
+struct EventPrices {
+    /// The fields `prices` and, if a seat list has changed them, `price_categories`.
+    struct Change {
+        let fields: [JSONValue.Member]
+        let warnings: [String]
+    }
+
+    private let arguments: ParsedArguments
+    /// Each section's price as it was typed, because an amount can't be parsed until the event's
+    /// currency is known.
+    private var texts: [(section: String, amount: String)] = []
+    private let file: (path: String, bytes: [UInt8])?
+
+    var isEmpty: Bool { texts.isEmpty && file == nil }
+
+    init(_ arguments: ParsedArguments) throws {
+        self.arguments = arguments
+        file = try arguments.value("--prices").map { ($0, try SeatFile.bytes(at: $0)) }
+        guard file != nil || arguments.value("--column") == nil else {
+            throw CommandError.misused("--column requires --prices")
+        }
+        for text in arguments.values("--price") {
+            guard let equals = text.lastIndex(of: "=") else {
+                throw CommandError.misused("--price must be SECTION=AMOUNT, not \(text)")
+            }
+            let section = String(text[..<equals])
+            guard !texts.contains(where: { $0.section == section }) else {
+                throw CommandError.misused("--price sets two prices for \(section)")
+            }
+            texts.append((section, String(text[text.index(after: equals)...])))
+        }
+    }
+
+    /// - Parameter event: the event as it is now. A new one has only its venue and its currency.
+    func change(of event: JSONValue, _ client: OrganizerClient) throws -> Change {
+        guard let file else {
+            let prices = try typedPrices(event.currency, changing: event.prices)
+            // The command must work even if the venue can't be read for the warnings.
+            var draft = try? draft(of: event, client)
+            draft?.prices = prices
+            return Change(fields: [prices.field], warnings: draft?.warnings ?? [])
+        }
+        let extra = try typedPrices(event.currency, changing: [])
+        var draft = try draft(of: event, client)
+        do {
+            try draft.read(
+                seatList: file.bytes, currency: event.currency.code,
+                columns: arguments.values("--column"), adding: extra)
+        } catch {
+            throw SeatFile.failure(error, of: file.path, arguments.form)
+        }
+        for note in draft.notes { writeToStandardError("note: \(note)\n") }
+        let names = draft.categories == event.priceCategories ? [] : [draft.categories.field]
+        return Change(fields: [draft.prices.field] + names, warnings: draft.warnings)
+    }
+
+    private func draft(of event: JSONValue, _ client: OrganizerClient) throws -> PriceDraft {
+        let venue = try client.read(path("/venues", event["venue_id"]?.text ?? ""))
+        var draft = PriceDraft(venue: try PlanFile(venue.bytes) { _ in nil }.plan)
+        draft.prices = event.prices
+        draft.categories = event.priceCategories
+        draft.ticketTypes = event.list("ticket_types").map {
+            TicketType(id: $0["id"]?.text ?? "", name: "", prices: $0.prices)
+        }
+        return draft
+    }
+
+    /// The old prices with the `--price` options applied.
+    private func typedPrices(
+        _ currency: Currency, changing old: [SectionPrice]
+    ) throws(CommandError) -> [SectionPrice] {
+        var prices = old
+        for (section, amount) in texts {
+            let index = prices.firstIndex { $0.section == section }
+            if amount == "none" {
+                guard let index else { throw CommandError("\(section) has no price to remove") }
+                prices.remove(at: index)
+                continue
+            }
+            let price = SectionPrice(section: section, amount: try currency.minorUnits(of: amount))
+            if let index { prices[index] = price } else { prices.append(price) }
+        }
+        return prices
+    }
+
+    /// Sends the fields. It leaves the categories out if some nodes are too old for them.
+    static func send<Answer>(
+        _ fields: [JSONValue.Member], by send: ([UInt8]) throws -> Answer
+    ) throws -> Answer {
+        do {
+            return try send(jsonBody(fields))
+        } catch let error as CommandError where error.problem == .contentTooLarge {
+            guard let prices = fields.first(where: { $0.key == "prices" }) else { throw error }
+            throw CommandError(
+                "The prices need \(prices.value.members.count) keys, which are too many for one "
+                    + "request. Give more neighbouring seats the same price. Nothing was done.")
+        } catch let error as CommandError where error.reason.contains("price_categories") {
+            writeToStandardError("warning: the prices get no names until all nodes are upgraded\n")
+            return try send(jsonBody(fields.filter { $0.key != "price_categories" }))
+        }
+    }
+}
+
+extension JSONValue {
+    fileprivate var prices: [SectionPrice] {
+        (self["prices"]?.members ?? []).map {
+            SectionPrice(section: $0.key, amount: $0.value.integer ?? 0)
+        }
+    }
+
+    var priceCategories: [PriceCategory] {
+        list("price_categories").map {
+            PriceCategory(
+                name: $0["name"]?.text ?? "", price: $0["price"]?.integer ?? 0,
+                color: $0["color"]?.text)
+        }
+    }
+}
+
+extension [SectionPrice] {
+    fileprivate var field: JSONValue.Member {
+        .init("prices", .object(map { .init($0.section, .integer($0.amount)) }))
+    }
+}
+
+extension [PriceCategory] {
+    fileprivate var field: JSONValue.Member {
+        let objects = map { category in
+            JSONValue.object(
+                [.init("name", .string(category.name)), .init("price", .integer(category.price))]
+                    + (category.color.map { [.init("color", .string($0))] } ?? []))
+        }
+        return .init("price_categories", .array(objects))
+    }
+}

@@ -1,0 +1,213 @@
+import API
+import Inventory
+import Primitives
+import SeatingPlans
+import Testing
+
+private typealias Prices = KeyValuePairs<String, Int64>
+private let hall = "Section,Row,Seat,Standing\nS,A,1-6,\nS,B,1-6,\nPit,,,50"
+
+private func list(_ prices: Prices) -> [SectionPrice] {
+    prices.map { SectionPrice(section: $0.key, amount: $0.value) }
+}
+
+private func draft(at venue: String = hall, _ prices: Prices = [:]) throws -> PriceDraft {
+    var draft = PriceDraft(venue: try PlanFile(Array(venue.utf8)).plan)
+    draft.prices = list(prices)
+    return draft
+}
+
+extension PriceDraft {
+    /// The merged prices, or the first error.
+    fileprivate mutating func take(
+        _ table: String, in currency: String = "EUR", columns: [String] = [], adding: Prices = [:]
+    ) -> String {
+        do {
+            try read(
+                seatList: Array(table.utf8), currency: currency, columns: columns,
+                adding: list(adding))
+        } catch {
+            return error.errors[0].description
+        }
+        return prices.map { "\($0.section)=\($0.amount)" }.joined(separator: " ")
+    }
+}
+
+/// A table of seats with a column of prices becomes an event's prices.
+struct SeatListTests {
+    private let table = """
+        Section,Row,Seat,Standing,Category,Price
+        S,A,"1,2,5,6",,Front,60
+        S,A,3-4,,Premium,75
+        S,B,1-6,,Back,45
+        Pit,,,50,,20
+        """
+
+    private func price(_ cell: String, under name: String = "Price", in code: String) throws
+        -> String
+    {
+        var draft = try draft(at: "Row,Seat\nA,1-2")
+        return draft.take("Row;Seat;\(name)\nA;1-2;\(cell)", in: code)
+    }
+
+    @Test func equalPricesAreMergedAndNamed() throws {
+        var draft = try draft()
+        draft.categories = [PriceCategory(name: "premium", price: 1, color: "#7a0a8c")]
+        #expect(draft.take(table) == "S=6000 S-A-3..4=7500 S-B=4500 Pit=2000")
+        #expect(draft.categories.map(\.name) == ["Front", "Premium", "Back"])
+        #expect(draft.categories[1] == .init(name: "Premium", price: 7_500, color: "#7a0a8c"))
+        #expect(draft.warnings == [])
+    }
+
+    @Test func extraPricesWinOverTheFileExceptTheRest() throws {
+        var draft = try draft()
+        #expect(draft.take(table, adding: ["S": 1, "S-A-1": 2, "*": 3]) == "S=1 S-A-1=2 Pit=2000")
+        #expect(draft.warnings.first?.hasPrefix("the price for * applies to no seat") == true)
+    }
+
+    @Test func seatsThatTheFileLacksNeedAPrice() throws {
+        let part = "Section,Row,Seat,Price\nS,A,1-6,10"
+        var new = try draft()
+        #expect(new.take(part).hasPrefix("the file lacks S-B-1 and 55 more; add"))
+        #expect(new.take(part, adding: ["*": 5]) == "S=1000 S-B=5 Pit=5")
+        var old = try draft(["*": 7])
+        #expect(old.take(part) == "S=1000 S-B=7 Pit=7")
+        #expect(old.warnings == ["the file lacks S-B-1 and 55 more; these seats keep their prices"])
+    }
+
+    @Test(
+        arguments: [
+            ("$45.00", "USD", 4_500), ("45,50 €", "EUR", 4_550), ("EUR 1.045,5", "EUR", 104_550),
+            ("1 045,50", "EUR", 104_550), ("Fr. 45.-", "CHF", 4_500), ("¥4,500", "JPY", 4_500),
+            ("45 zł", "PLN", 4_500), ("0", "EUR", 0),
+        ])
+    func pricesAreReadAsPeopleWriteThem(_ cell: String, _ code: String, _ amount: Int) throws {
+        #expect(try price(cell, in: code) == "*=\(amount)")
+    }
+
+    @Test(arguments: [
+        "$45", "45 USD", "", "free", "-5", "(5)", ".50", "1.200", "4 5", "40-50", "½",
+    ])
+    func doubtfulPriceIsAnError(_ cell: String) throws {
+        #expect(try price(cell, in: "EUR").hasPrefix("line 2, Price"))
+    }
+
+    @Test(
+        arguments: [
+            ("price_eur", "*=4500"), ("Preis (€)", "*=4500"), ("price_cents", "*=45"),
+            ("price_usd", "in USD"), ("priceUSD", "in USD"), ("Price ($)", "in $"),
+            ("Price level", "no column"), ("Price;Child price", "may have the prices"),
+        ])
+    func theColumnsNameSaysWhatItHas(_ name: String, _ result: String) throws {
+        #expect(try price("45", under: name, in: "EUR").contains(result))
+    }
+
+    @Test(
+        arguments: [
+            ("S,A,1-6,5,NGN", "isn't the event's currency"), ("S,C,1-6,5,", "has no seat S-C-1"),
+            ("S,A,1-6,5,\nS,A,3,9,", "already appears"), ("Pit,A,1-2,5,", "has no seat Pit-A-1"),
+        ])
+    func linesThatContradictTheEventAreErrors(_ lines: String, _ reason: String) throws {
+        var draft = try draft(["*": 1])
+        #expect(draft.take("Section,Row,Seat,Price,Currency\n\(lines)").contains(reason))
+    }
+
+    @Test func unquotedDecimalCommaIsAnError() throws {
+        var draft = try draft(["*": 1])
+        #expect(draft.take("Section,Row,Seat,Price,Note\nS,A,1-6,45,50,").contains("in quotes"))
+    }
+
+    @Test func theUserCanChooseTheColumn() throws {
+        var draft = try draft(at: "Row,Seat\nA,1-2")
+        #expect(draft.take("Row,Seat,Price,Wert\nA,1-2,1,2", columns: ["Wert=price"]) == "*=200")
+    }
+
+    @Test(arguments: [("X,1", "X,2", "has several prices"), ("X,1", "Y,1", "share a price")])
+    func categoriesNeedOnePriceEach(_ first: String, _ second: String, _ note: String) throws {
+        var draft = try draft(at: "Row,Seat\nA,1-2\nB,1-2")
+        _ = draft.take("Row,Seat,Category,Price\nA,1-2,\(first)\nB,1-2,\(second)")
+        #expect(draft.categories == [] && draft.notes.last?.contains(note) == true)
+    }
+
+    /// The ids clash: section `A` has the id of a row, and seat `A-1` that of another row.
+    @Test(arguments: 1...25 as ClosedRange<UInt64>)
+    func mergedPricesGiveEverySeatItsPrice(seed: UInt64) throws {
+        var random = PRNG(seed: seed)
+        var (lines, expected) = (["section_id,Row,Seat,Price"], [String: Int64]())
+        var amount: Int64 = 1
+        for (section, row) in [
+            ("", "A"), ("", "B"), ("A", "1"), ("A", "2"), ("S", "C"), ("S", "D"),
+        ] {
+            for label in random.next(below: 2) == 0 ? ["1", "2", "3", "4"] : ["7", "5", "x", "2"] {
+                if random.next(in: 0...Int(seed % 6)) == 0 {
+                    amount = Int64(random.next(in: 1...3))
+                }
+                lines.append("\(section),\(row),\(label),\(amount)")
+                expected[(section.isEmpty ? "" : "\(section)-") + "\(row)-\(label)"] = amount * 100
+            }
+        }
+        let table = lines.joined(separator: "\n")
+        var draft = try draft(at: table)
+        let result = draft.take(table)
+        let layout = try #require(Layout(venue: Array(try body(table).utf8)))
+        var event = CreateEvent.blank
+        event.prices = draft.prices
+        let content = EventContent(event: event, layout: layout, createdAt: .zero)
+        for (seat, amount) in expected {
+            let index = try #require(layout.index(ofSeat: seat))
+            #expect(content.price(of: index, asType: nil) == amount, "\(seat) in \(result)")
+        }
+        #expect(draft.warnings == [])
+    }
+}
+
+/// No price is without an effect in silence.
+struct PriceWarningTests {
+    private func warnings(_ prices: Prices, adult: Prices = [:], child: Prices = [:]) throws
+        -> [String]
+    {
+        var draft = try draft(prices)
+        draft.ticketTypes = [
+            TicketType(id: "adult", name: "A", prices: list(adult)),
+            TicketType(id: "child", name: "C", prices: list(child)),
+        ]
+        return draft.warnings.map { String($0.trimmingPrefix("the price for ")) }
+    }
+
+    @Test func ordinaryPricesGetNoWarning() throws {
+        #expect(
+            try warnings(["*": 3, "S-A": 6, "S-B-2..3": 9], child: ["S-A": 2, "Pit": 1]) == [])
+    }
+
+    @Test func priceUnderMoreSpecificOnesIsReported() throws {
+        #expect(
+            try warnings(["*": 3, "S-A": 6, "S-A-1..6": 9])
+                == ["S-A applies to no seat, because S-A-1..6 is more specific"])
+        #expect(
+            try warnings(["*": 3], child: ["*": 1, "S": 1, "Pit": 1]) == [
+                "* of the ticket type child applies to no seat, because S and 1 more are more "
+                    + "specific"
+            ])
+    }
+
+    @Test func typesPriceOverASeatsOwnIsReported() throws {
+        let prices: Prices = ["*": 30, "S-A-1": 10, "S-B-1..2": 10]
+        #expect(
+            try warnings(prices, child: ["S": 20])
+                == ["S of the ticket type child overrides the price for S-A-1 and 1 more"])
+        #expect(try warnings(prices, child: ["S": 20, "S-A-1": 5, "S-B-1..2": 5]) == [])
+        #expect(try warnings(prices, adult: ["S-B": 20]).count == 1)
+    }
+
+    @Test func priceThatTheDefaultTypeHidesIsReported() throws {
+        let found = try warnings(["*": 30, "S-A": 60], adult: ["S": 50])
+        #expect(found.count == 1 && found[0].hasPrefix("S-A applies to no seat with the default"))
+    }
+
+    @Test func categoryFollowsTheDefaultTypesPrices() throws {
+        var draft = try draft(["*": 30])
+        draft.ticketTypes = [TicketType(id: "adult", name: "A", prices: list(["S": 50]))]
+        draft.categories = [30, 50, 70].map { PriceCategory(name: "P\($0)", price: $0) }
+        #expect(draft.warnings == ["no seat has the price of the category P70"])
+    }
+}

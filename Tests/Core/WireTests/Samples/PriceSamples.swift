@@ -1,0 +1,28 @@
+import Inventory
+import Primitives
+
+extension CommandSamples {
+    private static let categories = [
+        PriceCategory(name: "Première", price: 7_500, color: "#7a0a8c"),
+        PriceCategory(name: "Free", price: 0),
+    ]
+
+    static let namedPrices = [
+        CommandForms("unreleased", "createEvent", newEvent) { .createEvent($0) }
+            .only(["categories": { $0.priceCategories = categories }]),
+        CommandForms("unreleased", "amendEvent", AmendEvent(event: id(4))) { .amendEvent($0) }
+            .only([
+                "categories": { $0.priceCategories = categories },
+                "no categories": { $0.priceCategories = [] },
+            ]),
+        CommandForms("unreleased", "hold", newHold) { .hold($0) }.only([
+            "lowest price": { $0.options = HoldOptions(pick: SeatPick(quantity: 2, priceMin: 300)) }
+        ]),
+    ].flatMap(\.self)
+
+    private static let newEvent = CreateEvent(
+        event: id(4), owner: "o", bodyHash: 1, name: "n", venue: venue, startsAt: WallTime(5),
+        onSaleAt: nil, currency: "EUR", prices: [], ttl: .blank, maxSeatsPerUser: nil)
+    private static let newHold = HoldSeats(
+        event: id(4), hold: id(5), user: "u", key: "k", seats: [], ttlSeconds: nil)
+}
