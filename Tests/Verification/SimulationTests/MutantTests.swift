@@ -91,6 +91,7 @@ import TestSupport
             Regression(mutant: .newPriceForOldHold, seed: 20),
             Regression(mutant: .seatAtRowPrice, seed: 1826),
             Regression(mutant: .pickedByFormerPrices, seed: 1826),
+            Regression(mutant: .pickedBelowMinimum, seed: 1889),
             Regression(mutant: .priceDifferencesIgnored, seed: 20),
             Regression(mutant: .takenSeatChosen, seed: 5),
             Regression(mutant: .codeNotCompared, seed: 69),

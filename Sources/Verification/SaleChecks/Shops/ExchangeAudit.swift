@@ -46,7 +46,7 @@ struct ExchangeAudit {
             var flaws = fareFlaws(of: hold, event.content, facts)
             // A repeated request may share an entry with the end of its hold.
             if hold.status == .held {
-                flaws += seatsAboveLimit(of: hold, event.content, facts).map { "\($0) is too dear" }
+                flaws += pickFlaws(of: hold, event.content, facts)
             }
             violations += flaws.map { Violation(.termsOfSale, "\(hold): \($0)") }
         }
@@ -115,15 +115,15 @@ struct ExchangeAudit {
             ? nil : Violation(.bookedOnce, "\(order) is paid for with seats of \(former)")
     }
 
-    /// The seats of a new hold that cost more than its pick allows.
-    private func seatsAboveLimit(
-        of hold: HoldRow, _ event: CreateEvent, _ facts: EntryFacts
-    ) -> [SeatIndex] {
-        guard let limit = facts.options[hold.id]?.pick?.priceMax,
-            let layout = facts.layout(event.venue)
+    /// Checks that no seat of a new hold costs more or less than its pick allows.
+    private func pickFlaws(of hold: HoldRow, _ event: CreateEvent, _ facts: EntryFacts) -> [String]
+    {
+        guard let pick = facts.options[hold.id]?.pick, let layout = facts.layout(event.venue)
         else { return [] }
-        return hold.firstSeats.filter {
-            event.listedPrice(of: $0, as: event.ticketTypes.first, in: layout) ?? 0 > limit
+        return hold.firstSeats.compactMap { seat in
+            let price = event.listedPrice(of: seat, as: event.ticketTypes.first, in: layout) ?? 0
+            if price < pick.priceMin { return "\(seat) is too cheap" }
+            return price > pick.priceMax ?? .max ? "\(seat) is too dear" : nil
         }
     }
 

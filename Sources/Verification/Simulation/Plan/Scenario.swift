@@ -287,6 +287,7 @@ package struct ClientLoad: Hashable, Sendable {
     var hasHostedCheckout = false
     /// Whether an organizer gives single seats and runs their own prices.
     var pricesSeats = false
+    var setsMinimums = false
     /// Whether participants other than the buyers call through a model of a client library or a
     /// proxy, which retries their requests.
     package var playsCalls = false

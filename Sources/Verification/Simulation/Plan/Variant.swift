@@ -21,7 +21,7 @@ package enum Variant: String, CaseIterable, Sendable {
     case twoDevices, providerChanges, postponements, tills, variedTills, exchangeChains
     case upgradeFromLevel11, lostPaymentProgram, providerWindow, restoredCluster
     case wishes, wishesWithBoxOffice, wishesWithCrowds, wishesBeyondQuota, ownCheckout
-    case hostedCheckout, seatPrices
+    case hostedCheckout, seatPrices, lowestPrices
     case tornLog, monotonicJumps, unevenBoots, lateFrames, mixedClocks, tearsDuringSale
     case calls, disconnections, contractOnly
     case troubledProvider, immediateConfirmation, bank
@@ -53,6 +53,8 @@ package enum Variant: String, CaseIterable, Sendable {
         case .hostedCheckout: [Remainders([66, 106], modulo: 128)]
         case .seatPrices:
             [Remainders(1_824...1_951, modulo: 2_048), Remainders(1...3, modulo: 4)]
+        case .lowestPrices:
+            [Remainders(1_888...1_951, modulo: 2_048), Remainders(1...3, modulo: 4)]
         case .tornLog: [Remainders([1], modulo: 16)]
         case .monotonicJumps: [Remainders([2], modulo: 32)]
         case .unevenBoots: [Remainders([12], modulo: 16)]
@@ -147,6 +149,7 @@ extension Scenario {
             if !clientLoad.hasCashiers { addCashiers() }
             clientLoad.hasHostedCheckout = true
         case .seatPrices: clientLoad.pricesSeats = true
+        case .lowestPrices: clientLoad.setsMinimums = true
         case .tornLog: tearsLog = true
         case .monotonicJumps:
             hasWrongClockAtLosses = nodes > 1

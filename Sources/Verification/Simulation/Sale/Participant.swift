@@ -84,7 +84,10 @@ extension ClientLoad {
             (hasOwnCheckout, OwnCheckout(PRNG(seed: mix64(seed ^ 0xC4EC)))),
             (hasOwnCheckout, Renamer()),
             (hasHostedCheckout, HostedCheckout(PRNG(seed: mix64(seed ^ 0x4057)))),
-            (pricesSeats, SeatPricer(PRNG(seed: mix64(seed ^ 0x9A1CE)))),
+            (
+                pricesSeats,
+                SeatPricer(PRNG(seed: mix64(seed ^ 0x9A1CE)), setsMinimums: setsMinimums)
+            ),
             (hasWishes, WishOrganizer(PRNG(seed: mix64(seed ^ 0xBA1107)))),
             (hasWishes, Wishers(seed: seed)),
         ]

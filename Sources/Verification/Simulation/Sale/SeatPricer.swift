@@ -10,8 +10,12 @@ struct SeatPricer: Participant {
 
     private var random: PRNG
     private var step = 0
+    /// Whether some picks also have a lowest price.
+    private let setsMinimums: Bool
 
-    init(_ random: PRNG) { self.random = random }
+    init(_ random: PRNG, setsMinimums: Bool) {
+        (self.random, self.setsMinimums) = (random, setsMinimums)
+    }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
         let event = sales.suffix(2).pick(&random).event
@@ -51,6 +55,10 @@ struct SeatPricer: Participant {
         options.pick = SeatPick(
             quantity: UInt32(random.next(in: 1...3)), priceMax: Self.amounts.pick(&random),
             isTogether: random.next(below: 3) > 0)
+        if setsMinimums, let limit = options.pick?.priceMax, random.next(below: 4) > 0 {
+            options.pick?.priceMin = min(limit, Self.amounts.pick(&random))
+            if random.next(below: 2) == 0 { options.pick?.priceMax = nil }
+        }
         return NewHold(
             event: event, user: "thrifty-\(step % 5)", key: "thrifty-\(step)", seats: [],
             ttlSeconds: 1, options: options, holdBits: NodeSale.bits(1 << 49 + step))
