@@ -231,6 +231,8 @@
     case methodNotCompared = "method-not-compared"
     /// A payment doesn't get the reference of the second charge that was the same money.
     case sameMoneyForgotten = "same-money-forgotten"
+    /// A refund that names a payment takes its money from the newest one.
+    case namedPaymentIgnored = "named-payment-ignored"
     /// A dispute is recorded for a payment in cash.
     case cashDisputed = "cash-disputed"
     /// A seller exchanges any order for tickets that only sellers may give.

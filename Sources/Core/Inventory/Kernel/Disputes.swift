@@ -196,6 +196,12 @@ extension EventShard {
                 createdAt: now, settledAt: nil, reference: "")
             row.beneficiary = order.number
             row.original = old.original ?? old.number
+            // A second charge may still be the first one's money, so no shop may pay it unseen.
+            if level.addsReferences, let first = firstPayment(beside: index),
+                mayHaveSameMoney(first, as: payments[payment].row.seller)
+            {
+                row.wait = .review
+            }
             // After an exchange between events, this payment makes the other event's refunds, and
             // `passedRefunds` lists its refunds for each. The new refund joins the old one's list.
             if let passed = orders[order].row.terms?.passedRefunds

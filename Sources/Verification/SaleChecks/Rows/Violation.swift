@@ -48,6 +48,7 @@ package struct Violation: Hashable, Sendable, CustomStringConvertible {
         case payoutsMoveForward = "a payout's status only moves forward"
         case chargedOnce = "each reported charge is in the ledger once"
         case chargeIsNamed = "a payment names the charge that was its money"
+        case refundIsNamed = "a refund comes from the payment that it names"
         case pastShowsUnsold = "late money buys a show only until it is over"
         case cashUndisputed = "no bank takes cash back"
         case correctionsStay = "an exchange keeps a corrected address"

@@ -132,6 +132,23 @@ struct Books {
         if !holds { violations.append(Violation(rule, what())) }
     }
 
+    /// A refund that names a payment must take all of its money from there.
+    private mutating func applyCheckingNamedPayment(
+        _ logged: Command, to inventory: inout Inventory
+    )
+        -> Outcome
+    {
+        guard case .shard(_, .correctOrder(let correction)) = logged.unattributed,
+            case .refund(let amount) = correction.action, let payment = correction.payment
+        else { return inventory.apply(logged) }
+        let earlierCount = inventory.refunds(ofPayment: payment).count
+        let outcome = inventory.apply(logged)
+        guard case .order(_, .first) = outcome else { return outcome }
+        let new = inventory.refunds(ofPayment: payment).dropFirst(earlierCount)
+        expect(new.reduce(0) { $0 + $1.amount } == amount, .refundIsNamed, "\(correction): \(new)")
+        return outcome
+    }
+
     /// Applies the command to the inventory, and books what it has done.
     mutating func apply(_ logged: Command, to inventory: inout Inventory, in entry: LogIndex) {
         guard case .shard(let shard, let command) = logged.unattributed else {
@@ -147,7 +164,7 @@ struct Books {
         }
         if case .erasePersonalData(let erasure) = command { erase(erasure, in: shard, inventory) }
         let before = lateMoney.look(before: command, inventory)
-        let outcome = inventory.apply(logged)
+        let outcome = applyCheckingNamedPayment(logged, to: &inventory)
         violations += lateMoney.flaws(of: command, outcome, after: before, inventory)
         if case .bookPaid(let paid) = command, case .order(let order, .first) = outcome {
             expect(paid.currency == order.event.currency, .oneCurrency, "\(paid) is booked")

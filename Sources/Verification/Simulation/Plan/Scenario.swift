@@ -287,6 +287,8 @@ package struct ClientLoad: Hashable, Sendable {
     var hasHostedCheckout = false
     /// Whether that shop's staff mark payments as paid, and end its shows.
     var hasBackOffice = false
+    /// Whether the agency gives money back from a payment that it names.
+    var namesPayments = false
     /// Whether an organizer gives single seats and runs their own prices.
     var pricesSeats = false
     var setsMinimums = false

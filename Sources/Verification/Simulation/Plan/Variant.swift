@@ -21,7 +21,7 @@ package enum Variant: String, CaseIterable, Sendable {
     case twoDevices, providerChanges, postponements, tills, variedTills, exchangeChains
     case upgradeFromLevel11, lostPaymentProgram, providerWindow, restoredCluster
     case wishes, wishesWithBoxOffice, wishesWithCrowds, wishesBeyondQuota, ownCheckout
-    case hostedCheckout, lateMoney, seatPrices, lowestPrices
+    case hostedCheckout, lateMoney, namedPayments, seatPrices, lowestPrices
     case tornLog, monotonicJumps, unevenBoots, lateFrames, mixedClocks, tearsDuringSale
     case calls, disconnections, contractOnly
     case troubledProvider, immediateConfirmation, bank
@@ -56,6 +56,8 @@ package enum Variant: String, CaseIterable, Sendable {
                 Remainders(1_280...2_047, modulo: 2_048),
                 Remainders([10, 42, 58, 66, 74, 98, 106], modulo: 128),
             ]
+        case .namedPayments:
+            [Remainders(1_280...2_047, modulo: 2_048), Remainders([58, 74, 98], modulo: 128)]
         case .seatPrices:
             [Remainders(1_824...1_951, modulo: 2_048), Remainders(1...3, modulo: 4)]
         case .lowestPrices:
@@ -154,6 +156,7 @@ extension Scenario {
             if !clientLoad.hasCashiers { addCashiers() }
             clientLoad.hasHostedCheckout = true
         case .lateMoney: addBackOffice()
+        case .namedPayments: clientLoad.namesPayments = true
         case .seatPrices: clientLoad.pricesSeats = true
         case .lowestPrices: clientLoad.setsMinimums = true
         case .tornLog: tearsLog = true

@@ -16,6 +16,7 @@ struct Agency: Participant {
     /// Whether the tills also sell presales, leave out optional fields, and pay refunds out from
     /// outdated lists.
     let hasVariedCashiers: Bool
+    private let namesPayments: Bool
     private var lastPresale: EventID?
     var random: PRNG
     private(set) var inbox = Inbox()
@@ -26,6 +27,7 @@ struct Agency: Participant {
         self.random = random
         hasCashiers = load.hasCashiers
         hasVariedCashiers = load.hasVariedCashiers
+        namesPayments = load.namesPayments
     }
 
     mutating func act(_ cluster: inout NodeCluster, _ sales: ArraySlice<NodeSale>) {
@@ -43,6 +45,9 @@ struct Agency: Participant {
             let change = growth(in: cluster.safety.sale.inventory)
         {
             inbox.expect(cluster.submit(withAnyKey(change), by: &random))
+        }
+        if namesPayments, step % 8 == 2, let refund = namedRefund(cluster.safety.sale.inventory) {
+            inbox.expect(cluster.submit(.by(Self.organizer, refund), by: &random))
         }
         if hasCashiers, keys.count >= 2, step % 2 == 0 {
             for operation in workAtCashDesks(sales, cluster.safety.sale) {
@@ -187,6 +192,17 @@ struct Agency: Participant {
                 // Four steps share an idempotency key, so some corrections reuse one.
                 order: order.id, key: "a\(step / 4)",
                 [.reissue(reissue), .refund(333)].pick(&random)))
+    }
+
+    /// Gives money back after an exchange, from a payment of the old order or of the new one.
+    private mutating func namedRefund(_ inventory: Inventory) -> WriteOperation? {
+        guard let order = inbox.orders.last(where: { $0.terms?.exchange != nil }),
+            let former = order.terms?.exchange.flatMap({ inventory.order($0.order) })
+        else { return nil }
+        var refund = OrderCorrection(order: order.id, key: "n\(step)", .refund(150))
+        let payments = former.payments + order.payments
+        refund.payment = payments.isEmpty ? nil : payments.pick(&random).id
+        return .correctOrder(refund)
     }
 
     func hold(

@@ -119,6 +119,13 @@ struct StaffWereFirstTests {
         #expect(sale.owed == ["review pi_1"])
     }
 
+    @Test func secondChargeStillWaitsForReviewAfterALostDisputeIsWon() throws {
+        var (sale, _) = try inReview()
+        sale.dispute(.lost, of: "pi_1")
+        sale.dispute(.won, of: "pi_1")
+        #expect(sale.owed == ["review pi_1"])
+    }
+
     @Test func ordinaryPayoutOfASecondChargeMovesNoReference() throws {
         var (sale, refund) = try inReview()
         sale.payOut(refund, method: "card")

@@ -53,8 +53,9 @@ extension Problem {
             + "another charge, report that charge first, and name it as payment_reference.")
     static let notSameMoney = Problem.unprocessable(
         "method",
-        "can be same_money only to settle the review of a second charge that has no dispute, if "
-            + "a seller took the order's first payment, not in cash, and no charge was added to it")
+        "can be same_money only to settle the review of a second charge that has no open or lost "
+            + "dispute, if a seller took the order's first payment, not in cash, and no charge was "
+            + "added to it")
 }
 
 extension Rendering {

@@ -109,7 +109,10 @@ extension EventShard {
         switch command.action {
         case .reissue(let reissue): result = performReissue(reissue, ofOrder: index, at: now)
         case .refund(let amount):
-            performRefund(amount, from: command.payment, key: record.key, ofOrder: index, at: now)
+            var payment = command.payment
+            // A planted bug, which only the simulator can switch on.
+            plant(.namedPaymentIgnored) { payment = nil }
+            performRefund(amount, from: payment, key: record.key, ofOrder: index, at: now)
         }
         advanceRevisions()
         return .order(view(ofOrder: result), .first)

@@ -83,14 +83,19 @@ extension EventShard {
         askForReview(of: second, ifSameMoneyAs: index)
     }
 
-    /// Holds back the refund of a second charge if the same money may have been reported before:
+    /// Whether the payment's money may be that of a charge which this key reports. It was reported
     /// without a reference, or by another key under a reference of its own.
-    mutating func askForReview(of second: PaymentIndex, ifSameMoneyAs index: PaymentIndex) {
-        if Mutant.reviewSkipped.isPlanted { return }
+    func mayHaveSameMoney(_ index: PaymentIndex, as key: String?) -> Bool {
         let first = payments[index].row
         let lacksReference = level.addsReferences && first.chargeReference.isEmpty
-        guard first.provider == PaymentRow.external, !first.isCash,
-            lacksReference || first.reporter ?? first.seller != requestingKey,
+        return first.provider == PaymentRow.external && !first.isCash
+            && (lacksReference || first.reporter ?? first.seller != key)
+    }
+
+    /// Holds back the refund of a second charge if the same money may have been reported before.
+    mutating func askForReview(of second: PaymentIndex, ifSameMoneyAs index: PaymentIndex) {
+        if Mutant.reviewSkipped.isPlanted { return }
+        guard mayHaveSameMoney(index, as: requestingKey),
             let refund = payments[second].refunds.first, refunds[refund].row.status == .due
         else { return }
         updateRefund(refund) { $0.wait = .review }
