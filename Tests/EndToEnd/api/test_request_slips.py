@@ -326,7 +326,7 @@ def test_changes_can_be_paged_with_cursor(shop: Shop) -> None:
 def test_an_ignored_parameter_is_named_but_never_refused(shop: Shop) -> None:
     for path, warning in (
         ("/ledger/owed?limit=1&group=0&consistency=local&%6Cimits_of=", '"limits_of"'),
-        ("/ledger/owed?%6Cimit=1&event_id=a&event_id=b", '"event_id"'),
+        ("/ledger/owed?%6Cimit=1&shop=a&shop=b", '"shop"'),
         (f"/events/{shop.event}/reservations?user=u", '"user"; did you mean "user_id"?'),
     ):
         answer = shop.send("GET", path, **STRICT)

@@ -14,7 +14,7 @@ from ports import free_port
 # The feature levels of the last release whose files need a conversion, and of one whose conversion
 # indexes every row.
 LEVELS = {"8ba0282": 12, "15d7e71": 9}
-# The format that a refused report needs.
+# The format that a refused report needs. Orders of archived events need a later one.
 FILE_FORMAT = 21
 # With `bind`, a remount changes only this namespace. The folders for temporary files may be
 # separate mounts.
@@ -95,5 +95,5 @@ def test_released_data_is_upgraded_under_a_read_only_root(release, tmp_path):
     with serving(config, client, level):
         run(*sell, "--count", 100, "--named")
         refuse_a_late_payment(client)
-    assert max(map(format_of, shards)) == FILE_FORMAT
+    assert max(map(format_of, shards)) >= FILE_FORMAT
     run(HOLDFAST, "verify", data)

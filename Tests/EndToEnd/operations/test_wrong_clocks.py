@@ -1,5 +1,6 @@
 """Some machines' clocks are wrong, and no hold ends early."""
 
+import contextlib
 import itertools
 import os
 import shutil
@@ -10,6 +11,7 @@ import pytest
 from cash_sales import HALL, buy, hold
 from cluster import Cluster, wait_until
 from commands import HOLDFAST, require, run
+from holdfast import Problem
 from problems import health
 
 
@@ -41,7 +43,9 @@ def start_shifted(shop, number, text):
 def leads(shop):
     if shop.ask("GET", "/cluster/status")["leader_id"] == "1":
         return True
-    shop.ask("POST", "/cluster/transfer", {"to": "1"})
+    # An earlier transfer may end meanwhile, and a leader refuses a transfer to itself.
+    with contextlib.suppress(Problem):
+        shop.ask("POST", "/cluster/transfer", {"to": "1"})
     return False
 
 
