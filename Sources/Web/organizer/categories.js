@@ -20,6 +20,13 @@ const firstColours = ["#7a0a8c", "#0a7a5c", "#b4530a", "#c2187a", "#0b6e99", "#6
 const usualLists = (fields) => [{ prices: fields.prices }, ...fields.types.slice(0, 1)];
 
 /**
+ * The keys of each list that had a category's price before it was first edited. A mistyped price
+ * may be that of other seats, which must not follow when it is corrected.
+ * @type {WeakMap<Texts, string[][]>}
+ */
+const ownKeys = new WeakMap();
+
+/**
  * Gives a category and its seats the price in the field. The other fields stay in place, because
  * the user may be about to click one.
  * @param {Fields} fields @param {Texts} category @param {HTMLInputElement} field
@@ -32,8 +39,12 @@ function reprice(fields, category, field) {
     : Number.isNaN(after) ? "Enter an amount such as 25, without thousands separators." : "");
   if (!field.reportValidity()) return;
   category.price = field.value;
-  for (const { id, prices } of usualLists(fields)) {
-    for (const key of Object.keys(prices).filter((one) => amountOf(prices[one]) === before)) {
+  const lists = usualLists(fields), own = ownKeys.get(category);
+  const keys = lists.map(({ prices }, index) =>
+    (own?.[index] ?? Object.keys(prices)).filter((one) => amountOf(prices[one] ?? "") === before));
+  ownKeys.set(category, keys);
+  for (const [index, { id, prices }] of lists.entries()) {
+    for (const key of keys[index]) {
       prices[key] = field.value;
       const shown = document.getElementById(priceID(key, id));
       if (shown instanceof HTMLInputElement) shown.value = field.value;
@@ -64,6 +75,7 @@ function preview(fields, venue) {
 export function categoryCard(fields, venue, { changed, openMap }) {
   const { categories = [] } = fields;
   const rows = categories.map((category, index) => {
+    ownKeys.delete(category);
     const id = (/** @type {string} */ name) => categoryID(index, name);
     const price = input(
       { id: id("price"), value: category.price, inputMode: "decimal", required: true });
@@ -73,11 +85,15 @@ export function categoryCard(fields, venue, { changed, openMap }) {
       categories.splice(index, 1);
       changed("add-category");
     };
+    const select = () => {
+      ownKeys.delete(category);
+      openMap(index);
+    };
     const element = make("fieldset.part.inline", { ariaLabel: `Category ${index + 1}` },
       entry("Name of the category",
         bound(category, "name", { id: id("name"), required: true, maxLength: 64 })),
       entry("Price of its seats", price), entry("Colour", colour), seats,
-      Object.assign(button("Select its seats", () => openMap(index)), { id: id("seats") }),
+      Object.assign(button("Select its seats", select), { id: id("seats") }),
       button("Remove", remove));
     return { category, element, colour, seats };
   });

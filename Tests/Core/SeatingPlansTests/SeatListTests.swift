@@ -96,6 +96,7 @@ struct SeatListTests {
         arguments: [
             ("price_eur", "*=4500"), ("Preis (€)", "*=4500"), ("price_cents", "*=45"),
             ("price_usd", "in USD"), ("priceUSD", "in USD"), ("Price ($)", "in $"),
+            ("New price", "*=4500"), ("PRICE INC FEE", "*=4500"), ("Price (KES)", "in KES"),
             ("Price level", "no column"), ("Price;Child price", "may have the prices"),
         ])
     func theColumnsNameSaysWhatItHas(_ name: String, _ result: String) throws {

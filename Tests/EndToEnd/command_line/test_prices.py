@@ -40,6 +40,13 @@ def add_show(cluster, path, table, status=0):
         status=status)
 
 
+def test_a_colour_may_have_capitals(cluster):
+    names = [{"name": "Premium", "price": 7500, "color": "#7A0A8C"}]
+    hall = [{"id": "S", "name": "Stalls", "rows": [{"id": "A", "seats": ["1"]}]}]
+    event = cluster.make_event("Capitals", hall, {"S": 7500}, price_categories=names)
+    assert cluster.ask("GET", f"/events/{event}")["price_categories"] == names
+
+
 def hold(cluster, event, key, **pick):
     body = {"client_reservation_id": key, "user_id": "ann", "pick": {"quantity": 2} | pick}
     return cluster.ask("POST", f"/events/{event['event_id']}/reservations", body)

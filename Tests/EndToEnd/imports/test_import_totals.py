@@ -75,6 +75,17 @@ def test_a_mistyped_skip_is_refused_and_a_split_order_is_named(show: Show) -> No
     assert "(leaves out 2 lines)" in output and "order 3 is booked without its skipped" in output
 
 
+def test_skipping_a_return_does_not_book_its_sale(show: Show) -> None:
+    show.load("Order,Seat,Price,Status\n1,S-A-1,45,paid\n1,S-A-1,-45,refunded\n2,S-A-2,45,paid\n",
+              "--skip", "Status=refunded")
+    assert sorted(show.orders()) == ["2"]
+
+
+def test_no_under_paid_by_customer_is_evidence(show: Show) -> None:
+    table = "Order,Seat,Price,Paid by customer\n1,S-A-1,45,Yes\n2,S-A-2,45,Yes\n3,S-A-3,45,No\n"
+    assert "Paid by customer" in show.refusal(table)
+
+
 def test_a_mostly_empty_column_is_shown_but_barcodes_are_not(show: Show) -> None:
     lines = "".join(f"{n},S-A-{n},45,b{n},{f'r{n}' * (n > 45)}\n" for n in range(1, 61))
     command = show.importing(f"Order,Seat,Price,Barcode,Claim\n{lines}", "--dry-run", "--json")

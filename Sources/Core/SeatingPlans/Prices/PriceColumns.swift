@@ -12,8 +12,12 @@ struct PriceColumns {
     private static let keyWords: Set = ["level", "zone", "stufe", "code", "type", "name", "id"]
     private static let currencyWords: Set = ["currency", "ccy", "wahrung", "devise", "moneda"]
     private static let minorWords: Set = ["cent", "cents", "pence", "paise", "minor"]
-    /// Any other word of three letters in the column's name is taken for a currency's code.
-    private static let shortWords: Set = ["per", "pro", "par", "net", "vat", "tax", "inc", "ttc"]
+    /// Codes of ISO 4217 that count in any case. Others only count in capitals beside small
+    /// letters, as in `Price (KES)`, because `New price` and `PRICE INC FEE` name no currency.
+    private static let commonCodes =
+        "usd eur gbp chf cad aud nzd jpy cny inr sek nok dkk pln czk huf brl mxn zar sgd hkd"
+        .split(separator: " ").map(String.init)
+    private static let shortWords: Set = ["vat", "tax", "net", "ttc", "gst", "tva", "iva", "vip"]
     /// The currencies that each sign may mean. `$` also means all codes that end in D.
     private static let signs = [
         "€": "EUR", "euro": "EUR", "euros": "EUR", "£": "GBP EGP", "pounds": "GBP EGP",
@@ -62,9 +66,12 @@ struct PriceColumns {
     /// Refuses a name such as `price_usd` or `Price ($)` for an event in EUR.
     private func requireCurrency(inName name: String) throws(PlanErrors) {
         let words = name.lowercased().split { !$0.isLetter }.map(String.init) + name.plainWords
-        let signs = words.filter {
-            Self.signs[$0] != nil || $0.utf8.count == 3 && !Self.shortWords.contains($0)
+        func isCode(_ word: String) -> Bool {
+            let isInCapitals = name.contains(word.uppercased()) && name != name.uppercased()
+            return word.utf8.count == 3 && !Self.shortWords.contains(word)
+                && (isInCapitals || Self.commonCodes.contains(word))
         }
+        let signs = words.filter { Self.signs[$0] != nil || isCode($0) }
         let symbols = name.filter(\.isCurrencySymbol).map(String.init)
         guard let other = (signs + symbols).first(where: { !isOfCurrency($0) }) else { return }
         throw PlanErrors(

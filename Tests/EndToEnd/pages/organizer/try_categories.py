@@ -216,3 +216,14 @@ def test_an_older_node_saves_shows_and_the_page_says_what_it_lacks(till, theatre
     press(page, "Remove")
     press(page, "Save as draft")
     see(page, "is saved")
+
+
+@pytest.mark.slow
+def test_correcting_a_mistyped_price_moves_only_the_categorys_seats(page, theatre):
+    theatre.open(page, f"show/{premium_show(theatre)}/details")
+    for price in ("24", "42"):
+        enter(page, Price_of_its_seats=price)
+        page.keyboard.press("Tab")
+    press(page, "Save changes")
+    see(page, "Saved.")
+    assert theatre.shows()[0]["prices"] == USUAL | dict.fromkeys(CENTRE, 4200)

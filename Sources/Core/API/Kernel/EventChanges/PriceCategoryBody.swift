@@ -15,7 +15,7 @@ private struct PriceCategoryBody: RequestBody {
     }
 
     var hasValidColor: Bool {
-        guard let color = category.color?.utf8 else { return true }
+        guard let color = category.color?.lowercased().utf8 else { return true }
         return color.first == UInt8(ascii: "#") && Hex.decode(color.dropFirst())?.count == 3
     }
 }

@@ -38,6 +38,9 @@ struct CrossCheck {
             guard TicketState(header) == .paid else {
                 return words.last == "by" && !header.lowercased().hasSuffix("ed by")
             }
+            if words.contains(where: ["customer", "buyer", "guest", "client"].contains) {
+                return false
+            }
             let neutral: [Vocabulary] = [.paid, .state, .yes, .no]
             return words.contains("online")
                 || words.drop { !Vocabulary.paid.has($0) }.contains { word in

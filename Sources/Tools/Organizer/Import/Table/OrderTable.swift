@@ -188,12 +188,13 @@ struct OrderTable {
 
     /// The lines that are for this show, are paid, and haven't been returned.
     private mutating func soldLines() -> [Line] {
-        var (sold, returns) = ([Line](), [Line]())
+        var sold = [Line]()
         let shows = zip(sheet.chosenColumns, choices).compactMap { index, choice in
             choice.show.map { (index: index, key: ColumnChoice.key(ofShow: $0)) }
         }
         let lines = sheet.lines.filter { !isTotal($0) }
         skippedLines = lines.filter(isSkipped).compactMap { leaveOut($0) }
+        var returns = returns(amongSkipped: lines.filter(isSkipped))
         let kept = lines.filter { !isSkipped($0) }
         let statusCounts = statusColumns.map { column in
             Dictionary(kept.map { ($0.allCells[column.index]?.lowercased() ?? "", 1) }) { $0 + $1 }
@@ -229,6 +230,15 @@ struct OrderTable {
         }
         if otherShowCount > 0 { notes.append("lines of other shows: \(otherShowCount)") }
         return isExport || returns.isEmpty ? sold : remove(returns, from: sold)
+    }
+
+    /// Skipping a return must not bring its sale back. If that sale is skipped too, both just go.
+    private func returns(amongSkipped lines: [Line]) -> [Line] {
+        func order(_ line: Line) -> String? {
+            try? number(in: line, (try? tickets(in: line)) ?? [])
+        }
+        let withSales = Set(lines.filter { signedMoney(in: $0) > 0 }.map(order))
+        return lines.filter { signedMoney(in: $0) < 0 && !withSales.contains(order($0)) }
     }
 
     /// Counts the line's seats as left out, and returns its order without tickets.
@@ -312,6 +322,7 @@ struct OrderTable {
                 removed.insert(exact)
                 continue
             }
+            if isSkipped(line) { continue }
             // A table may have its newest line first, so only the orders' numbers show a resale.
             func isResale(_ number: String) -> Bool {
                 number.count == back.order.count && number > back.order
