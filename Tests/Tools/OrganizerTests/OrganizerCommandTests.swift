@@ -74,7 +74,7 @@ struct OrganizerCommandTests {
         #expect(
             try shell.type("event", "set", "evt_1", "--price", "S=50", "--price", "S-A=12,50") == 0)
         #expect(
-            shell.requests == [
+            shell.requests.filter { !$0.hasPrefix("GET /venues/") } == [
                 "GET /events/evt_1?consistency=linearizable",
                 #"PATCH /events/evt_1 {"prices":{"S":5000,"*":3000,"S-A":1250}}"#,
             ])

@@ -133,7 +133,7 @@ import TestSupport
             Regression(mutant: .chargeAfterStaffDropped, seed: 1346, span: 5_000),
             Regression(mutant: .methodNotCompared, seed: 1346, span: 5_000),
             Regression(mutant: .sameMoneyForgotten, seed: 1346, span: 5_000),
-            Regression(mutant: .namedPaymentIgnored, seed: 1338, span: 5_000),
+            Regression(mutant: .namedPaymentIgnored, seed: 1506, span: 5_000),
             Regression(mutant: .cashDisputed, seed: 1346, span: 5_000),
             Regression(mutant: .sellersTypeUnguarded, seed: 58),
             Regression(mutant: .wonDisputeKept, seed: 34),

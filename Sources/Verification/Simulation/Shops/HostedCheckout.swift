@@ -158,11 +158,16 @@ extension ObserveRefund {
 /// Checks the orders with which `HostedCheckout`'s reports of charges were answered.
 struct ChargeCheck {
     private(set) var violations: [Violation] = []
-    /// The refunds that staff have tried to settle as the same money.
-    private let reviewed: Set<RefundID>
+    /// The payments with a refund that staff have tried to settle as the same money. That may be
+    /// a refund that a won dispute has renewed.
+    private var reviewed: Set<PaymentID> = []
 
     init(_ history: NodeHistory) {
-        reviewed = history.sameMoneyRefunds
+        let settled = history.sameMoneyRefunds
+        for call in history.calls where !settled.isEmpty {
+            guard case .outcome(.order(let order, _))? = call.answer else { continue }
+            reviewed.formUnion(order.openRefunds.filter { settled.contains($0.id) }.map(\.payment))
+        }
         // For each payment and charge, when the shop was first told to return the money.
         var refused: [String: UInt64] = [:]
         let reports = history.calls.compactMap { call -> (SettlePayment, NodeHistory.Call)? in
@@ -194,7 +199,7 @@ struct ChargeCheck {
         let paid = order.payments.filter { $0.status == .succeeded }
         let own = paid.filter { $0.reference == report.reference }
         // After a review, the first payment also shows the reference of the second.
-        if own.count == 2, own.contains(where: { reviewed.contains($0.id.refund) }) { return }
+        if own.count == 2, own.contains(where: { reviewed.contains($0.id) }) { return }
         // Without the flag, a second charge is the shop's own to return.
         let mayBeMissing =
             report.refundsIfUnused == nil

@@ -181,6 +181,7 @@ def test_seats_sell_while_the_drawing_fails_or_hangs(browser, cluster):
             page.route("**/drawing", answer)
             enter(page, cluster, event)
             page.get_by_text("This plan is simplified").wait_for()
+            # Safe to skip: only the last answer hangs, and can still arrive.
             if hanging:
                 hanging[0].fallback()
                 expect(page.locator(".simplified")).to_have_count(0)
