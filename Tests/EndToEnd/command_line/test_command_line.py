@@ -98,6 +98,8 @@ def test_the_guides_commands_work_with_the_variables(cluster: Cluster, tmp_path:
     seats = [f"{row},{seat}\n" for row in ("Stalls,A", "Stalls,B", "Balcony,A")
              for seat in range(1, 25)]
     (tmp_path / "hall.csv").write_text("section,row,seat\n" + "".join(seats))
+    priced = "".join(f"{seat.strip()},{45 if 'Stalls' in seat else 30}\n" for seat in seats)
+    (tmp_path / "seats.csv").write_text("section,row,seat,price\n" + priced)
     setup = guide.split("```sh\n")[1].split("```")[0]
     lines = re.findall(r"\| `(holdfast (?:venue (?!draw)|event |order list)[^`]*)`", guide)
     assert len(lines) > 15

@@ -139,6 +139,19 @@ extension Books {
         disputes[id, default: [:]][dispute.reference] = dispute
     }
 
+    /// Once two payments are known to be one charge, a dispute that was won is won for both.
+    mutating func shareWonDisputes(_ report: ObserveRefund, _ inventory: Inventory) {
+        guard let second = refunds[report.refund].flatMap({ inventory.payment($0.payment) }),
+            let first = inventory.order(second.order)?.payments.first(where: {
+                payments[$0.id]?.lackedReference == true && $0.reference == second.reference
+            })
+        else { return }
+        for (reference, dispute) in disputes[second.id] ?? [:] where dispute.status == .won {
+            disputes[first.id, default: [:]][reference] = dispute
+        }
+        touch(second.order)
+    }
+
     func chargedBack(of payment: PaymentID) -> Int64 {
         disputes[payment, default: [:]].values.reduce(0) {
             $0 + ($1.status == .lost ? $1.amount : 0)

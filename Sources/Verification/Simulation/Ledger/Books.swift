@@ -200,6 +200,7 @@ struct Books {
         case (.observeRefund(let report), .done), (.observeRefund(let report), .paidOut),
             (.observeRefund(let report), .payout):
             take(report, by: key, owed, in: entry)
+            if report.method == ObserveRefund.sameMoney { shareWonDisputes(report, inventory) }
             if case .payout(let answer, _) = outcome { check(answer, to: report) }
         case (.observeDispute(let report), .done), (.observeDispute(let report), .feature):
             take(report, inventory)
