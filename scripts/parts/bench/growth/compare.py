@@ -133,6 +133,10 @@ class Comparison:
             self.table.row(title, mark="missing")
         elif self.has_clock:
             costs = self.cheapest(lambda seller: measure(sample, seller))
+            if marks.of_request(*costs):
+                # All repetitions take only milliseconds, so one burst of other work can cover them.
+                time.sleep(2)
+                costs = self.cheapest(lambda seller: measure(sample, seller))
             cells = [f"{one.ms:.2f} ms, {one.bytes} B{' and more' * one.has_more}" for one in costs]
             self.table.row(title, cells, marks.of_request(*costs))
         else:
