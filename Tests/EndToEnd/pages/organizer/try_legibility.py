@@ -41,7 +41,7 @@ def priced_rows(cluster, count):
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_no_price_is_red_and_colour_blind_buyers_tell_all_apart(browser, cluster, scheme):
     with open_event(browser, cluster, priced_rows(cluster, 6), color_scheme=scheme) as buyer:
-        signs = buyer.locator(".legend [class*=price-]")
+        signs = buyer.locator(".legend .sign[style]")
         expect(signs).to_have_count(6)
         hues = [colorsys.rgb_to_hsv(*colour_of(sign))[0] * 360 for sign in signs.all()]
         assert all(40 < hue < 300 for hue in hues), hues
@@ -56,7 +56,7 @@ def test_no_price_is_red_and_colour_blind_buyers_tell_all_apart(browser, cluster
 def test_each_of_twelve_prices_has_a_sign_of_its_own(browser, cluster):
     with open_event(browser, cluster, priced_rows(cluster, 12)) as buyer:
         buyer.locator("canvas.whole").wait_for()
-        assert buyer.locator(".legend li:has([class*=price-])").all_inner_texts() == [
+        assert buyer.locator(".legend li:has(.sign[style])").all_inner_texts() == [
             f"€{price}" for price in range(10, 70, 5)]
 
 
