@@ -4,6 +4,7 @@
 package import Inventory
 package import Primitives
 package import Raft
+package import Wire
 
 /// The settings of a node's core. Limits are per node.
 package struct NodeCoreConfiguration: Equatable, Sendable {
@@ -93,6 +94,7 @@ package struct NodeCoreConfiguration: Equatable, Sendable {
     package var coldOrders = ColdOrderLimits()
     /// Hashes of the settings that all members should share. Peers compare them with their own.
     package var settingDigests: [UInt64] = []
+    package var keys = InstalledKeys()
 
     /// The feature level that this node may use. Set it lower than the program's own if a return to
     /// an earlier version must stay possible.

@@ -60,6 +60,7 @@ export const words = {
     files_damaged: "Knoten # hat eine beschädigte Datei",
     disk_full: "Knoten # geht der Plattenplatz aus",
     log_stalled: "Die Platte von Knoten # antwortet nicht",
+    keys_outdated: "Knoten # hat einen Wechsel der Schlüssel verpasst",
     clock_differs: "Die Uhr von Knoten # geht falsch",
     behind: "Knoten # gerät in Rückstand",
     payments_failing: "Zahlungen funktionieren nicht",

@@ -59,6 +59,7 @@ export const words = {
     disk_full: "Node # is running out of disk space",
     log_stalled: "Node #'s disk isn't responding",
     clock_differs: "Node #'s clock is wrong",
+    keys_outdated: "Node # has missed a change of keys",
     behind: "Node # is falling behind",
     payments_failing: "Payments don't work",
     mail_failing: "Buyers get no mail",

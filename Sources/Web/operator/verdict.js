@@ -41,6 +41,7 @@ const known = {
   disk_full: ["room", "A disk that fills up"],
   log_stalled: ["slow", "A disk that hangs"],
   clock_differs: ["clock", "Clocks disagree"],
+  keys_outdated: ["read", "Change the keys"],
   behind: ["slow", "Write-behind backlog"],
   settings_differ: ["read", "Problems"],
   refunds_blocked: ["refund", "Refunds due"],
@@ -52,7 +53,7 @@ const known = {
 const order = Object.keys(known);
 const ofOneNode = [
   "away", "member_down", "linkDown", "files_damaged", "disk_full", "log_stalled", "clock_differs",
-  "behind",
+  "keys_outdated", "behind",
 ];
 
 /** Of findings, the worst first: whether none of them needs somebody at once. */

@@ -54,6 +54,14 @@ private let logReportWithDoubt = LogReport(
     #expect(report.claim.standing == LogClaim.Standing(term: Term(6)))
 }
 
+private let installedKeys = InstalledKeys(version: 3, fingerprints: [9, 8])
+
+@Test func installedKeysOfProtocolElevenAreUnchanged() {
+    var writer = ByteWriter()
+    installedKeys.encode(into: &writer)
+    #expect(Hex.encode(writer.bytes) == "fd030000000200" + "0800000000000000" + "0900000000000000")
+}
+
 @Test(
     arguments: [nil, MemoryReport(headroom: .scarce, spareBytes: 7)],
     [nil, LogReport(LogClaim(last: .zero)), logReport, logReportWithStanding, logReportWithDoubt])
@@ -61,7 +69,8 @@ func gossipKeepsEachOfItsOptionalParts(memory: MemoryReport?, log: LogReport?) t
     let gossip = Gossip(
         state: StateDigest(index: .zero, digest: 1),
         memberList: MemberList(sentAt: .zero, index: .zero, members: []), memory: memory,
-        settings: settings, log: log)
+        settings: settings, log: log,
+        keys: log?.claim.isInDoubt == false ? nil : installedKeys)
     let seed = FrameSeed(cluster: ClusterID(1), group: .first)
     var bytes = [UInt8]()
     var reader = FrameReader(seed: seed)

@@ -253,6 +253,8 @@ def test_a_machine_that_is_down_is_left_out_of_a_renewal_and_caught_up(
         assert status_with(first, "leaked", 2) == "401"
     finally:
         third = network.switch_on(3)
+    wait_until(lambda: "keys_outdated" in first.run("curl -s 10.0.0.1:8101/health"), "the alarm")
+    assert [status_with(first, key, 3) for key in ("leaked", "tickets/seller-key")] == ["401", "503"]
     first.run("holdfast-install tickets")
     assert "renewed" in third.run(served)
     assert status_with(first, "leaked", 3) == "401"

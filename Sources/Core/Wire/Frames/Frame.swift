@@ -33,10 +33,12 @@ package struct Gossip: Hashable, Sendable {
     package var settings: SharedSettings?
     /// Nil before protocol 9.
     package var log: LogReport?
+    /// Nil before protocol 11.
+    package var keys: InstalledKeys?
     package init(
         state: StateDigest, space: Headroom = .ample, featureLevel: FeatureLevel = .current,
         memberList: MemberList? = nil, memory: MemoryReport? = nil,
-        settings: SharedSettings? = nil, log: LogReport? = nil
+        settings: SharedSettings? = nil, log: LogReport? = nil, keys: InstalledKeys? = nil
     ) {
         self.state = state
         self.space = space
@@ -45,6 +47,7 @@ package struct Gossip: Hashable, Sendable {
         self.memory = memory
         self.settings = settings
         self.log = log
+        self.keys = keys
     }
 }
 

@@ -39,6 +39,7 @@ package struct FrameEncoder: Sendable {
             list.encode(into: &writer)
             gossip.settings?.encode(into: &writer)
             gossip.log?.encode(into: &writer)
+            gossip.keys?.encode(into: &writer)
             guard let memory = gossip.memory else { return }
             writer.u8(memory.headroom.rawValue)
             writer.u64(UInt64(memory.spareBytes))

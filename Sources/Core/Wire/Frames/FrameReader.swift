@@ -157,9 +157,9 @@ extension Gossip {
         var gossip = Gossip(
             state: StateDigest(index: index, digest: digest), space: space,
             featureLevel: featureLevel, memberList: memberList)
-        // Later protocols have added optional parts, in this order: the settings and the log's
-        // report, which each begin with a tag, and the report of memory, which begins with its
-        // headroom.
+        // Later protocols have added optional parts, in this order: the settings, the log's report
+        // and the keys, which each begin with a tag, and the report of memory, which begins with
+        // its headroom.
         guard reader.remaining > 0 else { return gossip }
         var next = try reader.u8()
         if next == SharedSettings.tag {
@@ -171,6 +171,12 @@ extension Gossip {
         if next == LogReport.tag {
             guard let log = try LogReport.decode(from: &reader) else { return nil }
             gossip.log = log
+            guard reader.remaining > 0 else { return gossip }
+            next = try reader.u8()
+        }
+        if next == InstalledKeys.tag {
+            guard let keys = try InstalledKeys.decode(from: &reader) else { return nil }
+            gossip.keys = keys
             guard reader.remaining > 0 else { return gossip }
             next = try reader.u8()
         }

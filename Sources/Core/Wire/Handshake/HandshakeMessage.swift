@@ -27,7 +27,8 @@ package struct ProtocolVersionRange: Hashable, Sendable, CustomStringConvertible
     package static let withLogReports: UInt8 = 9
     /// Gossip also has the sender's standing in elections.
     package static let withStandings: UInt8 = 10
-    /// A standing also describes its node's doubt, and `hasLed` outlasts the term.
+    /// A standing also describes its node's doubt, and `hasLed` outlasts the term. Gossip also has
+    /// the keys that the installer gave the sender.
     package static let withDoubts: UInt8 = 11
 
     /// The versions that Holdfast 0.1 speaks.

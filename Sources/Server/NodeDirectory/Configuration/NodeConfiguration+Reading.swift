@@ -17,6 +17,9 @@ extension NodeConfiguration {
     static let secretBytesMin = 16
     /// A data directory has a node if it contains this file.
     package static let identityFileName = "identity"
+    /// The keys' version is in a file beside the configuration, whose name gets this suffix. It
+    /// isn't a setting, because earlier versions refuse unknown settings.
+    package static let keysVersionSuffix = ".keys"
 
     /// Reads and validates a configuration file. The files that it names are opened read-only.
     package init(file: String) throws(ConfigurationError) {
@@ -63,6 +66,14 @@ extension NodeConfiguration {
         try root.finish()
         try check(root)
         deriveSettings()
+        core.keys = InstalledKeys(
+            version: Self.keysVersion(in: try? contents(path + Self.keysVersionSuffix)),
+            fingerprints: api.keys.map { InstalledKeys.fingerprint(of: $0.digest) })
+    }
+
+    /// Reads the number that `holdfast-install` gave to the keys. It is 0 without such a file.
+    package static func keysVersion(in file: [UInt8]?) -> UInt32 {
+        UInt32(String(decoding: file ?? [], as: UTF8.self).filter { !$0.isWhitespace }) ?? 0
     }
 
     // MARK: optional settings

@@ -107,6 +107,7 @@ final class Node {
     @exclusivity(unchecked) var day: DayRecorder
     /// The digest of the issued API keys, as last sent to the request handlers.
     var sharedKeysDigest: UInt64 = 0
+    var sharedKeyStanding = KeyStanding.current
     /// The view that the request handlers have, and when it was last brought up to date.
     var sharedView = ClusterView()
     var viewSharedAt = MonotonicTime.zero

@@ -74,6 +74,7 @@ struct SendQueue {
             if version < ProtocolVersionRange.withSharedSettings { gossip.settings = nil }
             if version < ProtocolVersionRange.withLogReports { gossip.log = nil }
             if version < ProtocolVersionRange.withDoubts { gossip.log?.limitToProtocol10() }
+            if version < ProtocolVersionRange.withDoubts { gossip.keys = nil }
             if version < ProtocolVersionRange.withStandings { gossip.log?.claim.standing = nil }
             return appendUrgent { [encoder] in encoder.encode(gossip, sentAt: sentAt, into: &$0) }
         case .health(let report):

@@ -19,6 +19,7 @@ enum HandlerMessage: Sendable {
     case leads(NodeID)
     case paymentForm(PaymentForm)
     case keys(Keyring)
+    case keyStanding(KeyStanding)
     case view(ClusterView)
     case announceEnd(in: Milliseconds)
     case drain
@@ -49,6 +50,7 @@ final class HandlerLink: HandlerInterface {
     func leaderDidChange(_ leader: NodeID) { outgoing.append(.leads(leader)) }
     func learn(_ form: PaymentForm) { outgoing.append(.paymentForm(form)) }
     func learn(_ keyring: Keyring) { outgoing.append(.keys(keyring)) }
+    func learn(_ standing: KeyStanding) { outgoing.append(.keyStanding(standing)) }
     func learn(_ view: ClusterView) { outgoing.append(.view(view)) }
     func announceEnd(in delay: Milliseconds) { outgoing.append(.announceEnd(in: delay)) }
     func drain() { outgoing.append(.drain) }
@@ -80,6 +82,7 @@ extension RequestHandler {
         case .leads(let leader): leaderDidChange(leader)
         case .paymentForm(let form): learn(form)
         case .keys(let keyring): learn(keyring)
+        case .keyStanding(let standing): learn(standing)
         case .view(let view): learn(view)
         case .announceEnd(let delay): announceEnd(in: delay)
         case .drain: drain()

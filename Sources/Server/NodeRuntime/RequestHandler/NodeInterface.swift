@@ -43,6 +43,7 @@ protocol HandlerInterface: AnyObject {
     func learn(_ form: PaymentForm)
     /// The keys that the cluster has issued.
     func learn(_ keyring: Keyring)
+    func learn(_ standing: KeyStanding)
     /// The current term and the correction of this machine's clock.
     func learn(_ view: ClusterView)
     /// The node will drain after this delay. `/readyz` reports that at once, and after half of the

@@ -2,7 +2,7 @@ import API
 import HTTPConnections
 import HTTPProtocol
 package import Inventory
-import NodeCore
+package import NodeCore
 import Primitives
 import SystemIO
 
@@ -11,6 +11,8 @@ import SystemIO
 /// configuration file.
 struct HandlerKeys {
     fileprivate var keyring = Keyring()
+    /// Whether the keys in the configuration file are still the cluster's.
+    fileprivate var standing = KeyStanding.current
     /// The API key of each open stream, by its connection's slot, so that revoking a key ends its
     /// streams. The entry of a stream that has ended stays until a later stream replaces it.
     fileprivate var streams: [Int: (response: ResponseSlot, key: KeyID)] = [:]
@@ -31,7 +33,7 @@ extension RequestHandler {
         _ head: RequestHead, keysAreCurrent: Bool = false, as tag: RequestTag? = nil
     ) -> RequestDecoder.Admission {
         decoder.admit(
-            head, as: tag, isUnderRepair: keys.keyring.repairKey != nil,
+            head, as: tag, isUnderRepair: keys.keyring.repairKey != nil, standing: keys.standing,
             random: { random.nextUInt128() },
             keys: {
                 KnownKeys(
@@ -46,6 +48,8 @@ extension RequestHandler {
         keys.checkAt = .zero
         endStreamsOfInvalidKeys()
     }
+
+    package func learn(_ standing: KeyStanding) { keys.standing = standing }
 
     /// Handles two kinds of answer that can't be sent at once. A request with an unknown key may
     /// have one that was issued a moment ago, so the core was only asked to catch up with the
@@ -126,6 +130,10 @@ extension Node {
     /// Passes the issued keys to the request handlers if they have changed. Call this before
     /// replies are delivered, so that no reply is newer than its handler's keys.
     func shareKeys(_ core: inout NodeCore) {
+        if core.keyStanding != sharedKeyStanding {
+            sharedKeyStanding = core.keyStanding
+            for handler in handlers { handler.learn(sharedKeyStanding) }
+        }
         let keyring = core.inventory.keyring
         guard keyring.digest != sharedKeysDigest else { return }
         sharedKeysDigest = keyring.digest

@@ -1,5 +1,5 @@
 import Inventory
-import NodeCore
+package import NodeCore
 package import Primitives
 import Raft
 import SaleChecks
@@ -12,6 +12,11 @@ import WriteAheadLog
 // A node stores its log, and one file for each shard (a part of the state). The driver is
 // `SimulationRun`, which restarts nodes that have ended.
 extension NodeCluster {
+    /// Changes the settings of a node's next start.
+    package func configure(_ id: NodeID, _ change: (inout NodeCoreConfiguration) -> Void) {
+        change(&self[id].configuration)
+    }
+
     /// Starts a node from its disk and files, in the same steps as a real start. If the log can't
     /// be opened, the node stays down and `logError` says why.
     package mutating func start(_ id: NodeID, tailEntriesMax: Int = .max) {

@@ -30,13 +30,15 @@ package final class RequestDecoder: Sendable {
     ///   - random: 128 bits that nobody can guess, different in each call.
     ///   - keys: those that the cluster has issued, besides those in the configuration.
     ///   - isUnderRepair: whether the cluster is being repaired after a restore.
+    ///   - standing: whether the keys in the configuration are still the cluster's.
     package func admit(
         _ head: RequestHead, as tag: RequestTag? = nil, isUnderRepair: Bool = false,
-        random: () -> UInt128, keys: () -> KnownKeys? = { nil }
+        standing: KeyStanding = .current, random: () -> UInt128, keys: () -> KnownKeys? = { nil }
     ) -> Admission {
         let requestID = tag ?? RequestTag(of: head, random: random)
         do {
-            let incoming = try incoming(for: head, requestID, isUnderRepair: isUnderRepair, keys)
+            let incoming = try incoming(
+                for: head, requestID, isUnderRepair: isUnderRepair, standing, keys)
             // An unconfirmed key is unknown here, but may have just been issued. It may also be a
             // stranger's guess, so it never gets a route's higher limit.
             let limit =
@@ -144,7 +146,7 @@ package final class RequestDecoder: Sendable {
 
     private func incoming(
         for head: RequestHead, _ requestID: RequestTag, isUnderRepair: Bool,
-        _ keys: () -> KnownKeys?
+        _ standing: KeyStanding, _ keys: () -> KnownKeys?
     ) throws(Problem) -> Incoming {
         switch router.route(head.method, head.path) {
         case .found(let endpoint, let parameter):
@@ -154,7 +156,7 @@ package final class RequestDecoder: Sendable {
             if configuration.groupCount > 1 {
                 try configuration.checkGroup(of: head, for: route, parameter)
             }
-            var credential = try credential(of: head, for: route, keys)
+            var credential = try credential(of: head, for: route, standing, keys)
             if isUnderRepair { try route.checkDuringRepair(credential) }
             // The key that repairs a restored cluster may act in a seller's name.
             if credential.isRepair { try credential.actForSeller(namedIn: head) }
@@ -175,7 +177,7 @@ package final class RequestDecoder: Sendable {
 
     /// Finds the request's key, and checks that it allows the call.
     private func credential(
-        of head: RequestHead, for route: Route, _ keys: () -> KnownKeys?
+        of head: RequestHead, for route: Route, _ standing: KeyStanding, _ keys: () -> KnownKeys?
     ) throws(Problem) -> Credential {
         let needsKey = configuration.needsKey(for: route)
         let isPublic = route.access == .open || (route.access == .monitoring && !needsKey)
@@ -189,7 +191,9 @@ package final class RequestDecoder: Sendable {
         if route.endpoint == .listProblems {
             // For `GET /health`, a key only adds details, so an unknown key is ignored. Confirming
             // it would need a leader, whose absence may be the very problem to report.
-            guard let key = configuration.key(text: text) else {
+            guard let key = configuration.key(text: text),
+                (try? standing.check(configured: key)) != nil
+            else {
                 return (try? keys()?.credential(of: text)) ?? Credential()
             }
             found = Credential(caller: .holder(of: key.name), role: key.role)
@@ -207,12 +211,13 @@ package final class RequestDecoder: Sendable {
         } else if let token = try signedToken(text, keys) {
             return try permit(token, toCall: route)
         } else if !text.isEmpty, let key = configuration.key(text: text) {
+            try standing.check(configured: key)
             found = Credential(caller: .holder(of: key.name), role: key.role)
         } else if configuration.openSales, Session.isToken(text) {
             let buyer = Buyer(user: Session.user(of: text), isSigned: false)
             return try permit(Credential(buyer: buyer), toCall: route)
         } else {
-            found = try issuedCredential(text, of: head, keys())
+            found = try issuedCredential(text, of: head, standing, keys())
             if found.isUnconfirmed { return found }
         }
         guard !needsKey || found.role.map(route.isOpen) == true else {
@@ -249,7 +254,7 @@ package final class RequestDecoder: Sendable {
     }
 
     private func issuedCredential(
-        _ text: ArraySlice<UInt8>, of head: RequestHead, _ keys: KnownKeys?
+        _ text: ArraySlice<UInt8>, of head: RequestHead, _ standing: KeyStanding, _ keys: KnownKeys?
     ) throws(Problem) -> Credential {
         if let keys, KnownKeys.mayHaveIssued(text) {
             if let credential = try keys.credential(of: text) { return credential }
@@ -260,7 +265,7 @@ package final class RequestDecoder: Sendable {
                 return Credential(isUnconfirmed: true)
             }
         }
-        throw Problem(.unauthenticated, "The API key is unknown.").with(.authenticate)
+        throw standing.refusal(ofUnknown: text)
     }
 
     /// Bodies are not decompressed, so `Content-Encoding` must not name a coding.

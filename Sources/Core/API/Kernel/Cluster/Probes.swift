@@ -79,8 +79,11 @@ extension Rendering {
         }
         if incoming.endpoint == .readiness {
             let reason =
-                status.isRemoved
-                ? "This node was removed from the cluster." : "This node is still catching up."
+                switch (status.isRemoved, isCaughtUp(status)) {
+                case (true, _): "This node was removed from the cluster."
+                case (false, false): "This node is still catching up."
+                case (false, true): "This node needs the current settings."
+                }
             let reasons = [reason] + status.impairments.map(\.detail)
             return isReady(status)
                 ? incoming.uncachedJSON(.probe, ("ready", status.impairments))
@@ -89,8 +92,12 @@ extension Rendering {
         return incoming.uncachedJSON(.clusterStatus, (status, configuration))
     }
 
-    /// Whether the node has caught up and is connected to a leader.
     private func isReady(_ status: StatusView) -> Bool {
+        isCaughtUp(status) && !status.impairments.contains(.keysOutdated)
+    }
+
+    /// Whether the node has caught up and is connected to a leader.
+    private func isCaughtUp(_ status: StatusView) -> Bool {
         guard status.leader != nil, let staleness else { return false }
         return staleness <= configuration.stalenessMax
     }
@@ -146,6 +153,7 @@ extension Impairment {
         case .logStalled: "log_stalled"
         case .clockDiffers: "clock_differs"
         case .filesDamaged: "files_damaged"
+        case .keysOutdated: "keys_outdated"
         }
     }
 
@@ -167,6 +175,8 @@ extension Impairment {
             "This node's clock differs from the other nodes'. It leads only if no other node can."
         case .filesDamaged:
             "A file on this node is damaged. Read the runbook before you restart the node."
+        case .keysOutdated:
+            "This node has missed a change of API keys. It leads only if no other node can."
         }
     }
 }

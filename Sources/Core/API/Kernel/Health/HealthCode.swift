@@ -61,6 +61,7 @@ extension Impairment {
         case .logClockAhead: "Follow \"The log's clock is ahead\" in the runbook."
         case .stateDisputed: "Delete nothing, and follow \"Divergence\" in the runbook."
         case .filesDamaged: "Follow \"Damaged files\" in the runbook."
+        case .keysOutdated: "Run `holdfast-install` again, without leaving its machine out."
         }
     }
 }

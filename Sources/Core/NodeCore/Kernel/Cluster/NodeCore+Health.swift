@@ -14,7 +14,8 @@
 // because no other could do better.
 //
 // A wrong clock only delays the campaign, because its node may be the only one that can win. Such a
-// leader does no harm, because its stamps follow the majority's clocks.
+// leader does no harm, because its stamps follow the majority's clocks. Outdated API keys
+// delay it in the same way (`NodeCore+InstalledKeys.swift`).
 //
 // A node halts if a majority agrees on a state that differs from its own, because even its reads
 // could be wrong.
@@ -26,12 +27,13 @@ import Raft
 struct HealthState: Sendable {
     var log = LogWatch()
     var digests: StateDigests
+    var keys = KeyWatch()
     fileprivate(set) var commits = CommitWatch()
     /// This node's log has taken too long to sync a write.
     fileprivate(set) var isLogStalled = false
     /// Members' states differ, and no majority is known to have the same state as this node.
     fileprivate(set) var isStateDisputed = false
-    /// Since when this node has had a wrong clock, and no other node as its leader.
+    /// Since when this node has had a wrong clock or outdated keys, and no other node as its leader.
     fileprivate var outvotedSince = MonotonicTime.zero
 
     /// - Parameter peers: the other voters.
@@ -89,12 +91,14 @@ extension NodeCore {
     /// clock, so that leader hears no quorum at all, and Raft deposes it anyway (CheckQuorum).
     mutating func updateEligibility() {
         let followsAnother = raft.leader != nil && !isLeading
-        if !clocks.isOutvoted || followsAnother { health.outvotedSince = now.monotonic }
-        var givesWay = clocks.isOutvoted && now.monotonic < health.outvotedSince + campaignDelay
+        let isLastChoice = clocks.isOutvoted || health.keys.standing.isOutdated
+        if !isLastChoice || followsAnother { health.outvotedSince = now.monotonic }
+        var givesWay = isLastChoice && now.monotonic < health.outvotedSince + campaignDelay
         // A planted bug, which only the simulator can switch on.
         plant(.wrongClockBarsOnlyCopy) { givesWay = clocks.isOutvoted }
         raft.eligibility = isFitToLead && !givesWay ? .full : .votesOnly
-        if isLeading, givesWay || health.isLogStalled || health.isStateDisputed {
+        if isLeading, givesWay && clocks.isOutvoted || health.isLogStalled || health.isStateDisputed
+        {
             raft.stepDown(effects: &raftEffects)
         }
     }
@@ -105,7 +109,7 @@ extension NodeCore {
             && clocks.mayBeginLeadership(at: now.monotonic)
     }
 
-    /// How long a node with a wrong clock leaves the election to the others: three timeouts.
+    /// How long a node that is the last choice leaves the election to the others: three timeouts.
     private var campaignDelay: Milliseconds {
         let ticks = 3 * configuration.raft.electionTicksMax
         return Milliseconds(Int64(ticks) * NodeCoreConfiguration.tick.rawValue)

@@ -95,6 +95,9 @@ struct PeerReports: Sendable {
     /// Ample if the peer has sent no report yet.
     func space(of peer: NodeID) -> Headroom { self[peer]?.space ?? .ample }
 
+    /// Nil also if the installer has never changed the peer's keys.
+    func keys(of peer: NodeID) -> InstalledKeys? { self[peer]?.keys }
+
     /// Nil also if the peer runs an older version.
     func memory(of peer: NodeID) -> MemoryReport? { self[peer]?.memory }
 }
@@ -173,6 +176,7 @@ extension NodeCore {
             health.digests.claim(gossip.state, by: peer.node)
             members.reports.record(gossip, from: peer.node, at: now.monotonic)
             agreeOnFeatureLevel(inLog: members.levelInLog)
+            compareKeys()
         }
     }
 
@@ -186,10 +190,12 @@ extension NodeCore {
         }
         members.lastGossipAt = now.monotonic
         agreeOnFeatureLevel(inLog: members.levelInLog)
+        compareKeys()
         effects.gossip = Gossip(
             state: StateDigest(index: appliedIndex, digest: inventory.digest), space: space.own,
             featureLevel: configuration.featureLevel, memberList: memberList, memory: memory.own,
-            settings: sharedSettings, log: logReport)
+            settings: sharedSettings, log: logReport,
+            keys: configuration.keys.isReported ? configuration.keys : nil)
     }
 
     /// Makes the next tick send gossip, because a peer may be waiting for news of this node's log.

@@ -89,6 +89,7 @@ extension NodeCore {
             case .disagreed, .undecided: return true
             case .agreed, .unknown: return false
             }
+        case .keysOutdated: return keyStanding.isOutdated
         // Only the host can detect this, and reports it in `hostImpairments`.
         case .filesDamaged: return false
         }
@@ -121,4 +122,6 @@ package enum Impairment: CaseIterable, Sendable {
     case logStalled
     case clockDiffers
     case filesDamaged
+    /// It has missed a change of the configured API keys.
+    case keysOutdated
 }

@@ -36,6 +36,7 @@ struct InstallPlan {
         } catch {
             throw CommandError(([error.reason] + edits).joined(separator: ". "))
         }
+        if request.newNode == nil { numberKeys() }
         if let restore = request.restore { try planStop(for: restore) }
         for (member, machine) in view.included where machine.version != request.version {
             warnings.append("\(member.host) has another version of the package than this machine")

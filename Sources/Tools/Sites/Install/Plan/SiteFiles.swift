@@ -14,6 +14,8 @@ struct SiteFiles {
     static let opened = "opened"
     /// Ends the names of the backups' folders off site. A restore with new secrets renews it.
     static let copySuffix = "copy-suffix"
+    /// Counts the installations that have changed the API keys.
+    static let keysVersion = "keys-version"
     static let backupSettings = "backup/holdfast-backup/settings"
     static let webhookSettings = "webhooks/holdfast-webhooks/settings"
     static let webhookSecret = "webhooks/holdfast-webhooks/secret"
@@ -63,7 +65,7 @@ struct SiteFiles {
 
     /// Where the folder has a machine's file. Nil if the file belongs to the machine alone.
     func place(of path: String, on id: Int) -> String? {
-        guard path != Machine.foundingRecord,
+        guard path != Machine.foundingRecord, path != Machine.keysVersion,
             let (folder, place) = places(on: id).first(where: { path.hasPrefix($0.folder) })
         else { return nil }
         let file = place + path.dropFirst(folder.count)
@@ -91,6 +93,7 @@ struct SiteFiles {
                 result[folder + name] = bytes
             }
         }
+        result[Machine.keysVersion] = files[Self.keysVersion]
         // Each machine copies its backup to a folder of its own at the remote.
         let suffix = files[Self.copySuffix]?.asText.filter { !$0.isWhitespace } ?? ""
         result[Service.backup.settings] = result[Service.backup.settings].map {

@@ -1,0 +1,39 @@
+import HTTPProtocol
+import NodeCore
+import Primitives
+import Wire
+
+// Checks a key on a node that may have missed a change of the configured keys. A caller gives up
+// after a 401, even if it has already taken a buyer's money. So a key that other nodes may know
+// gets 503, which makes edges and clients try the next node.
+
+extension KeyStanding {
+    /// Throws if the other nodes have revoked this key of the node's own file.
+    func check(configured key: APIKey) throws(Problem) {
+        guard case .outdated(let valid) = self,
+            !valid.contains(InstalledKeys.fingerprint(of: key.digest))
+        else { return }
+        throw .unknownKey
+    }
+
+    /// The refusal of a key that this node doesn't know.
+    func refusal(ofUnknown text: ArraySlice<UInt8>) -> Problem {
+        let detail: String
+        switch self {
+        case .current: return .unknownKey
+        case .unknown:
+            detail = "This node doesn't know the API key, and can't ask the others if it is new."
+        case .outdated(let valid):
+            let fingerprint = InstalledKeys.fingerprint(of: SHA256.digest(Array(text)))
+            guard valid.contains(fingerprint) else { return .unknownKey }
+            detail = "This node has missed a change of API keys. Try another node."
+        }
+        return Problem(.notReady, detail).with(.retryAfter(seconds: 1))
+    }
+}
+
+extension Problem {
+    fileprivate static var unknownKey: Problem {
+        Problem(.unauthenticated, "The API key is unknown.").with(.authenticate)
+    }
+}

@@ -1,0 +1,29 @@
+import CommandSupport
+import HTTPProtocol
+import NodeDirectory
+
+extension InstallPlan {
+    /// Gives changed API keys a higher version than the machines' keys have. A node that misses
+    /// this installation then learns from its peers that its keys are outdated.
+    ///
+    /// A machine that already has a lower version changes nothing, so its return restarts no other
+    /// node.
+    mutating func numberKeys() {
+        func keys(in file: [UInt8]?) -> Set<String>? {
+            let entries = try? ConfigurationText(file ?? [], at: "").settings.list("api_keys")
+            return entries.map { Set($0.compactMap { $0["sha256"]?.text?.lowercased() }) }
+        }
+        for (member, machine) in view.included {
+            let installed = NodeConfiguration.keysVersion(in: machine.files[Machine.keysVersion])
+            guard let former = keys(in: machine.files[Service.node.settings]),
+                former != keys(in: folder[SiteFiles.configuration(of: member.id)]),
+                installed >= NodeConfiguration.keysVersion(in: folder[SiteFiles.keysVersion])
+            else { continue }
+            folder[SiteFiles.keysVersion] = Array("\(UInt64(installed) + 1)\n".utf8)
+        }
+    }
+}
+
+extension Machine {
+    static let keysVersion = Service.node.settings + NodeConfiguration.keysVersionSuffix
+}
