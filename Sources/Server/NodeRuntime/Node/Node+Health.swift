@@ -101,8 +101,10 @@ extension Node {
         var findings = core.impairments.map {
             let affectsAllNodes = [.storageFull, .memoryFull, .logClockAhead, .stateDisputed]
                 .contains($0)
-            let mayBeTransient = [.overloaded, .logStalled, .writesStalled, .clockDiffers].contains(
-                $0)
+            // During an installation, the last node's keys are outdated until its restart.
+            let mayBeTransient = [
+                .overloaded, .logStalled, .writesStalled, .clockDiffers, .keysOutdated,
+            ].contains($0)
             return Finding(
                 code: $0.code,
                 detail: "\(affectsAllNodes ? "" : "\(node): ")\($0.detail) \($0.advice)",
@@ -129,7 +131,7 @@ extension Node {
         }
         // After `holdfast restore --repair`, the cluster has a repair key until the lost sales have
         // been repeated.
-        if core.inventory.keyring.repairKey != nil {
+        if core.isUnderRepair {
             let detail =
                 "Nothing is sold until the repair after the restore is finished. Run `holdfast "
                 + "order compare --apply` with the repair's key."

@@ -11,6 +11,8 @@ package import Primitives
 ///
 /// For example, joining a waiting room first counts as `queue` for the address, and then as `joins`
 /// for both the user and the address.
+///
+/// The key of the repair after a restore has no limits, because all shops wait until it is done.
 package struct CallQuotas: Sendable {
     /// One quota that a call counts against: the index of its limit, and its id in `CallBuckets`.
     typealias Charge = (limit: Int, quota: UInt64)
@@ -77,9 +79,9 @@ package struct CallQuotas: Sendable {
         _ operation: Operation, of incoming: Incoming, from peer: IPAddress?,
         at now: MonotonicTime
     ) -> Problem? {
-        guard case .write(let write) = operation, let calls = incoming.endpoint.callClass else {
-            return nil
-        }
+        guard case .write(let write) = operation, let calls = incoming.endpoint.callClass,
+            !incoming.isByRepair
+        else { return nil }
         if case .hold(let hold) = write {
             let user = incoming.name(ofUser: hold.user)
             // A till may name the same user for all its buyers, so a seller's hold doesn't record
@@ -197,7 +199,7 @@ package struct CallQuotas: Sendable {
 
     private func sender(of incoming: Incoming, at peer: IPAddress?) -> (CallerKind, [UInt8])? {
         switch incoming.caller {
-        case .holder(let name): (.key, Array(name.utf8))
+        case .holder(let name): incoming.isByRepair ? nil : (.key, Array(name.utf8))
         case .anonymous:
             peer.map {
                 (.address, incoming.head.client(at: $0, trusting: rules.trustedProxies).subscriber)

@@ -67,6 +67,8 @@ package struct Incoming: Sendable {
     /// Whether this node doesn't know the request's key, which may have just been issued. The node
     /// then catches up with the leader, and admits the request again.
     package var hasUnconfirmedKey: Bool { call.credential.isUnconfirmed }
+    /// Whether the caller has the key of the repair after a restore.
+    var isByRepair: Bool { call.credential.isRepair }
     var secret: String? { call.secret }
     /// Whether the caller's key has the role seller, organizer or admin.
     var isBySeller: Bool { role?.permits(.seller) ?? false }

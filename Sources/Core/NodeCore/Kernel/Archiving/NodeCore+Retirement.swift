@@ -11,6 +11,10 @@ import Raft
 import Wire
 
 extension NodeCore {
+    /// Whether a restored cluster still has the repair's lock. Nothing is archived or forgotten
+    /// meanwhile, because a show may have come of age since the backup, and have lost orders.
+    package var isUnderRepair: Bool { inventory.keyring.repairKey != nil }
+
     /// Proposes the next step of archiving or purging, if one is due. Waits while many rows are
     /// still to be written, because archiving a large event changes tens of thousands more.
     mutating func proposeRetirement(_ effects: inout Effects) {
@@ -18,7 +22,7 @@ extension NodeCore {
         // Only a leader has this time. If the clocks jump ahead, it follows only after an hour
         // (`RetirementClock`), so that a wrong time deletes nothing.
         guard let time = clocks.retirementTime(at: now.monotonic), raft.hasCommittedInTerm,
-            members.featureLevel.hasArchiving,
+            members.featureLevel.hasArchiving, !isUnderRepair,
             writeBehind.backlogRows <= configuration.writeBehindRowsMax / 4,
             let ages = agreedRetirement,
             let command = retirement.step(

@@ -21,10 +21,10 @@ extension NodeCore {
             // After a sudden jump, the log's clock may be wrong by this many seconds. So the feed's
             // changes are kept that much longer.
             let delay = clocks.feedDelay(at: now.monotonic).rawValue / 1_000
-            // While a member's settings are unknown, no change is forgotten for its age. The limit
-            // on the number of changes still applies.
-            step.feedSeconds =
-                areComplete ? UInt32(clamping: Int64(times.changeSeconds) + delay) : .max
+            // While a member's settings are unknown, and during a repair, no change is forgotten
+            // for its age. The limit on the number of changes still applies.
+            let seconds = UInt32(clamping: Int64(times.changeSeconds) + delay)
+            step.feedSeconds = areComplete && !isUnderRepair ? seconds : .max
         }
         let due = expiry.due(
             in: &inventory, for: step, by: clock.stamp(at: now.monotonic), members.featureLevel,
