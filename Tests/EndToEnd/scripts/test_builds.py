@@ -6,6 +6,7 @@ import shutil
 import pytest
 from cluster import ROOT
 from commands import attempt
+from first_build import make_first_build, start_and_stop
 from ports import reserve_base_port
 
 SWIFT = """#!/bin/sh
@@ -53,3 +54,15 @@ def test_a_scenario_shares_the_build_of_the_tests(first_build_of):
     *options, _, program = first_build_of("chaos/kill-leader --base-port PORT")
     assert program == "holdfast"
     assert first_build_of("scripts/test --all seeds")[: len(options)] == options
+
+
+@pytest.mark.slow
+def test_installing_a_client_causes_no_build_but_a_changed_source_does(tmp_path):
+    make_first_build(tmp_path)
+    (tmp_path / "Sources/Clients/python/build-by-pip").mkdir()
+    with reserve_base_port() as port:
+        for is_changed in (False, True):
+            shutil.rmtree(tmp_path / ".holdfast")
+            output = start_and_stop(tmp_path, "--nodes", 1, "--base-port", port)
+            assert ("Building" in output) == is_changed
+            (tmp_path / "Sources/New.swift").touch()
