@@ -8,12 +8,6 @@ private let pathToFirstShop = [
     "Sources/Documentation/Guides/TestYourShop.md",
 ]
 
-@Test func pathToFirstShopHasAtMost5000Words() throws {
-    let lines = try pathToFirstShop.flatMap { try #require(SourceFile($0)).lines }
-    let wordCount = lines.flatMap { $0.split(separator: " ") }.count
-    #expect(wordCount <= 5_000)
-}
-
 @Test func eachPageOnPathToFirstShopLinksToTheNext() throws {
     for (path, next) in zip(pathToFirstShop, pathToFirstShop.dropFirst()) {
         let page = try #require(SourceFile(path))

@@ -10,6 +10,7 @@ import tomllib
 import pytest
 from cluster import ROOT
 from commands import PROGRAMS, attempt, require, run
+from first_build import make_first_build, path_of_guide
 
 CLIENTS = ROOT / "Sources/Clients"
 GUIDE = (ROOT / "Sources/Documentation/Guides/TestYourShop.md").read_text()
@@ -62,13 +63,20 @@ def pip(*words):
     run(sys.executable, "-m", "pip", "--quiet", "--disable-pip-version-check", *words)
 
 
-def run_guide(folder, language, files, *command, **variables):
-    """Saves the blocks of "Test your shop" as these files, and runs them."""
-    blocks = re.findall(f"```{language}\n(.*?)```", GUIDE, re.S)
-    for name, block in zip(files, blocks, strict=True):
-        (folder / name).write_text(block)
-    path = f"{PROGRAMS}:{os.environ['PATH']}"
-    return run(*command, cwd=folder, env=os.environ | {"PATH": path} | variables)
+@pytest.fixture(scope="module")
+def run_guide(tmp_path_factory):
+    """Saves the blocks of "Test your shop" as files, and runs them with the first build."""
+    clone = tmp_path_factory.mktemp("clone")
+    make_first_build(clone)
+    path = path_of_guide(clone)
+
+    def save_and_run(folder, language, files, *command, **variables):
+        blocks = re.findall(f"```{language}\n(.*?)```", GUIDE, re.S)
+        for name, block in zip(files, blocks, strict=True):
+            (folder / name).write_text(block)
+        return run(*command, cwd=folder, env=os.environ | {"PATH": path} | variables)
+
+    return save_and_run
 
 
 def test_the_packages_have_the_version_of_the_program():
@@ -91,7 +99,8 @@ def test_pip_installs_from_a_git_url(python, hold_seats, tmp_path):
     assert hold_seats(*python, "shop.py") == "held"
 
 
-def test_pip_installs_a_typed_wheel_that_runs_the_guides_tests(python, hold_seats, tmp_path):
+def test_pip_installs_a_typed_wheel_that_runs_the_guides_tests(
+        python, hold_seats, run_guide, tmp_path):
     pip("wheel", "--wheel-dir", tmp_path, CLIENTS / "python")
     pip("--python", python[0], "install", "--no-index", *tmp_path.glob("holdfast_client-*.whl"))
     assert hold_seats(*python, "shop.py") == "held"
@@ -111,7 +120,8 @@ def test_the_python_file_works_as_a_copy(python, hold_seats, tmp_path):
     assert hold_seats(*python, "shop.py") == "held"
 
 
-def test_npm_installs_a_typed_tarball_that_runs_the_guides_test(node_project, hold_seats):
+def test_npm_installs_a_typed_tarball_that_runs_the_guides_test(
+        node_project, hold_seats, run_guide):
     require("npm", "npm")
     # A copy, so that an earlier build's files can't stand in for those of this one.
     source = node_project / "source"

@@ -2,16 +2,16 @@
 
 import contextlib
 import json
-import os
 import re
 import subprocess
 from urllib.request import urlopen
 
 import pytest
 from cluster import ROOT, wait_until
-from commands import PROGRAMS, require, run, running
+from commands import require, run, running
 from embedding import HALL, hold, map_in, seats
 from example_site import stand_in
+from first_build import make_first_build, shell_blocks
 from holdfast import HoldfastError
 from marionette import firefox
 from playwright.sync_api import expect
@@ -19,46 +19,58 @@ from ports import free_port
 from visit import visit
 
 GUIDE = (ROOT / "Sources/Documentation/Guides/OwnShop.md").read_text()
-DEV, SHOW, STRIPE, FLASK, NIGHT = re.findall(r"```sh\n([^`]+)", GUIDE)
-CLOCKS = re.findall(
-    r"```sh\n([^`]+)", (ROOT / "Sources/Documentation/Guides/TestYourShop.md").read_text())[-1]
+DEV, SHOW, STRIPE, FLASK, NIGHT = shell_blocks("OwnShop.md")
+_, CLOCKS, CLUSTER_UP, CLUSTER_FLASK, KILL, _ = shell_blocks("TestYourShop.md")
+# The later blocks run in the terminals of earlier ones.
+SECOND_TERMINAL = SHOW.partition("printf")[0]
+THIRD_TERMINAL = FLASK.partition("flask run")[0]
 NODE_COUNT = 3
 TO_ROW = [".list > summary", ".section > summary", ".section details > summary"]
 
 
+def replace_all(commands, replacements):
+    pattern = "|".join(map(re.escape, replacements))
+    return re.sub(pattern, lambda found: str(replacements[found[0]]), commands)
+
+
 @contextlib.contextmanager
-def example(command, port, **options):
+def example(command, port, clone):
     def address():
         with contextlib.suppress(OSError), urlopen(f"http://localhost:{port}", timeout=60) as got:
             return got.url
 
-    with running("bash", "-ec", re.sub(r"\b5000\b", str(port), command),
-                 cwd=ROOT, **options):
+    with running("bash", "-ec", command, cwd=clone):
         yield wait_until(address, "the shop")
+
+
+def type_for(cluster, command):
+    """Runs a guide's `scripts/cluster` for this cluster."""
+    run("bash", "-ec", f"{command.strip()} --dir {cluster.folder}", cwd=ROOT,
+        env=cluster.environment)
+
+
+@pytest.fixture(scope="module")
+def cluster(start_cluster):
+    """The first guide's cluster, but holds need a key, as in production."""
+    cluster = start_cluster(environment={"HOLDFAST_THEATRE": "yes"})
+    for config in cluster.folder.glob("node-*/config.json"):
+        closed = re.sub('(?<="open_sales": )true', 'false, "open_reads": true', config.read_text())
+        config.write_text(closed)
+    cluster.do("down")
+    return cluster
 
 
 @pytest.fixture(scope="module")
 def shop(cluster, tmp_path_factory):
-    """The example with three nodes, as in production."""
+    """The example with three nodes, started as in "Try a failover"."""
     port, folder = free_port(), tmp_path_factory.mktemp("shop")
-    for name, role in [("shop-key", "buyer"), ("seller-key", "seller")]:
-        issued = cluster.ask("POST", "/keys", {"name": name, "role": role})
-        (folder / name).write_text(issued["key"])
-    (folder / "hook-secret").write_text("whsec_" + "secret00" * 4)
-    settings = f'false, "open_reads": true, "cors_origins": ["http://localhost:{port}"]'
-    for config in cluster.folder.glob("node-*/config.json"):
-        config.write_text(re.sub('(?<="open_sales": )true', settings, config.read_text()))
-    cluster.do("down")
-    cluster.do("up")
-    flask = FLASK.replace(".holdfast-shop", str(folder))
-    flask = flask.replace("http://127.0.0.1:8101", f"'{' '.join(cluster.nodes)}'")
-    webhooks = [PROGRAMS / "holdfast", "webhooks", "--to", f"http://localhost:{port}/hooks",
-                "--secret-file", "hook-secret", "--key-file", "seller-key", "--cursor-file", "sent",
-                *(word for node in cluster.nodes for word in ("--url", node))]
-    with (stand_in(folder, f"http://127.0.0.1:{port}/stripe") as stripe,
-          example(flask.replace("http://127.0.0.1:8901", stripe), port) as url,
-          running(*webhooks, cwd=folder)):
-        yield url
+    type_for(cluster, CLUSTER_UP.replace("5000", str(port)))
+    with stand_in(folder, f"http://127.0.0.1:{port}/stripe") as stripe:
+        own = {"5000": port, ".holdfast-shop": folder, ".holdfast": cluster.folder,
+               "http://127.0.0.1:8901": stripe}
+        own |= {f"http://127.0.0.1:810{n}": url for n, url in enumerate(cluster.nodes, 1)}
+        with example(replace_all(THIRD_TERMINAL + CLUSTER_FLASK, own), port, ROOT) as url:
+            yield url
 
 
 @pytest.fixture
@@ -77,11 +89,11 @@ def dead_leader(cluster):
             cluster.ask("POST", "/cluster/transfer", {"to": "1"})
 
     wait_until(lambda: leads() or hand_over(), "node 1 to lead")
-    cluster.do("kill", "1")
+    cluster.do(*KILL.split()[1:])
     try:
         yield
     finally:
-        cluster.do("start", "1")
+        cluster.do("up")
         cluster.await_ready(1)
 
 
@@ -109,19 +121,19 @@ def test_the_guide_quotes_the_example():
 
 def test_the_guides_commands_start_a_shop_that_sells(browser, tmp_path):
     own = {name: free_port() for name in ("5000", "8101", "8901")}
-    own |= {".holdfast-shop": tmp_path, ".build/release": PROGRAMS}
     dev, show, stripe, flask, night, clocks = (
-        re.sub("|".join(map(re.escape, own)), lambda found: str(own[found[0]]), commands)
-        for commands in (f"{DEV.strip()} --port 8101", SHOW, STRIPE, FLASK, NIGHT, CLOCKS))
-    options = {"env": os.environ | {"PATH": f"{PROGRAMS}:{os.environ['PATH']}"}}
+        replace_all(commands, own) for commands in (
+            f"{DEV.strip()} --port 8101", SHOW, SECOND_TERMINAL + STRIPE, FLASK,
+            THIRD_TERMINAL + NIGHT, CLOCKS))
+    make_first_build(tmp_path)
     with contextlib.ExitStack() as stack:
         for commands in (dev, stripe):
             program = stack.enter_context(running(
-                "bash", "-ec", commands, stdout=subprocess.PIPE, **options,
+                "bash", "-ec", commands, stdout=subprocess.PIPE, cwd=tmp_path,
                 stderr=subprocess.STDOUT if commands == stripe else None))
             assert json.loads(program.stdout.readline())
-        run("bash", "-ec", show, **options)
-        shop = stack.enter_context(example(flask, own["5000"]))
+        run("bash", "-ec", show, cwd=tmp_path)
+        shop = stack.enter_context(example(flask, own["5000"], tmp_path))
         page = stack.enter_context(visit(browser, shop))
         log_in(page, "17")
         select_seats(page, shop + page.get_by_text("Lear").get_attribute("href"), 1, 2)
@@ -134,12 +146,11 @@ def test_the_guides_commands_start_a_shop_that_sells(browser, tmp_path):
         page.get_by_text("Pay 90.00 EUR").click()
         pay(page, "Debit that takes three days")
         page.get_by_text("waiting for your money").wait_for()
-        run("bash", "-ec", clocks)
+        run("bash", "-ec", clocks, cwd=tmp_path)
         page.get_by_text("is confirmed").wait_for()
         expect(page.locator("code")).to_have_count(2)
         await_text(page, shop, "is confirmed")
-        variables = flask.partition("flask run")[0]
-        assert run("bash", "-ec", variables + night, cwd=ROOT, **options) == ""
+        assert run("bash", "-ec", night, cwd=tmp_path) == ""
 
 
 def test_the_example_sells_in_chromium_while_the_leader_dies(browser, cluster, shop, event):
