@@ -154,13 +154,18 @@ function earlyRefusals(part?: Part): number[] {
   return part?.hold ? [400, 403, 413] : [400, 413];
 }
 
-/** A refused key or address says nothing about a part's state, so it is passed on. */
+/**
+ * A refused key or address says nothing about a part's state, so it is passed on. `also` lists
+ * further statuses that fail the part. With `{ evenOfKey: true }`, every refusal does.
+ */
 export function refusalFails<Result>(
-  part: number, call: Promise<Result>, also: number[] = [],
+  part: number, call: Promise<Result>, also: number[] | { evenOfKey?: boolean | undefined } = [],
 ): Promise<Result> {
+  const alsoFails = (status: number) =>
+    Array.isArray(also) ? also.includes(status) : also.evenOfKey;
   return call.catch((error: unknown) => {
     if (error instanceof Problem && error.code
-      && [402, 404, 409, 410, 422, ...also].includes(error.status)) {
+      && ([402, 404, 409, 410, 422].includes(error.status) || alsoFails(error.status))) {
       throw new Failure(error.code, part);
     }
     const isPaidByOther = error instanceof Unavailable && error.code === "idempotency_in_progress";
