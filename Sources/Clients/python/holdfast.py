@@ -6,12 +6,16 @@
 
 Each call repeats its request, unchanged, until a node answers or the time is up. Save `key` before
 you make the call, so that you can make it again after `OutcomeUnknown` or a crash.
+
+In `async def`, use `AsyncClient`, and `await` the same calls.
 """
 
 import _socket
 import atexit
 import base64
 import contextlib
+import contextvars
+import functools
 import hmac
 import http.client
 import ipaddress
@@ -27,9 +31,30 @@ import ssl
 import struct
 import threading
 import time
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import (
+    AsyncIterator,
+    Awaitable,
+    Callable,
+    Coroutine,
+    Iterable,
+    Iterator,
+    Mapping,
+    Sequence,
+)
 from dataclasses import dataclass
-from typing import Any, Literal, NamedTuple, NotRequired, Protocol, TypedDict, TypeVar, Unpack, cast
+from typing import (
+    Any,
+    Concatenate,
+    Literal,
+    NamedTuple,
+    NotRequired,
+    ParamSpec,
+    Protocol,
+    TypedDict,
+    TypeVar,
+    Unpack,
+    cast,
+)
 from urllib.parse import parse_qsl, quote, urlsplit
 
 ANSWER_SECONDS_MAX = 10.0
@@ -44,6 +69,7 @@ GROUPS_FRESH_SECONDS = 5.0
 WEBHOOK_AGE_SECONDS_MAX = 300
 
 _Result = TypeVar("_Result")
+_Arguments = ParamSpec("_Arguments")
 # Common firewalls block a request without one.
 _USER_AGENT = "holdfast-python"
 _PENDING = "the payment provider hasn't answered yet"
@@ -1035,10 +1061,12 @@ class Client:
         body = _given(seat_ids=seat_ids, refund=refund)
         return cast(Order, self.call("POST", _path("orders", order_id, "cancel"), body).json)
 
-    def refund(self, order_id: str, *, key: str, amount: int) -> Order:
-        """Gives money back without cancelling a seat."""
+    def refund(self, order_id: str, *, key: str, amount: int,
+               payment_id: str | None = None) -> Order:
+        """Gives money back without cancelling a seat. By default, the newest payment refunds."""
+        body = {"amount": amount, **_given(payment_id=payment_id)}
         path = _path("orders", order_id, "refunds")
-        return cast(Order, self.call("POST", path, {"amount": amount}, key=key).json)
+        return cast(Order, self.call("POST", path, body, key=key).json)
 
     def reissue(self, order_id: str, *, key: str, **fields: Unpack[ReissueFields]) -> Order:
         """Returns a new order for the same seats. The old ticket codes stop working."""
@@ -1297,6 +1325,187 @@ class Client:
                 cancel()
 
 
+def _as_coroutine(
+    method: Callable[Concatenate[Client, _Arguments], _Result],
+) -> Callable[Concatenate["AsyncClient", _Arguments], Coroutine[Any, Any, _Result]]:
+    @functools.wraps(method)
+    async def call(self: "AsyncClient", /, *arguments: _Arguments.args,
+                   **keywords: _Arguments.kwargs) -> _Result:
+        return await _Job().run(lambda: method(self._client, *arguments, **keywords))
+
+    return call
+
+
+class AsyncClient:
+    """`Client` for asyncio. Tasks and event loops can share a client, and it needs no closing.
+
+    Each call runs `Client`'s code on a thread of its own. A pool of threads would let calls that
+    wait for the cluster hold up other work.
+
+    A cancelled call closes its connection, and makes no further attempt. Its request may have
+    taken effect, as after `OutcomeUnknown`.
+    """
+
+    def __init__(self, nodes: Sequence[str], api_key: str | None = None, *,
+                 timeout: float = 30, strict: bool = False, clock: Clock | None = None) -> None:
+        self._client = _JobClient(nodes, api_key, timeout=timeout, strict=strict, clock=clock)
+        self._client._clock = clock or _JobClock()
+
+    begin_session = _as_coroutine(Client.begin_session)
+    event = _as_coroutine(Client.event)
+    seat_map = _as_coroutine(Client.seat_map)
+    waiting_room = _as_coroutine(Client.waiting_room)
+    join_queue = _as_coroutine(Client.join_queue)
+    queue_ticket = _as_coroutine(Client.queue_ticket)
+    hold = _as_coroutine(Client.hold)
+    read_hold = _as_coroutine(Client.read_hold)
+    live_holds = _as_coroutine(Client.live_holds)
+    change = _as_coroutine(Client.change)
+    release = _as_coroutine(Client.release)
+    payment_form = _as_coroutine(Client.payment_form)
+    buy = _as_coroutine(Client.buy)
+    report_payment = _as_coroutine(Client.report_payment)
+    report_refund = _as_coroutine(Client.report_refund)
+    report_payout = _as_coroutine(Client.report_payout)
+    report_dispute = _as_coroutine(Client.report_dispute)
+    ledger = _as_coroutine(Client.ledger)
+    owed_refunds = _as_coroutine(Client.owed_refunds)
+    order = _as_coroutine(Client.order)
+    event_orders = _as_coroutine(Client.event_orders)
+    user_orders = _as_coroutine(Client.user_orders)
+    change_order = _as_coroutine(Client.change_order)
+    cancel = _as_coroutine(Client.cancel)
+    refund = _as_coroutine(Client.refund)
+    reissue = _as_coroutine(Client.reissue)
+    admit = _as_coroutine(Client.admit)
+    check_out = _as_coroutine(Client.check_out)
+    attendance = _as_coroutine(Client.attendance)
+    find_tickets = _as_coroutine(Client.find_tickets)
+    groups = _as_coroutine(Client.groups)
+    read_all = _as_coroutine(Client.read_all)
+    erase = _as_coroutine(Client.erase)
+    call = _as_coroutine(Client.call)
+
+    async def changes(self, after: str = "", wait_seconds: int = 20) -> AsyncIterator[ChangePage]:
+        """Yields pages without end, as `Client.changes` does."""
+        pages = self._client.changes(after, wait_seconds)
+        while True:
+            yield await _Job().run(lambda: next(pages))
+
+
+class _Cancelled(BaseException):
+    """Ends a job's thread. It is no `Exception`, because `pay_refunds` goes on after those."""
+
+
+class _Job:
+    """Runs blocking code on a new thread, while a task waits for it.
+
+    The thread sends the task its outcome at the end. Before that, it may send awaitables, such as
+    a till's coroutines. The task awaits them itself, so they are cancelled with it.
+    """
+
+    def __init__(self) -> None:
+        import asyncio  # Here, so that a program with only a `Client` needn't load it.
+
+        self._loop = asyncio.get_running_loop()
+        self._message: asyncio.Future[Awaitable[Any] | _Outcome] = self._loop.create_future()
+        self._replies: queue.SimpleQueue[_Outcome] = queue.SimpleQueue()
+        self.is_abandoned = threading.Event()
+        self.attempt: _Attempt | None = None
+
+    async def run(self, work: Callable[[], _Result]) -> _Result:
+        try:
+            # With the task's context, a log line of a retry keeps the ids of your trace.
+            _spawn(contextvars.copy_context().run, self._work, work)
+            while not isinstance(message := await self._message, _Outcome):
+                self._message = self._loop.create_future()
+                try:
+                    self._replies.put(_Outcome(await message))
+                except Exception as error:
+                    self._replies.put(_Outcome(error=error))
+            return cast(_Result, message.unwrap())
+        finally:
+            self.is_abandoned.set()
+            self._replies.put(_Outcome(error=_Cancelled()))
+            if self.attempt:
+                self.attempt.give_up(_CANCELLED)
+
+    # The following methods run on the job's thread.
+
+    def stop_if_cancelled(self) -> None:
+        # `Task.cancel` marks the future at once, while a busy loop resumes `run` only later.
+        if self._message.cancelled() or self.is_abandoned.is_set():
+            raise _Cancelled
+
+    def call_back(self, method: Callable[..., object], *arguments: object) -> object:
+        """Calls a method of the user's, which may be a coroutine."""
+        self.stop_if_cancelled()
+        result = method(*arguments)
+        if not isinstance(result, Awaitable):
+            return result
+        try:
+            self._send(result)
+            return self._replies.get().unwrap()
+        finally:
+            if isinstance(result, Coroutine):
+                result.close()  # Otherwise Python warns if the task was cancelled before it began.
+
+    def _work(self, work: Callable[[], object]) -> None:
+        _this_thread.job = self
+        try:
+            outcome = _Outcome(work())
+        except BaseException as error:
+            outcome = _Outcome(error=error)
+        with contextlib.suppress(_Cancelled):
+            self._send(outcome)
+
+    def _send(self, message: "Awaitable[Any] | _Outcome") -> None:
+        def deliver() -> None:
+            if not self._message.done():
+                self._message.set_result(message)
+
+        try:
+            self._loop.call_soon_threadsafe(deliver)
+        except RuntimeError:  # The loop is closed.
+            raise _Cancelled from None
+
+
+class _Outcome(NamedTuple):
+    result: object = None
+    error: BaseException | None = None
+
+    def unwrap(self) -> object:
+        if self.error is not None:
+            raise self.error
+        return self.result
+
+
+class _ThisThread(threading.local):
+    job: _Job
+
+
+_this_thread = _ThisThread()
+
+
+class _JobClient(Client):
+    """A client whose attempts end when the thread's job is cancelled."""
+
+    def _await(self, attempt: "_Attempt", seconds: float,
+               others: list["_Node"]) -> "Answer | _Failure":
+        job = _this_thread.job
+        # In this order, a cancellation either finds the attempt, or is seen here.
+        job.attempt = attempt
+        job.stop_if_cancelled()
+        answer = super()._await(attempt, seconds, others)
+        job.stop_if_cancelled()  # The node isn't at fault, and there is no retry to log.
+        return answer
+
+
+class _JobClock(Clock):
+    def sleep(self, seconds: float) -> None:
+        _this_thread.job.is_abandoned.wait(seconds)
+
+
 class _Node(NamedTuple):
     """One address of a listed name. The certificate must still be valid for the name."""
 
@@ -1360,7 +1569,8 @@ class _Attempt:
                 UnicodeDecodeError) as error:
             # Not `repr`, which may quote the answer.
             self.give_up(f"{type(error).__name__}: {error}")
-            pool.close(self.node)  # Its other connections have probably died too.
+            if self._reason != _CANCELLED:
+                pool.close(self.node)  # Its other connections have probably died too.
             return _Failure(self._reason, was_sent=self._link is not None)
         finally:
             self.give_up("the call has ended")
@@ -1682,7 +1892,7 @@ class _Silence:
 
 # A program may make a client for each buyer, and each shouldn't have to find out again.
 _SHARED_SILENCE = _Silence()
-_SILENT = "the node is silent"
+_SILENT, _CANCELLED = "the node is silent", "the call is cancelled"
 
 
 def sign_token(secret: str, *, kid: str, user_id: str, seconds: int = 3600,

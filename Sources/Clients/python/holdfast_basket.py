@@ -6,13 +6,15 @@ saved before it begins and can be repeated, so another call continues after a cr
 
 import contextlib
 import copy
+import functools
 import hashlib
 import json
 import re
-from collections.abc import Callable, Iterator
-from typing import Literal, NotRequired, Protocol, TypedDict, cast
+from collections.abc import Awaitable, Callable, Iterator
+from typing import Any, Literal, NotRequired, Protocol, TypeAlias, TypedDict, TypeVar, cast
 
 from holdfast import (
+    AsyncClient,
     Client,
     Hold,
     HoldfastError,
@@ -22,10 +24,13 @@ from holdfast import (
     PaymentFields,
     Problem,
     Unavailable,
+    _Job,
     _path,
 )
 
 Step = Literal["holding", "locking", "charging", "booking", "undoing", "sold", "undone"]
+_Result = TypeVar("_Result")
+_MaybeAwaitable: TypeAlias = _Result | Awaitable[_Result]
 _LOCK_SECONDS_MAX = 7 * 24 * 3600
 
 
@@ -86,6 +91,14 @@ class Till(Protocol):
         """Takes `amount`, unless it was taken for this `key` before. Returns the payment's id."""
 
 
+class AsyncTill(Protocol):
+    """A `Till` whose methods may be coroutines. The others run on the call's own thread."""
+
+    def load(self, key: str, /) -> _MaybeAwaitable[Sale | None]: ...
+    def save(self, sale: Sale, /) -> _MaybeAwaitable[None]: ...
+    def charge(self, sale: Sale, /) -> _MaybeAwaitable[str]: ...
+
+
 def sell_basket(client: Client, till: Till, basket: Basket, *, give_up: bool = False) -> Sale:
     """Returns a sale that is `sold` or `undone`. After an exception or a crash, call it again.
 
@@ -96,6 +109,29 @@ def sell_basket(client: Client, till: Till, basket: Basket, *, give_up: bool = F
         raise ValueError("this key belongs to another basket")
     _Seller(client, till, sale).run(give_up)
     return sale
+
+
+async def sell_basket_async(client: AsyncClient, till: AsyncTill, basket: Basket, *,
+                            give_up: bool = False) -> Sale:
+    """`sell_basket` for asyncio. After a cancellation, call it again."""
+    return await _run_async(sell_basket, client, till, basket, give_up=give_up)
+
+
+async def _run_async(function: Callable[..., _Result], client: AsyncClient, till: object,
+                     *arguments: object, **keywords: object) -> _Result:
+    job = _Job()
+    return await job.run(
+        lambda: function(client._client, _BlockingTill(job, till), *arguments, **keywords))
+
+
+class _BlockingTill:
+    """Makes an `AsyncTill` look like a `Till` to the job's thread."""
+
+    def __init__(self, job: _Job, till: object) -> None:
+        self._job, self._till = job, till
+
+    def __getattr__(self, name: str) -> Callable[..., Any]:
+        return functools.partial(self._job.call_back, getattr(self._till, name))
 
 
 def _new_sale(basket: Basket) -> Sale:

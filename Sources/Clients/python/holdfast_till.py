@@ -12,6 +12,7 @@ from typing import Any, Literal, NotRequired, Protocol, TypedDict, cast
 
 import holdfast_basket as baskets
 from holdfast import (
+    AsyncClient,
     Client,
     Hold,
     HoldfastError,
@@ -22,10 +23,19 @@ from holdfast import (
     Unavailable,
     _log,
 )
-from holdfast_basket import Basket, Declined, _Failure, _paid_by, _read_order, _refusal_fails
+from holdfast_basket import (
+    Basket,
+    Declined,
+    _Failure,
+    _MaybeAwaitable,
+    _paid_by,
+    _read_order,
+    _refusal_fails,
+    _run_async,
+)
 
-__all__ = ["Declined", "Purchase", "Record", "Refund", "Sale", "Till", "pay_refunds",
-           "take_payment"]
+__all__ = ["AsyncTill", "Declined", "Purchase", "Record", "Refund", "Sale", "Till", "pay_refunds",
+           "pay_refunds_async", "take_payment", "take_payment_async"]
 
 # JSON, with at least a `key`, a `kind`, a `revision` and `done`.
 Record = dict[str, Any]
@@ -89,6 +99,18 @@ class Till(Protocol):
         """The amount of each refund of this charge by its `key`, unless it has failed."""
 
 
+class AsyncTill(Protocol):
+    """A `Till` whose methods may be coroutines. The others run on the call's own thread."""
+
+    def load(self, key: str, /) -> _MaybeAwaitable[Record | None]: ...
+    def save(self, record: Record, /) -> _MaybeAwaitable[bool]: ...
+    def unfinished(self, kind: str, /) -> _MaybeAwaitable[list[Record]]: ...
+    def charge(self, sale: Sale, /) -> _MaybeAwaitable[str]: ...
+    def find_charge(self, sale: Sale, /) -> _MaybeAwaitable[str | None]: ...
+    def refund(self, refund: Refund, /) -> object: ...
+    def find_refunds(self, charge: str, /) -> _MaybeAwaitable[Mapping[str, int]]: ...
+
+
 def take_payment(client: Client, till: Till, purchase: Purchase | Basket | Record, *,
                  give_up: bool = False, recheck: bool = False) -> Sale:
     """Returns a sale that is `sold` or `undone`. Money that has bought nothing has gone back.
@@ -144,6 +166,18 @@ def pay_refunds(client: Client, till: Till) -> None:
     for_each(till.unfinished("payment"), lambda search: _return_late_charge(client, till, search))
     if errors:
         raise errors[0]
+
+
+async def take_payment_async(client: AsyncClient, till: AsyncTill,
+                             purchase: Purchase | Basket | Record, *,
+                             give_up: bool = False, recheck: bool = False) -> Sale:
+    """`take_payment` for asyncio. After a cancellation, call it again."""
+    return await _run_async(take_payment, client, till, purchase, give_up=give_up, recheck=recheck)
+
+
+async def pay_refunds_async(client: AsyncClient, till: AsyncTill) -> None:
+    """`pay_refunds` for asyncio."""
+    await _run_async(pay_refunds, client, till)
 
 
 def _return_late_charge(client: Client, till: Till, search: Record) -> None:

@@ -1149,8 +1149,10 @@ export class Client {
     return (await this.call<Order>("POST", pathOf("orders", orderId, "cancel"), { body })).json;
   }
 
-  /** Gives money back without cancelling a seat. */
-  refund(orderId: string, key: string, body: { amount: number }): Promise<Order> {
+  /** Gives money back without cancelling a seat. By default, the newest payment refunds. */
+  refund(
+    orderId: string, key: string, body: { amount: number; payment_id?: string },
+  ): Promise<Order> {
     return this.#json("POST", pathOf("orders", orderId, "refunds"), { body, key });
   }
 

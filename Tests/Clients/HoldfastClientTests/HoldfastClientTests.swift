@@ -89,6 +89,12 @@ func onlyAStrictClientPrefersStrictHandling(_ strict: Bool) async throws {
     #expect(rest.holder == Holder(name: "Ann"))
 }
 
+@Test func aRefundCanNameItsPayment() async throws {
+    let script = Script([answer(422)])
+    _ = try? await script.client().refund("ord_1", amount: 5, paymentID: "pay_1", key: "k")
+    #expect(script.requests.first?.body == Data(#"{"amount":5,"payment_id":"pay_1"}"#.utf8))
+}
+
 @Test func aWarningIsLoggedWithoutTheHoldsID() async throws {
     var warned = answer(200, hold)
     warned.warning = "ignored field"

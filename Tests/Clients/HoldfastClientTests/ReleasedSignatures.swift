@@ -14,6 +14,7 @@ private protocol ReleasedClient {
     func pay(for: String, token: String, key: String, holder: Holder?) async throws -> Order
     func order(_ id: String) async throws -> Order
     func cancel(_ order: String, seats: [String]?, refund: Int64?) async throws -> Order
+    func refund(_ order: String, amount: Int64, key: String) async throws -> Order
 }
 
 private protocol ReleasedHolder {

@@ -1,4 +1,6 @@
-"""Each test runs once with the client in Python, and once with the client in TypeScript."""
+"""Each test runs once with the client in Python, and once with the client in TypeScript.
+
+Among the slow tests, it also runs with Python's `AsyncClient`."""
 
 import contextlib
 import os
@@ -18,6 +20,7 @@ from wire import Server
 
 CLIENTS, HERE = ROOT / "Sources/Clients", Path(__file__).parent
 RELEASE = "b56d5e1f"
+ASYNCIO = pytest.param("asyncio", marks=pytest.mark.slow)
 
 
 @pytest.fixture(scope="module")
@@ -82,6 +85,8 @@ def start_driver(request, folder, tls, proxy_port):
 
     def start(language):
         command = [sys.executable, HERE / "driver.py"]
+        if language == "asyncio":
+            command.append("asyncio")
         if language == "typescript":
             command = ["node", HERE / "driver.mjs", request.getfixturevalue("compiled")]
         if language == "swift":
@@ -96,13 +101,13 @@ def start_driver(request, folder, tls, proxy_port):
     return start
 
 
-@pytest.fixture(scope="module", params=["python", "typescript"])
+@pytest.fixture(scope="module", params=["python", "typescript", ASYNCIO])
 def driver(request, start_driver):
     yield from start_driver(request.param)
 
 
 @pytest.fixture(scope="module", params=[
-    "python", "typescript", pytest.param("swift", marks=pytest.mark.slow)])
+    "python", "typescript", ASYNCIO, pytest.param("swift", marks=pytest.mark.slow)])
 def till_driver(request, start_driver):
     yield from start_driver(request.param)
 

@@ -1,7 +1,9 @@
 """Makes the calls that arrive on standard input with holdfast.py.
 
-support/remote.py has the protocol."""
+With the argument `asyncio`, it uses `AsyncClient`. support/remote.py has the protocol."""
 
+import asyncio
+import functools
 import inspect
 import itertools
 import json
@@ -63,13 +65,51 @@ class Till:
         return ask
 
 
+class AsyncTill(Till):
+    def __getattr__(self, name):
+        async def ask(value):
+            answer = await self.client.call("POST", f"/till/{name}", value)
+            if answer.json == "declined":
+                raise holdfast_basket.Declined
+            return answer.json
+
+        return ask
+
+
+class Awaited:
+    """An `AsyncClient` that looks like a `Client`. One event loop makes all calls."""
+
+    def __init__(self, *arguments, **options):
+        self.client = holdfast.AsyncClient(*arguments, **options)
+
+    def __getattr__(self, name):
+        method = getattr(self.client, name)
+        return functools.wraps(method)(lambda *words, **fields: wait(method(*words, **fields)))
+
+    def changes(self, *arguments):
+        pages = self.client.changes(*arguments)
+        while True:
+            yield wait(anext(pages))
+
+
+def wait(awaitable):
+    return asyncio.run_coroutine_threadsafe(awaitable, loop).result()
+
+
+def with_till(module, name, client, *arguments, **options):
+    if isinstance(client, Awaited):
+        function = getattr(module, f"{name}_async")
+        return wait(function(client.client, AsyncTill(client.client), *arguments, **options))
+    return getattr(module, name)(client, Till(client), *arguments, **options)
+
+
 SPECIAL_CALLS = {
     "changes": follow, "call": general,
-    "sellBasket": lambda client, basket, give_up: holdfast_basket.sell_basket(
-        client, Till(client), basket, give_up=give_up),
-    "takePayment": lambda client, purchase, recheck: holdfast_till.take_payment(
-        client, Till(client), purchase, recheck=recheck),
-    "payRefunds": lambda client: holdfast_till.pay_refunds(client, Till(client)),
+    "sellBasket": lambda client, basket, give_up: with_till(
+        holdfast_basket, "sell_basket", client, basket, give_up=give_up),
+    "takePayment": lambda client, purchase, recheck: with_till(
+        holdfast_till, "take_payment", client, purchase, recheck=recheck),
+    "payRefunds": lambda client: with_till(holdfast_till, "pay_refunds", client),
 }
 
 
@@ -88,12 +128,15 @@ def invoke(client, call, arguments):
 log = logging.handlers.BufferingHandler(capacity=1000)
 logging.getLogger("holdfast").addHandler(log)
 clients, clocks, output = {}, {}, threading.Lock()
+new_client = holdfast.Client
+if sys.argv[1:] == ["asyncio"]:
+    new_client, loop = Awaited, asyncio.new_event_loop()
+    threading.Thread(target=loop.run_forever, daemon=True).start()
 
 
 def make(name, nodes, api_key, timeout, is_time_still, strict):
     clocks[name] = StillClock() if is_time_still else None
-    clients[name] = holdfast.Client(nodes, api_key, timeout=timeout, strict=strict,
-                                    clock=clocks[name])
+    clients[name] = new_client(nodes, api_key, timeout=timeout, strict=strict, clock=clocks[name])
 
 
 def perform(number, name, call, arguments):

@@ -44,7 +44,12 @@ def test_a_signed_token_buys_and_only_an_organizer_refunds_its_order(connect, si
     order = buyer.do("buy", hold["hold_id"], "pay", {"payment_token": "tok_visa"})["order_id"]
     assert [one["order_id"] for one in buyer.do("userOrders", user)] == [order]
     expect(shop.attempt("refund", order, "r", {"amount": 100}), code="forbidden")
-    expect(connect(site.key).do("refund", order, "r", {"amount": 100}), refunded=100)
+    office = connect(site.key)
+    expect(office.do("refund", order, "r", {"amount": 100}), refunded=100)
+    own = office.do("order", order)["payment"]["payment_id"]
+    other = own[:-9] + "0" * 9
+    expect(office.attempt("refund", order, "r2", {"amount": 5, "payment_id": other}), status=422)
+    expect(office.do("refund", order, "r3", {"amount": 5, "payment_id": own}), refunded=105)
 
     for limit, code in [({"event": site.show(1)}, "forbidden"),
                         ({"seconds": -9999}, "unauthenticated")]:

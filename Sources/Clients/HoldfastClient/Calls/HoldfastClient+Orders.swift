@@ -38,6 +38,14 @@ extension HoldfastClient {
             Call("POST", ["orders", order, "refunds"], ["amount": amount], key: key))
     }
 
+    /// Gives money back from one of the order's payments, instead of from the newest.
+    public func refund(_ order: String, amount: Int64, paymentID: String, key: String)
+        async throws -> Order
+    {
+        let body = RefundRequest(amount: amount, paymentID: paymentID)
+        return try await document(Call("POST", ["orders", order, "refunds"], body, key: key))
+    }
+
     /// Returns a new order for the same seats. The old ticket codes stop working.
     public func reissue(_ order: String, fields: ReissueFields = ReissueFields(), key: String)
         async throws -> Order

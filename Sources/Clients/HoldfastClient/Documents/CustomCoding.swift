@@ -61,3 +61,13 @@ struct CancellationRequest: Encodable {
         case refund
     }
 }
+
+struct RefundRequest: Encodable {
+    let amount: Int64
+    let paymentID: String
+
+    private enum CodingKeys: String, CodingKey {
+        case amount
+        case paymentID = "payment_id"
+    }
+}
