@@ -39,11 +39,11 @@ def test_a_past_show_is_archived_only_after_the_repair(shop):
     body = {"client_reservation_id": "h", "user_id": "u", "seat_ids": SEATS[:1], "ttl_seconds": 2}
     hold = repair.call("POST", f"/events/{shop.shows[1]}/reservations", body).json["hold_id"]
     wait_until(lambda: repair.call("GET", f"/reservations/{hold}").json["status"] == "expired")
-    assert status_of(shop.cluster.url, f"{show}/seats", key) == 200
+    assert status_of(shop.cluster.url, f"{show}/seatmap", key) == 200
 
     (lock,) = [one for one in shop.ask("GET", "/keys")["data"] if one.get("repair")]
     repair.call("DELETE", f"/keys/{lock['key_id']}")
-    wait_until(lambda: status_of(shop.cluster.url, f"{show}/seats", shop.cluster.key) == 410)
+    wait_until(lambda: status_of(shop.cluster.url, f"{show}/seatmap", shop.cluster.key) == 410)
 
 
 def test_the_repairs_key_has_no_rate_limit(shop):
