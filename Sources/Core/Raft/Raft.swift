@@ -33,6 +33,8 @@ package struct Raft: Sendable {
     /// Set by the host: members whose clocks differ too much from this leader's. They can't succeed
     /// it, and don't count towards the quorum that must remain after a membership change.
     package var skewedMembers: [NodeID] = []
+    /// Set by the host: members that may refuse to campaign, so any other is a better successor.
+    package var lastChoices: [NodeID] = []
     /// Entries up to here may be applied.
     package internal(set) var commitIndex: LogIndex
 

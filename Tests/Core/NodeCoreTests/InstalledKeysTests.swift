@@ -30,10 +30,10 @@ struct InstalledKeysTests {
     }
 
     @Test(arguments: [3, 5, 7])
-    mutating func anInstallationOutdatesOnlyTheLastNodeBeforeItsRestart(nodes: Int) {
+    mutating func anInstallationOutdatesNodesOnlyOnceAMajorityHasTheNewKeys(nodes: Int) {
         begin(nodes: nodes)
-        for id in cluster.ids {
-            #expect(outdated == (id == cluster.ids.last ? [id] : []))
+        for (count, id) in cluster.ids.enumerated() {
+            #expect(outdated == (count > nodes / 2 ? Array(cluster.ids[count...]) : []))
             restart(id, with: Self.newKeys)
         }
         #expect(cluster.ids.allSatisfy { cluster.core($0).keyStanding == .current })
@@ -63,10 +63,10 @@ struct InstalledKeysTests {
         #expect(standings == [.current, .current, .unknown])
     }
 
-    /// A single machine may also have been cut off, or have kept running because its disk was full.
+    /// A machine may have been off, cut off, or running with a full disk.
     @Test(arguments: UInt64(1)...12)
     mutating func nodesThatWereLeftOutVoteButDoNotLead(seed: UInt64) throws {
-        let (nodes, absence) = (seed % 4 == 0 ? 5 : 3, seed % 4)
+        let (nodes, absence) = (seed % 2 == 0 ? 5 : 3, seed % 3 + 1)
         begin(nodes: nodes, seed: seed)
         let leftOut = Array(cluster.ids.suffix(nodes / 2))
         for id in leftOut where absence <= 1 { cluster.crash(id) }
@@ -84,6 +84,15 @@ struct InstalledKeysTests {
             cluster.start(former)
             cluster.run(for: .seconds(2))
         }
+    }
+
+    @Test mutating func aLeaderHandsOverToANodeWithCurrentKeys() throws {
+        begin(nodes: 3)
+        for id in cluster.ids.dropFirst() { restart(id, with: Self.newKeys) }
+        let former = try #require(cluster.leader)
+        _ = cluster.answer(to: .administer(.transferLeadership(to: nil)), at: former)
+        cluster.run(for: Milliseconds(100))
+        #expect(cluster.leader == cluster.ids.dropFirst().first { $0 != former })
     }
 
     @Test mutating func anOutdatedNodeWithTheLongestLogLeadsUntilAnotherHasCaughtUp() throws {

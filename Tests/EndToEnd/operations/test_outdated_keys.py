@@ -3,7 +3,7 @@
 import hashlib
 
 from cluster import Cluster, wait_until
-from problems import await_problems, status_of
+from problems import await_problems, health, status_of
 
 NEW_KEY = "a-new-key-that-replaces-the-leaked-one"
 
@@ -37,7 +37,8 @@ def test_a_node_with_outdated_keys_refuses_the_revoked_key_and_passes_the_new_on
         assert statuses == [503, 401]
         (problem,) = await_problems(cluster, "keys_outdated", nodes=cluster.nodes[:2])
         assert problem["detail"].startswith("Node 3: ")
-        assert status_of(third, "/readyz") == 503
+        status, answer = health(third, path="/readyz")
+        assert status == 503 and "needs the current settings" in answer["detail"]
 
         install(cluster, 3, leaked)
         cluster.await_ready(3)

@@ -162,7 +162,8 @@ extension Raft {
                 && isFit($0.id)
         }
         let untried = voters.filter { !leader.failedSuccessors.contains($0.id) }
-        return untried.max { $0.matchIndex < $1.matchIndex }?.id
+        let willing = untried.filter { !lastChoices.contains($0.id) }
+        return (willing.isEmpty ? untried : willing).max { $0.matchIndex < $1.matchIndex }?.id
             ?? leader.failedSuccessors.first { id in voters.contains { $0.id == id } }
     }
 

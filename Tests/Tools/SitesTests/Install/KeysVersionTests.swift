@@ -37,6 +37,16 @@ struct KeysVersionTests {
         #expect(try version(of: old, on: SiteView(running: new)) == "2\n")
     }
 
+    @Test func keysThatWereEditedOnTheMachinesGetAVersionOnlyIfOneIsLeftOut() throws {
+        var view = try SiteView(running: old)
+        for id in new.nodeIDs { view.machines[id]?.files = new.machineFiles(of: id) }
+        #expect(try version(of: old, on: view) == nil)
+        view.machines[3] = nil
+        var folder = new
+        folder[SiteFiles.opened] = [10]
+        #expect(try version(of: folder, on: view) == "1\n")
+    }
+
     @Test mutating func aMachineThatCatchesUpLeavesTheVersionAlone() throws {
         new[SiteFiles.keysVersion] = Array("1\n".utf8)
         var view = try SiteView(running: new)

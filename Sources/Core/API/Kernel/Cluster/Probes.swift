@@ -82,6 +82,7 @@ extension Rendering {
                 switch (status.isRemoved, isCaughtUp(status)) {
                 case (true, _): "This node was removed from the cluster."
                 case (false, false): "This node is still catching up."
+                // The installer looks for these words.
                 case (false, true): "This node needs the current settings."
                 }
             let reasons = [reason] + status.impairments.map(\.detail)

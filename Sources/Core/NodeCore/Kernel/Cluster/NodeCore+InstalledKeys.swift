@@ -4,11 +4,9 @@
 // machines 1 and 2. When machine 3 returns, it would accept the leaked key, and reject the new one.
 // So the installer numbers its changes, and nodes report that number with their keys.
 //
-// Newer keys on a peer aren't enough to tell, because the installer restarts one node after the
-// other, and needs the rest to stay ready meanwhile. A node has missed a change in two cases:
-//
-// - Since its start, it has never heard a majority that lacked newer keys.
-// - It is the last voter without them. This covers a node that was left out, but kept running.
+// Newer keys on one peer aren't enough, because the installer restarts one node after the other,
+// and most nodes must stay ready meanwhile. So a node's keys are outdated only if it also hears no
+// majority that is without newer keys.
 
 import Primitives
 import Raft
@@ -27,7 +25,6 @@ package enum KeyStanding: Hashable, Sendable {
 
 struct KeyWatch: Sendable {
     fileprivate(set) var standing = KeyStanding.unknown
-    fileprivate var wasEverCurrent = false
     fileprivate var mayTransferAt = MonotonicTime.zero
 }
 
@@ -50,12 +47,12 @@ extension NodeCore {
             return heardAt.map { now.monotonic < $0 + Self.reportAgeMax } ?? false
         }
         let voters = raft.voterSets
-        if voters.hasQuorum({ isHeard($0) && newerKeys(of: $0) == nil }) {
-            health.keys.wasEverCurrent = true
+        raft.lastChoices = raft.otherVoters.filter {
+            reports.keys(of: $0)?.version ?? 0 < own.version
         }
         let newer = raft.otherVoters.compactMap(newerKeys)
         guard let newest = newer.max(by: { $0.version < $1.version }),
-            !health.keys.wasEverCurrent || newer.count == raft.otherVoters.count
+            !voters.hasQuorum({ isHeard($0) && newerKeys(of: $0) == nil })
         else {
             // A node that is joining or was removed has no majority to ask.
             let mayAsk = raft.isVoter && raft.membership.isBootstrapped

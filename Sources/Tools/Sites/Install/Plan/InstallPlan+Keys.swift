@@ -15,8 +15,11 @@ extension InstallPlan {
         }
         for (member, machine) in view.included {
             let installed = NodeConfiguration.keysVersion(in: machine.files[Machine.keysVersion])
-            guard let former = keys(in: machine.files[Service.node.settings]),
-                former != keys(in: folder[SiteFiles.configuration(of: member.id)]),
+            let place = SiteFiles.configuration(of: member.id)
+            // A machine that is left out may also have missed an edit by hand.
+            let beforeEdits = view.included.count < view.members.count ? machine.copy[place] : nil
+            let former = [machine.files[Service.node.settings], beforeEdits].compactMap(keys)
+            guard former.contains(where: { $0 != keys(in: folder[place]) }),
                 installed >= NodeConfiguration.keysVersion(in: folder[SiteFiles.keysVersion])
             else { continue }
             folder[SiteFiles.keysVersion] = Array("\(UInt64(installed) + 1)\n".utf8)
