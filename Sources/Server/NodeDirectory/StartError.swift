@@ -23,6 +23,8 @@ package enum StartError: Error, Sendable, CustomStringConvertible {
     case distrusted
     /// A committed entry that this version can't read.
     case unreadableEntry(LogIndex, reason: String)
+    /// The data has reached a feature level that this version doesn't have.
+    case newerLevel(FeatureLevel)
     case system(SystemError)
     /// The damaged data existed only on this node.
     indirect case lost(StartError)
@@ -42,6 +44,9 @@ package enum StartError: Error, Sendable, CustomStringConvertible {
         case .distrusted: "the files don't match what this node had acknowledged or applied"
         case .unreadableEntry(let index, let reason):
             "log entry \(index.rawValue) can't be read: \(reason)"
+        case .newerLevel(let level):
+            "a newer version of holdfast wrote this data, at level \(level.rawValue). This version "
+                + "has \(FeatureLevel.current.rawValue) levels, so install the newer one"
         case .system(let error): "\(error)"
         case .lost(let error):
             "\(error). No other node has this data. Keep a copy, and restore a backup"

@@ -83,6 +83,18 @@ import Testing
         }
     }
 
+    @Test func aBackupOfALaterVersionIsCalledNewerButADamagedFormatIsNot() throws {
+        let later = SnapshotManifest(
+            cluster: Self.manifest.cluster, position: Self.manifest.position,
+            clock: Self.manifest.clock, digest: 0, files: Self.manifest.files, fileFormat: 94)
+        var start = BackupArchive(later).preamble
+        let newer = #expect(throws: BackupError.self) { try check(start) }
+        #expect(newer?.description.contains("a newer version") == true)
+        start[TarHeader.blockBytes + #"{"format":9"#.count] = UInt8(ascii: "1")
+        let damaged = #expect(throws: BackupError.self) { try check(start) }
+        #expect(damaged?.description.contains("damaged") == true)
+    }
+
     /// A valid archive of something else. Names and sizes are never taken from the archive.
     @Test func aBackupWithOtherNamesOrSizesIsRefused() throws {
         let (start, end) = (Self.archive.prefix(512), Self.archive.dropFirst(512))

@@ -7,6 +7,8 @@ import SystemIO
 package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The file doesn't begin like a backup of this version.
     case notABackup(file: String)
+    /// The manifest is intact, but has a format that this version doesn't know.
+    case newerFormat(file: String)
     case wrongLength(file: String, bytes: Int, expected: Int)
     /// This part of the archive doesn't match the manifest.
     case damaged(file: String, part: String)
@@ -29,7 +31,8 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
     var mayBeFromCopying: Bool {
         switch self {
         case .notABackup, .wrongLength, .damaged, .truncatedLog, .gap: true
-        case .disk, .mixed, .damagedLog, .noSnapshot, .beginsLater, .endsEarlier: false
+        case .disk, .mixed, .damagedLog, .noSnapshot, .beginsLater, .endsEarlier, .newerFormat:
+            false
         }
     }
 
@@ -41,6 +44,8 @@ package enum BackupError: Error, Hashable, Sendable, CustomStringConvertible {
         case .notABackup(let file):
             "\(file) is not a backup, is damaged at its start, or was written by another version "
                 + "of holdfast"
+        case .newerFormat(let file):
+            "a newer version of holdfast wrote \(file), so install that version"
         case .wrongLength(let file, let bytes, let expected):
             "\(file) is incomplete: it has \(bytes) of \(expected) bytes. \(Self.advice)"
         case .damaged(let file, let part):
@@ -111,7 +116,9 @@ package struct BackupFile: ~Copyable {
             )
         }
         guard let archive = BackupArchive(startingWith: start) else {
-            throw .notABackup(file: path)
+            let text = start.dropFirst(TarHeader.blockBytes).prefix { $0 != 0 }
+            throw SnapshotManifest.isNewer(Array(text))
+                ? .newerFormat(file: path) : .notABackup(file: path)
         }
         guard bytes == archive.bytes else {
             throw .wrongLength(file: path, bytes: bytes, expected: archive.bytes)

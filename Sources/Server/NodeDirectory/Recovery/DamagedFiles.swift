@@ -234,6 +234,7 @@ extension StartError {
         case .log(_, .compacted): true
         case .store(let error): error.isDamage
         case .log, .configuration, .damagedIdentity, .damagedSnapshot, .backup, .source,
+            .newerLevel,
             .disk, .unreadableEntry, .system, .lost:
             false
         }

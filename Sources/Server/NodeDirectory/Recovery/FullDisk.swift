@@ -59,7 +59,7 @@ extension StartError {
         switch self {
         case .disk(let error), .log(_, .disk(let error)), .log(_, .refused(let error)): error
         case .configuration, .damagedIdentity, .damagedSnapshot, .backup, .source, .log, .store,
-            .inventory, .distrusted, .unreadableEntry, .system, .lost:
+            .newerLevel, .inventory, .distrusted, .unreadableEntry, .system, .lost:
             nil
         }
     }

@@ -125,6 +125,7 @@ package struct RecoveredNode<D: Disk> {
         let reached = inventory.appliedLevel
         let allowed = configuration.core.featureLevel
         guard reached > allowed else { return }
+        guard reached <= .current else { throw .newerLevel(reached) }
         throw .configuration(
             configuration.error(
                 "feature_level_max", "\(allowed.rawValue)",

@@ -80,6 +80,16 @@ package struct SnapshotManifest: Hashable, Sendable {
         guard text == bytes else { return nil }
     }
 
+    /// Whether a later version wrote these bytes. The checksum, which ends every manifest, tells
+    /// that from a damaged format number.
+    static func isNewer(_ bytes: [UInt8]) -> Bool {
+        guard let value = try? JSONValue(parsing: bytes), let checksum = value["crc32c"]?.text,
+            value["format"]?.integer ?? 0 > formats.upperBound
+        else { return false }
+        let rest = bytes.dropLast("\"\(checksum)\"}\n".utf8.count) + "null}\n".utf8
+        return Hex.encode(CRC32C.checksum(Array(rest))) == checksum
+    }
+
     /// The file's bytes. A reader compares what it read with these, which verifies the checksum.
     package var text: [UInt8] { text(checksum: CRC32C.checksum(text(checksum: nil))) }
 
