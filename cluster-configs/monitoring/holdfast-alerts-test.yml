@@ -754,14 +754,14 @@ tests:
         exp_samples:
           - {labels: '{job="edges-holdfast-ill"}', value: 1}
           - {labels: '{job="edges-holdfast-ill-exporter"}', value: 1}
-  # Fires with 20 days left, and not with 22.
+  # Fires with 9 days left, and not with 14, just after a certificate of 45 days is due for renewal.
   - name: HoldfastCertificateExpires
     interval: 1m
     input_series:
       - series: probe_ssl_earliest_cert_expiry{job="edges-holdfast-ill"}
-        values: 1728000x9
+        values: 777600x9
       - series: probe_ssl_earliest_cert_expiry{job="edges-holdfast-well"}
-        values: 1900800x9
+        values: 1209600x9
     promql_expr_test:
       - expr: |
           count by (job) (

@@ -511,9 +511,9 @@ groups:
           description: The probe of {{ $labels.instance }} fails, or the blackbox exporter is down.
           runbook_url: '{{ $externalLabels.runbook }}/Monitoring.md#lost-redundancy'
       - alert: HoldfastCertificateExpires
-        expr: probe_ssl_earliest_cert_expiry{job=~"edges-holdfast.*"} - time() < 21 * 86400
+        expr: probe_ssl_earliest_cert_expiry{job=~"edges-holdfast.*"} - time() < 10 * 86400
         labels: {severity: ticket}
         annotations:
-          summary: An edge's certificate expires within three weeks
+          summary: An edge's certificate expires within ten days
           description: '{{ $labels.instance }} has {{ $value | humanizeDuration }} left.'
           runbook_url: '{{ $externalLabels.runbook }}/Monitoring.md#lost-redundancy'

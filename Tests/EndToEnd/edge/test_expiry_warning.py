@@ -25,9 +25,9 @@ def serve_twice(site: Site, second: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("age", "status", "start"), [("-8d", 0, None), ("-10d", 0, "warning"), ("-31d", 1, "FAILED")]
+    ("age", "status", "start"), [("-19d", 0, None), ("-21d", 0, "warning"), ("-31d", 1, "FAILED")]
 )
-def test_the_check_warns_three_weeks_before_any_edges_certificate_expires(
+def test_the_check_warns_ten_days_before_any_edges_certificate_expires(
     site: Site, tmp_path: Path, age: str, status: int, start: str | None
 ) -> None:
     if os.geteuid():

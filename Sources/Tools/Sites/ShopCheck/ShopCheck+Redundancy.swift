@@ -8,9 +8,9 @@ import SystemIO
 /// program. One that is known to be lost fails the check. One that a site may never have had is
 /// only a warning.
 extension ShopCheck {
-    /// A certificate that expires within three weeks gets a warning. Let's Encrypt's certificates
-    /// are renewed before that.
-    private static let renewalTime = Milliseconds.seconds(21 * 86_400)
+    /// A certificate that expires within ten days gets a warning. certbot renews one when a third
+    /// of its life is left, which is 15 days for a certificate of 45 days.
+    private static let renewalTime = Milliseconds.seconds(10 * 86_400)
     /// Longer than the time between two reports of a program that runs.
     private static let reportSecondsMax: Int64 = 15
 
