@@ -1,6 +1,7 @@
 """Runs `holdfast-install` on three machines under systemd, while something is wrong.
 
-The site begins as the guide of version 0.4 set it up. Each test leaves it working for the next."""
+The site begins as the guide of version 0.4 set it up. Each test leaves it working for the
+next, and the last one destroys it."""
 
 import os
 import pty
@@ -276,6 +277,20 @@ def test_a_full_machine_stops_the_installation_before_any_change(
     network.machines[3].run("cat /var/lib/holdfast-site/note")
 
 
+def test_a_renewal_stops_at_a_full_temporary_folder_and_names_it(
+    network: Network, first: Machine
+) -> None:
+    third = network.machines[3]
+    third.run("mount -t tmpfs -o nr_inodes=1 full /tmp")
+    before = state(network)
+    output = first.attempt(f"{RENEW}; {INSTALL}").stdout
+    alone = third.attempt("holdfast-install /var/lib/holdfast-site/edge").stdout
+    third.run("umount /tmp")
+    assert state(network) == before
+    assert "the disk of /tmp is full" in output and "add --without 10.0.0.3" in output
+    assert "the disk of /tmp is full" in alone
+
+
 def test_a_restore_at_a_terminal_shows_what_is_lost_and_asks_before_it_stops(
     network: Network, first: Machine
 ) -> None:
@@ -315,3 +330,40 @@ def test_the_lock_outlasts_a_long_question_but_not_the_installers_machine(
     os.close(terminal)
     time.sleep(SILENCE_SECONDS_MAX)
     wait_until(lambda: first.attempt(other).returncode == 0, "the lock's end")
+
+
+def test_a_restore_leaves_a_dead_member_out_whose_machine_then_rejoins_empty(
+    network: Network, first: Machine
+) -> None:
+    if 3 in network.machines:
+        network.cut_power(3)
+    first.run("cp tickets/seller-key former-key")
+    restore = "holdfast-install tickets --restore /var/lib/holdfast-backup --open"
+    assert "add --without 10.0.0.3" in refused(first, restore)
+    assert "10.0.0.3 is no member" in first.run(f"{restore} --without 10.0.0.3")
+    assert status_with(first, "former-key", 2) == "401"
+
+    third = network.switch_on(3)
+    assert "nothing to change" in first.run("holdfast-install tickets")
+    header = '-H "Authorization: Bearer $(cat tickets/seller-key)"'
+    edge = "-k --resolve tickets.example.org:443:10.0.0.2 https://tickets.example.org"
+    first.run(f"for _ in {{1..9}}; do curl -fsS {header} {edge}/changes; done")
+
+    third.run("""systemctl disable --now holdfast holdfast-{backup,webhooks}
+        rm -rf /etc/holdfast*/* /var/lib/holdfast{,-backup,-webhooks}/* /var/lib/holdfast-site*
+        rm /etc/nginx/sites-*/holdfast*""")
+    first.run("""holdfast new-node 10.0.0.3 --like /etc/holdfast/node.json --id 4 --dir tickets
+        holdfast-install tickets --new-node 4
+        holdfast cluster add http://10.0.0.3:8101 --url http://10.0.0.1:8101 \
+            --key-file tickets/admin-key --dir tickets
+        holdfast-install tickets""")
+    assert status_with(first, "tickets/seller-key", 3) == "200"
+
+
+def test_two_empty_machines_are_named_with_the_advice_to_restore(
+    network: Network, first: Machine
+) -> None:
+    for number in (2, 3):
+        network.machines[number].run("systemctl stop holdfast; rm -rf /var/lib/holdfast/*")
+    output = refused(first, "holdfast-install tickets")
+    assert "missing on 10.0.0.2, 10.0.0.3" in output and "--restore SOURCE" in output

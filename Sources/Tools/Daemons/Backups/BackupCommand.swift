@@ -101,7 +101,7 @@ package enum BackupCommand {
             .map { try url($0.filter { !$0.isWhitespace }) }
     }
 
-    static func keepDays(in arguments: ParsedArguments) throws -> Int {
+    package static func keepDays(in arguments: ParsedArguments) throws -> Int {
         try arguments.integer("--keep-days", in: 0...36_500) ?? 30
     }
 

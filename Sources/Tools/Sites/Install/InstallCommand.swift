@@ -48,7 +48,9 @@ package enum InstallCommand {
         }
         request.restore = arguments.value("--restore").map { restore(from: $0, arguments) }
         request.newNode = try arguments.integer("--new-node")
-        request.leftOut = arguments.values("--without").map { $0.filter { !"[]".contains($0) } }
+        let leftOut = arguments.values("--without").map { $0.filter { !"[]".contains($0) } }
+        if request.restore == nil { request.leftOut = leftOut }
+        request.restore?.leftOut = leftOut
         request.restartsOldVersions = arguments.has("--restart")
         request.isDryRun = arguments.has("--dry-run")
         return request

@@ -13,14 +13,14 @@ final class SSHSite: SiteAccess {
     /// The folders of `install-machine`, for files that are only checked and for an update.
     private static let trialFolder = "/run/holdfast-install/trial"
     private static let updateFolder = "\(Machine.copyFolder).new"
-    /// Enough for the settings and a copy of the folder.
-    private static let freeBytesMin = 4 << 20
 
     init(_ request: InstallRequest, _ arguments: ParsedArguments) throws {
         self.request = request
         self.arguments = arguments
         let scripts = try arguments.required("--scripts")
-        let parts = ["machine", "certificate", "restore"].map { "\(scripts)/install-\($0)" }
+        let parts = ["machine", "space", "certificate", "restore"].map {
+            "\(scripts)/install-\($0)"
+        }
         script = try parts.flatMap { try readFile($0) } + "serve\n".utf8
         restoreFolder = RestoreFolder(request)
     }
@@ -42,7 +42,7 @@ final class SSHSite: SiteAccess {
     private func offeringToLeaveOut(_ member: SiteMember, _ work: () throws -> Void) throws {
         do {
             try work()
-        } catch  where request.restore == nil && request.newNode == nil {
+        } catch  where request.newNode == nil {
             throw CommandError("\(error). To go on without it, add --without \(member.host)")
         }
     }
@@ -80,6 +80,7 @@ final class SSHSite: SiteAccess {
         }
         machine.edge = lines("edge").first.flatMap(Machine.Edge.init) ?? .missing
         machine.version = reports["version"]?.asText ?? ""
+        machine.hasData = reports["data"] != nil
         machine.readyURLs = Set(lines("ready"))
         return machine
     }
@@ -87,11 +88,7 @@ final class SSHSite: SiteAccess {
     func run(_ check: InstallCheck) throws {
         switch check {
         case .machine(let member, let needsRclone):
-            try offeringToLeaveOut(member) {
-                try session(member).call([
-                    "check_space", "\(Self.freeBytesMin)", "/etc", "/var/lib",
-                ])
-            }
+            try offeringToLeaveOut(member) { try session(member).call(["check_space_for_update"]) }
             if needsRclone { try session(member).call(["check_rclone"]) }
         case .node(let member, let files):
             try session(member).put(files, in: "\(Self.trialFolder)/\(Service.node.rawValue)")
@@ -100,6 +97,7 @@ final class SSHSite: SiteAccess {
             try session(member).put(files, in: "\(Self.trialFolder)/\(Service.payments.rawValue)")
             try session(member).call(["check_payments"])
         case .edge(let member, let sites, let certificate, let domain):
+            try offeringToLeaveOut(member) { try session(member).call(["check_space_for_edge"]) }
             try session(member).put(sites, in: "\(Self.trialFolder)/sites")
             try session(member).put(
                 certificate?.files ?? [:], in: "\(Self.trialFolder)/certificate")
@@ -110,10 +108,7 @@ final class SSHSite: SiteAccess {
     func tryOut(_ restore: UnfinishedRestore, on members: [SiteMember]) throws {
         let shows = request.isDryRun || isStandardInputTerminal
         let bytes = try restoreFolder.tryOut(restore, on: members, showsResult: shows)
-        for member in members {
-            let needed = bytes + Self.freeBytesMin
-            try session(member).call(["check_space", "\(needed)", Machine.dataFolder])
-        }
+        for member in members { try session(member).call(["check_space_for_data", "\(bytes)"]) }
     }
 
     // MARK: acting
@@ -127,6 +122,11 @@ final class SSHSite: SiteAccess {
         case .saveFolder(let written, let removed):
             try written.write(to: request.folder)
             for path in removed { FileSystem.removeAll("\(request.folder)/\(path)") }
+            // Other commands would take the empty folder of a former member for a node.
+            for path in FileSystem.paths(below: request.folder).reversed()
+            where removed.contains(where: { $0.hasPrefix("\(path)/") }) {
+                FileSystem.removeEmptyFolder("\(request.folder)/\(path)")
+            }
         case .update(let member, let update): try send(update, to: session(member))
         case .start(let member, let service):
             say("Starting \(service.rawValue) on \(member.host).")

@@ -95,9 +95,21 @@ struct SiteInstaller {
                 guard !hosts.contains(new) else { throw CommandError("\(new) is a member already") }
                 hosts = hosts + [new]
             }
-            folder.readdress(for: restore)
+            try require(restore.leftOut, areAMinorityOf: folder.members(adding: nil))
+            try folder.changeMembers(for: restore)
         }
         return try folder.members(adding: request.newNode)
+    }
+
+    private func require(
+        _ leftOut: [String], areAMinorityOf members: [SiteMember]
+    ) throws(CommandError) {
+        if let stranger = leftOut.first(where: { !members.map(\.host).contains($0) }) {
+            throw CommandError("no member of \(request.folder) has the address \(stranger)")
+        }
+        guard 2 * Set(leftOut).count < members.count else {
+            throw CommandError("--without must leave a majority of the members")
+        }
     }
 
     private func isIncluded(_ member: SiteMember) -> Bool {
@@ -108,12 +120,7 @@ struct SiteInstaller {
     /// installers, exactly one goes on.
     private func connect(to view: SiteView) throws -> [SiteMember] {
         let members = try members(of: view)
-        if let stranger = request.leftOut.first(where: { !members.map(\.host).contains($0) }) {
-            throw CommandError("no member of \(request.folder) has the address \(stranger)")
-        }
-        guard request.newNode != nil || 2 * members.count(where: isIncluded) > members.count else {
-            throw CommandError("--without must leave a majority of the members")
-        }
+        try require(request.leftOut, areAMinorityOf: members)
         for member in members.filter(isIncluded) { try access.connect(to: member) }
         return members
     }
@@ -138,7 +145,7 @@ struct SiteInstaller {
     private func check(_ plan: InstallPlan) throws {
         for check in plan.checks { try access.run(check) }
         if let restore = plan.newRestore { try access.tryOut(restore, on: plan.view.members) }
-        let lines = plan.edits + plan.steps.compactMap(\.line)
+        let lines = plan.edits + plan.changedSettings + plan.steps.compactMap(\.line)
         access.say(lines.isEmpty ? "There is nothing to change." : lines.joined(separator: "\n"))
         let pause =
             "a node must restart while another is down, so sales would pause for some seconds."

@@ -57,6 +57,16 @@ struct InstallPlanTests {
             try plan().warnings.filter { $0.has("package") }.map { $0.prefix(8) } == ["10.0.0.2"])
     }
 
+    @Test mutating func twoEmptyMachinesAreNamedWithTheAdviceToRestore() {
+        view.machines[3]?.files[Machine.foundingRecord] = Array("has begun".utf8)
+        let machines = SimulatedMachines(count: 3, bug: nil)
+        machines["10.0.0.11"] = .init(disk: view.included[2].machine, data: "1")
+        let run = SimulatedRun(number: 1, on: machines, at: Desk(folder.files))
+        let error = run.install(request) ?? ""
+        #expect(error.has("10.0.0.1, 10.0.0.2") && error.has("--restore"), "\(error)")
+        #expect(run.stepCount == 0)
+    }
+
     /// Version 0.5 restarted a new node whatever the other members did.
     @Test mutating func aPauseOfSalesIsOnlyAWarningIfNoMachineIsLeftOut() {
         let machines = SimulatedMachines(count: 3, bug: nil)

@@ -56,6 +56,38 @@ struct RestorePlanTests {
         #expect(try (draft()["seller-key"] != view.folder["seller-key"]?.asText) == isEmpty)
     }
 
+    @Test(arguments: [1, 2, 3])
+    mutating func aMemberThatIsLeftOutIsInNoListAndKnowsNoSecret(id: Int) throws {
+        let dead = view.members.remove(at: id - 1)
+        view.machines[id] = nil
+        request.restore?.leftOut = [dead.host]
+        let urls = ["10.0.0.1", "10.0.0.2", "10.0.0.11"].map { "--url http://\($0):8101" }
+        let mail = Array("ARGUMENTS=\"\(urls.joined(separator: " "))\"\n".utf8)
+        let survivor = view.members[0].id
+        view.machines[survivor]?.files[Service.mail.settings] = mail
+        let plan = try InstallPlan(view, request)
+        let mailFiles = plan.mailFiles(on: try #require(view.machines[survivor]))
+        let inUse =
+            (plan.folder.files.filter { !$0.key.hasSuffix(".revoked") }.map(\.value)
+            + mailFiles.values).map(\.asText).joined()
+        #expect(!inUse.has("\(dead.host):") && !inUse.has("\"\(dead.host)\""))
+        #expect(mailFiles[Service.mail.settings]?.asText.ranges(of: "--url").count == 2)
+        for (path, secret) in view.folder where path.hasSuffix("key") || path.hasSuffix("secret") {
+            #expect(!inUse.has(String(secret.asText.dropLast())), "\(path)")
+        }
+        #expect(try plan.folder.members(adding: nil) == view.members)
+        #expect(plan.newRestore?.unsent == Set(view.members.map(\.id)))
+    }
+
+    @Test(arguments: [(["10.0.0.7"], "no member"), (["10.0.0.1", "10.0.0.2"], "a majority")])
+    mutating func aRestoreLeavesOutOnlyAMinorityOfTheMembers(hosts: [String], reason: String) {
+        request.restore?.leftOut = hosts
+        let run = SimulatedRun(
+            number: 1, on: SimulatedMachines(count: 3, bug: nil), at: Desk(view.folder))
+        #expect(run.install(request)?.has(reason) == true)
+        #expect(run.connected.isEmpty)
+    }
+
     @Test mutating func aSecondRestoreTellsTheWebhooksOnlyOnceWhereToBegin() throws {
         view.folder = try draft().mapValues { Array($0.utf8) }
         let settings = try #require(try draft()[SiteFiles.webhookSettings])

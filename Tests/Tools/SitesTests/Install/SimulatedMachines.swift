@@ -10,7 +10,7 @@ final class SimulatedMachines {
     enum Bug: CaseIterable {
         case noLocks, noWaiting, noMachineChecks, noJournal, historyNotCompared, editsUnseen
         case lateEditOverwritten, programsBeforeNodes, certificateNotRecognised
-        case noStopBeforeRestore, dataSentAgain, pauseWithoutConsent
+        case noStopBeforeRestore, dataSentAgain, pauseWithoutConsent, retentionUnseen
 
         /// A part of the violation by which the bug must show.
         var symptom: String {
@@ -24,6 +24,7 @@ final class SimulatedMachines {
             case .programsBeforeNodes: "a key that a node doesn't know"
             case .certificateNotRecognised: "has an outdated edge"
             case .noStopBeforeRestore: "while the cluster sells"
+            case .retentionUnseen: "backups are deleted without a question"
             case .dataSentAgain: "a node forgets its votes"
             }
         }
@@ -148,6 +149,7 @@ final class SimulatedMachines {
         let computer = self[host]
         var machine = computer.disk
         machine.version = version
+        machine.hasData = computer.data != nil
         for (service, files) in computer.loaded {
             machine.running[service] = Machine.Process(
                 hasOldFiles: files != computer.files(of: service),

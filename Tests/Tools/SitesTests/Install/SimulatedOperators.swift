@@ -103,6 +103,7 @@ final class SimulatedOperators {
             if installedCertificate > 0, chance(8) { restore() } else { changeAndInstall() }
         }
         if machines.violations.isEmpty { finish(at: any(of: hasTwoOperators ? desks : [desks[0]])) }
+        if machines.violations.isEmpty, chance(6) { restoreWithoutAMachine() }
         return machines.violations
     }
 
@@ -159,6 +160,32 @@ final class SimulatedOperators {
             "the shop doesn't hear of the restore")
     }
 
+    /// The machine returns with the old cluster's files, and nobody may call it.
+    private func restoreWithoutAMachine() {
+        let (desk, dead) = (desks[0], any(of: machines.hosts))
+        finish(at: desk)
+        desks[1].folder = desk.folder
+        machines.cutPower(of: dead)
+        var request = request()
+        request.restore = .init(source: "backup", leftOut: [dead])
+        var error = install(request, at: desk, isDisturbed: true)
+        for host in machines.hosts { repair(host) }
+        guard error == nil || desk.restore != nil else { return }
+        if desk.restore != nil { error = install(request, at: desk, isDisturbed: false) }
+        machines.require(error == nil, "the restore can't be finished: \(error ?? "")")
+        edits.removeAll { $0.host == dead }
+        finish(at: desk)
+        let old = machines[dead].disk.files
+        for host in machines.hosts where host != dead {
+            let files = machines[host].disk.files
+            machines.require(
+                !files.values.contains { $0.asText.has("\(dead):") }, "\(host) calls \(dead)")
+            for path in ["/etc/holdfast/secret", "/etc/holdfast-backup/key"] {
+                machines.require(files[path] != old[path], "\(dead) knows \(path)")
+            }
+        }
+    }
+
     // MARK: changes
 
     private func request(restarts: Bool = false) -> InstallRequest {
@@ -187,7 +214,12 @@ final class SimulatedOperators {
             let old = desk.folder[path]?.asText.filter { !$0.isWhitespace } ?? ""
             editConfigurations(at: desk, NewCluster.digest(old), NewCluster.digest(key))
             desk.folder[path] = Array(key.utf8)
-        default: break
+        default:
+            let option = ["", " --keep-days 7", " --keep-days 90"][runCount % 3]
+            desk.folder[SiteFiles.backupSettings] = desk.folder[SiteFiles.backupSettings].map {
+                let rest = ServiceSettings($0).removing("--keep-days").asText
+                return Array(rest.replacing("--follow b", with: "--follow b\(option)").utf8)
+            }
         }
         return request
     }
@@ -257,7 +289,8 @@ final class SimulatedOperators {
     }
 
     private func commonNotes(in folder: Files) -> [String] {
-        let texts = [1, 2].map { folder[SiteFiles.configuration(of: $0)]?.asText ?? "" }
+        let texts = SiteFiles(name: "", files: folder).nodeIDs.prefix(2)
+            .map { folder[SiteFiles.configuration(of: $0)]?.asText ?? "" }
         return (0...noteCount).map { "note \($0)." }.filter { texts[0].has($0) && texts[1].has($0) }
     }
 

@@ -93,6 +93,10 @@ final class SimulatedRun: SiteAccess {
         if bug == .historyNotCompared {
             machine.copy[SiteFiles.history] = desk.folder[SiteFiles.history]
         }
+        if bug == .retentionUnseen {
+            machine.files[Service.backup.settings] = nil
+            machine.copy[SiteFiles.backupSettings] = nil
+        }
         if bug == .editsUnseen {
             machine.copy[SiteFiles.configuration(of: member.id)] =
                 machine.files[Service.node.settings]
@@ -179,6 +183,12 @@ final class SimulatedRun: SiteAccess {
                 !text.has(SimulatedMachines.refusedSetting)
                     && !text.has(SimulatedMachines.misspeltSetting),
                 "\(host) gets settings with which its node can't start")
+            if path == Service.backup.settings, let old = machines[host].disk.files[path] {
+                machines.require(
+                    Self.keepDays(text) >= Self.keepDays(old.asText)
+                        || doubts.contains { $0.has("backups are kept") },
+                    "backups are deleted without a question")
+            }
             machines[host].disk.files[path] = update.written[path]
             if path.hasPrefix(Machine.nginxSites) { machines[host].disk.edge = .outdated }
             if path == Service.node.settings { try requireLocks() }
@@ -189,11 +199,19 @@ final class SimulatedRun: SiteAccess {
         seen[host] = settings(on: host)
     }
 
+    private static func keepDays(_ settings: String) -> Int {
+        let words = settings.split { " \"".contains($0) }
+        return words.firstIndex(of: "--keep-days").flatMap { Int(words[$0 + 1]) } ?? 30
+    }
+
     private func start(_ service: Service, on host: String) throws {
         try requireNoEdit(on: host)
         let sells = wasSelling && machines.isSelling
         try machines.start(service, on: host)
-        let isAllowed = hasConsent && bug != .pauseWithoutConsent && connected != machines.hosts
+        // A restore can leave a site with two members, which are both needed.
+        let isAllowed =
+            hasConsent && bug != .pauseWithoutConsent && connected != machines.hosts
+            || SiteFiles(name: "", files: desk.folder).nodeIDs.count == 2
         machines.require(!sells || machines.isSelling || isAllowed, "a majority is stopped")
         guard service == .webhooks else { return }
         let key = machines[host].disk.files[service.folder + "key"]?.asText ?? ""

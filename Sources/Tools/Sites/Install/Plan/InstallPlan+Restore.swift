@@ -17,6 +17,7 @@ extension InstallPlan {
         }
         let unsent = view.restore?.unsent ?? Set(view.members.map(\.id))
         let old = view.included.filter { unsent.contains($0.member.id) }
+        warnings += restore.leftOut.map(RestoreAdvice.notice(ofLeavingOut:))
         let selling = old.filter { $0.machine.running[.node] != nil }.map(\.member.host)
         if !selling.isEmpty {
             doubts.append(
@@ -55,9 +56,9 @@ extension InstallPlan {
         let former = folder.files
         // An old machine that this command can't stop may come back.
         let renews =
-            restore.asksForNewSecrets || !restore.replacements.isEmpty
+            restore.asksForNewSecrets || !restore.replacements.isEmpty || !restore.leftOut.isEmpty
             || view.machines.values.contains { $0.files[Service.node.settings] == nil }
-        folder.readdress(for: restore)
+        try folder.changeMembers(for: restore)
         try renewClusterID()
         if renews { try renewSecrets() }
         // The repair comes before any webhook, so they needn't stop for it. If the cursors are lost
@@ -149,7 +150,14 @@ extension InstallPlan {
         guard let restore = request.restore, let former = view.restore?.formerFolder,
             let settings = machine.files[Service.mail.settings]
         else { return [:] }
-        var files = [Service.mail.settings: restore.readdressed(settings)]
+        var text = restore.readdressed(settings).asText
+        let members = (try? SiteFiles(name: "", files: former).members(adding: nil)) ?? []
+        let gone = members.filter { restore.leftOut.contains($0.host) }
+        if !gone.isEmpty {
+            text = AddressChange(from: gone.map(\.url), to: view.members.map(\.url))
+                .applied(toArguments: text)
+        }
+        var files = [Service.mail.settings: Array(text.utf8)]
         func key(_ bytes: [UInt8]?) -> String? { bytes?.asText.filter { !$0.isWhitespace } }
         let path = Service.mail.folder + "key"
         for name in ["seller-key", "admin-key"] where key(former[name]) == key(machine.files[path])
@@ -175,13 +183,39 @@ extension InstallRequest.Restore {
 }
 
 extension SiteFiles {
-    /// Gives the nodes, the programs and the edge the new machines' addresses.
-    mutating func readdress(for restore: InstallRequest.Restore) {
-        for (path, bytes) in files {
+    /// The files that name the members' addresses.
+    private var addressedFiles: Files {
+        files.filter { path, _ in
             let isSetting = path.hasSuffix("/node.json") || path.hasSuffix("/settings")
             let isUsed = ["node-", "backup/", "webhooks/"].contains(where: path.hasPrefix)
-            guard isSetting && isUsed || path.hasPrefix(Self.nginxSites) else { continue }
-            files[path] = restore.readdressed(bytes)
+            return isSetting && isUsed || path.hasPrefix(Self.nginxSites)
+        }
+    }
+
+    /// Gives the nodes, the programs and the edge the new cluster's addresses.
+    mutating func changeMembers(for restore: InstallRequest.Restore) throws(CommandError) {
+        let gone = try members(adding: nil).filter { restore.leftOut.contains($0.host) }
+        for member in gone { try remove(member) }
+        for (path, bytes) in addressedFiles { files[path] = restore.readdressed(bytes) }
+    }
+
+    /// A machine that is left out may return with the old cluster's node and keys. If it were still
+    /// listed, the edges would send it callers, and it would answer their new keys with 401.
+    private mutating func remove(_ member: SiteMember) throws(CommandError) {
+        let others = try members(adding: nil).filter { $0 != member }
+        let change = AddressChange(from: [member.url], to: others.map(\.url))
+        files = files.filter { !$0.key.hasPrefix("node-\(member.id)/") }
+        for (path, bytes) in addressedFiles {
+            let apply =
+                path.hasPrefix(Self.nginxSites)
+                ? change.applied(toUpstreams:) : change.applied(toArguments:)
+            files[path] = Array(apply(bytes.asText).utf8)
+        }
+        for id in nodeIDs {
+            var text = try text(of: id)
+            text.edit("members", removing: { $0.nodeID == member.id })
+            text.edit("trusted_proxies", removing: { $0.text == member.host })
+            files[Self.configuration(of: id)] = text.bytes
         }
     }
 

@@ -9,6 +9,8 @@ struct InstallPlan {
     var steps: [InstallStep] = []
     /// The edits that move from the machines into the folder.
     var edits: [String] = []
+    /// A line for each setting that changes on a machine, with its old and new value.
+    var changedSettings: [String] = []
     var warnings: [String] = []
     /// Warnings about which a person is asked.
     var doubts: [String] = []
@@ -29,6 +31,7 @@ struct InstallPlan {
         self.request = request
         folder = SiteFiles(name: request.folder, files: view.newestFolder)
         try checkHistories()
+        if request.restore == nil, request.newNode == nil { try checkData() }
         try mergeEdits()
         if request.newNode == nil, lacksStandbys { try addStandbys() }
         do {
@@ -42,6 +45,7 @@ struct InstallPlan {
         }
         noteCertificate()
         let changes = prepareUpdates()
+        compareSettings(changes)
         saveFolder()
         if request.restore != nil { planData() }
         try planNodes(changes)
@@ -187,11 +191,25 @@ struct InstallPlan {
         if request.newNode == nil { try planOpening(of: included) }
     }
 
+    private var hasBegun: Bool {
+        folder[SiteFiles.opened] != nil
+            || view.machines.values.contains {
+                $0.files[Machine.foundingRecord]?.asText.contains("has begun") == true
+            }
+    }
+
+    /// Without a majority that has the cluster's data, no node can ever become ready.
+    private func checkData() throws(CommandError) {
+        let empty = view.included.filter { !$0.machine.hasData }.map(\.member.host)
+        guard hasBegun, view.members.count - empty.count < view.majority else { return }
+        throw CommandError(
+            "the cluster's data is missing on \(empty.joined(separator: ", ")), so no majority is "
+                + "left. Restore the site from a backup, or from another machine's "
+                + "\(Machine.dataFolder): holdfast-install \(folder.name) --restore SOURCE")
+    }
+
     private mutating func planOpening(of included: [SiteMember]) throws(CommandError) {
-        let hasBegun = view.machines.values.contains {
-            $0.files[Machine.foundingRecord]?.asText.contains("has begun") == true
-        }
-        if folder[SiteFiles.opened] == nil, !hasBegun {
+        if !hasBegun {
             guard included == view.members else {
                 throw CommandError("a new cluster needs all of its machines")
             }

@@ -20,6 +20,11 @@ struct RestoreAdvice {
             .map { $0.replacing(/^restored node [^:]*:/, with: heading) }
     }
 
+    static func notice(ofLeavingOut host: String) -> String {
+        "\(host) is no member of the restored cluster, even if it comes back. Wipe it, and add an "
+            + "empty machine with `holdfast new-node` and `holdfast cluster add`."
+    }
+
     /// - Parameter issued: the new cluster's keys from `GET /keys`.
     func newSecrets(issued: [JSONValue]) -> [String] {
         let tokens = ((try? folder.tokenSecrets(of: first.id)) ?? [])
@@ -33,6 +38,7 @@ struct RestoreAdvice {
         ]
         lines += files.map { "    \(folder.name)/\($0)" }
         lines.append("- Your own key is new too: \(folder.name)/admin-key")
+        lines += (request.restore?.leftOut ?? []).map { "- " + Self.notice(ofLeavingOut: $0) }
         let renewed = SiteKey.installedNames.map(SiteKey.holder)
         let configured = (try? folder.text(of: first.id).settings.list("api_keys")) ?? []
         let others =

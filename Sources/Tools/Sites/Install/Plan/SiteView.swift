@@ -10,15 +10,19 @@ struct InstallRequest {
         /// The options for `holdfast restore`, such as `--until` and its time.
         var choices: [String] = []
         var replacements: [(old: String, new: String)] = []
+        /// The addresses of `--without`. These machines are no members of the new cluster.
+        var leftOut: [String] = []
         var asksForNewSecrets = false
 
         var isOpen: Bool { choices.contains("--open") }
 
         /// The options as they are typed. An unfinished restore goes on only with the same ones.
         var text: String {
-            let replaced = replacements.map { "--replace \($0.old)=\($0.new)" }
+            let machines =
+                replacements.map { "--replace \($0.old)=\($0.new)" }
+                + leftOut.map { "--without \($0)" }
             let secrets = asksForNewSecrets ? ["--new-secrets"] : []
-            return (["--restore", source] + choices + replaced + secrets).joined(separator: " ")
+            return (["--restore", source] + choices + machines + secrets).joined(separator: " ")
         }
     }
 
@@ -27,7 +31,7 @@ struct InstallRequest {
     var certificate: Certificate?
     var restore: Restore?
     var newNode: Int?
-    /// The addresses of `--without`.
+    /// The addresses of `--without`, unless this is a restore. They stay members.
     var leftOut: [String] = []
     var restartsOldVersions = false
     var isDryRun = false
@@ -100,6 +104,8 @@ struct Machine {
     var running: [Service: Process] = [:]
     var edge = Edge.missing
     var version = ""
+    /// Whether its node has a data directory.
+    var hasData = true
     /// The nodes that it has found ready, by their URLs.
     var readyURLs: Set<String> = []
 }
