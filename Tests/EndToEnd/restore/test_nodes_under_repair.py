@@ -1,9 +1,10 @@
-"""While the repair's lock is on, the nodes neither archive nor slow the repair down."""
+"""While the repair's lock is on, nodes archive nothing, and nothing slows the repair down."""
 
 import pytest
 from backups import restore_cluster
 from cluster import Cluster, wait_until
-from problems import status_of
+from edges import in_front_of
+from problems import health, status_of
 from repairs import SEATS, Shop
 
 LIMITS = ", ".join(
@@ -55,3 +56,15 @@ def test_the_repairs_key_has_no_rate_limit(shop):
     shop.guest = lambda: {"user_id": "the-same-user"}
     assert [shop.buy(seat)["status"] for seat in SEATS[:5]] == ["confirmed"] * 5
     assert 429 in [status_of(node, "/keys", shop.cluster.key) for _ in range(5)]
+
+
+@pytest.mark.parametrize("edge", ["nginx", "haproxy"])
+def test_the_lock_stays_a_503_through_an_edge_and_blames_no_node(shop, tmp_path, edge):
+    key = restore_with(shop, '"log_level": "info"')
+    with in_front_of([shop.cluster.base_port + 1], edge, tmp_path) as port:
+        url = f"http://127.0.0.1:{port}"
+        for _ in range(10):
+            status, problem = health(url, shop.cluster.key, "/changes")
+            assert (status, "being repaired" in problem["detail"]) == (503, True)
+            assert status_of(url, "/changes", key) == 200
+    assert edge != "nginx" or "429 : 503" in (tmp_path / "access.log").read_text()

@@ -13,7 +13,7 @@ import Primitives
 
 extension Route {
     /// Throws unless this call may be made while the cluster is under repair.
-    func checkDuringRepair(_ credential: Credential) throws(Problem) {
+    func checkDuringRepair(_ credential: Credential, _ head: RequestHead) throws(Problem) {
         // Keys stay manageable, so that an admin can end a repair whose key was lost, and can
         // replace the shop's keys.
         let isAboutKeys = endpoint == .issueKey || endpoint == .listKeys || endpoint == .revokeKey
@@ -27,8 +27,12 @@ extension Route {
             || credential.role == nil && grants.contains(.openReads)
         // A key that this node doesn't know yet is checked again once the node has caught up.
         if !isAboutSales || isForDoor || credential.isRepair || credential.isUnconfirmed { return }
-        throw Problem(.notReady, "The cluster is being repaired after a restore. Try again later.")
-            .with(.retryAfter(seconds: 5))
+        let detail = "The cluster is being repaired after a restore. Try again later."
+        // nginx would count a 503 as this node's failure, and soon have no node left for the door.
+        guard head.fields.first("holdfast-redirect") == nil else {
+            throw Problem(.rateLimited, detail).with(.redirectInEdge)
+        }
+        throw Problem(.notReady, detail).with(.retryAfter(seconds: 5))
     }
 }
 

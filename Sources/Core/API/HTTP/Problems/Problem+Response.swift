@@ -77,6 +77,7 @@ extension Problem {
         case .allow(let methods): headers.add("Allow", HTTPHeaderValue(methods) ?? "")
         case .authenticate: headers.add("WWW-Authenticate", "Bearer")
         case .acceptEncoding: headers.add("Accept-Encoding", "identity")
+        case .redirectInEdge: headers.add("X-Accel-Redirect", "@refused")
         }
         var body: [UInt8] = []
         body.reserveCapacity(384)

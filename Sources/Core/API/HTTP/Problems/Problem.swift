@@ -28,6 +28,8 @@ package struct Problem: Error, Hashable, Sendable {
         case authenticate
         /// Send the body uncompressed (RFC 9110 §15.5.16).
         case acceptEncoding
+        /// Tells our nginx to ask again, and to pass that answer on (`holdfast-http.conf`).
+        case redirectInEdge
     }
 
     /// The code by which programs tell problems apart.

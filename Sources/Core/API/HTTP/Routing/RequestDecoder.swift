@@ -157,7 +157,7 @@ package final class RequestDecoder: Sendable {
                 try configuration.checkGroup(of: head, for: route, parameter)
             }
             var credential = try credential(of: head, for: route, standing, keys)
-            if isUnderRepair { try route.checkDuringRepair(credential) }
+            if isUnderRepair { try route.checkDuringRepair(credential, head) }
             // The key that repairs a restored cluster may act in a seller's name.
             if credential.isRepair { try credential.actForSeller(namedIn: head) }
             if route.takesBody, !credential.isUnconfirmed { try checkCoding(of: head) }
