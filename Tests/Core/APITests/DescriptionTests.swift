@@ -34,6 +34,10 @@ private func refusal(
     return answer?.status == 200 ? nil : answer
 }
 
+private func parameters(of operation: JSONValue?) -> [String] {
+    operation?["parameters"]?.elements?.compactMap { $0["name"]?.text } ?? []
+}
+
 @Test func everyRouteIsDescribed() throws {
     let description = try #require(Description.ordinary)
     var count = 0
@@ -50,9 +54,35 @@ private func refusal(
 @Test(arguments: requests)
 func theHeadersAboutUnknownFieldsAreDescribed(_ endpoint: Endpoint) throws {
     let operation = try #require(Description.ordinary?.operation(endpoint))
-    #expect(operation["parameters"]?.elements?.last?["name"] == .string("Prefer"))
+    #expect(parameters(of: operation).contains("Prefer"))
     let status = try #require(operation["responses"]?.keys.first)
     #expect(operation["responses"]?[status]?["headers"]?["Holdfast-Warning"] != nil)
+}
+
+/// Generated clients take their arguments in this order, so the released ones stay in front.
+@Test func sharedHeadersAreTheLastParameters() throws {
+    let description = try #require(Description.ordinary)
+    #expect(
+        parameters(of: description.operation(.setDrawing))
+            == ["id", "If-Match", "Prefer", "If-None-Match", "Holdfast-Call", "X-Request-Id"])
+    for endpoint in Endpoint.allCases {
+        let names = parameters(of: description.operation(endpoint))
+        #expect(names.last == "X-Request-Id")
+        #expect(names.contains("Holdfast-Call") == (endpoint.method != .get), "\(endpoint)")
+    }
+}
+
+@Test func callsWithoutAnIDCanNameTheirGroup() throws {
+    var configuration = Client.configuration
+    configuration.groupCount = 2
+    let description = try Description(configuration)
+    func isRequired(by endpoint: Endpoint) -> JSONValue? {
+        let parameters = description.operation(endpoint)?["parameters"]?.elements
+        return parameters?.first { $0["name"] == .string("group") }?["required"]
+    }
+    #expect(isRequired(by: .listChanges) == .boolean(false))
+    #expect(isRequired(by: .erasePersonalData) == .boolean(true))
+    #expect(isRequired(by: .hold) == nil)
 }
 
 @Test func everyDocumentHasOneSchemaAndAUse() throws {
@@ -118,6 +148,7 @@ func everyBodyThatBreaksItsSchemaIsRefused(_ endpoint: Endpoint) throws {
 @Test(
     arguments: [
         (Endpoint.setBlocked, #"{"seat_ids":["A-1"],"allotment":"fanclub"}"#),
+        (Endpoint.amendEvent, #"{"description":"Größe\r\n\tÄ € 🎭"}"#),
         (
             Endpoint.hold,
             #"{"client_reservation_id":"k","user_id":"u","pick":{"quantity":2,"price_max":null}}"#
@@ -130,6 +161,14 @@ func acceptedBodyFitsItsSchema(_ endpoint: Endpoint, _ text: String) throws {
     let refusal = try refusal(body, endpoint, bodies)
     #expect(refusal == nil, "\(refusal?.body ?? "")")
     #expect(bodies.description.findings(body, schema, at: "") == [])
+}
+
+@Test(arguments: [Endpoint.listEvents, .listEventOrders, .searchOrders, .searchTickets])
+func aSearchMayHaveAnyCharacters(_ endpoint: Endpoint) throws {
+    let description = try #require(Description.ordinary)
+    let parameters = description.operation(endpoint)?["parameters"]?.elements
+    let schema = try #require(parameters?.first { $0["name"] == .string("q") }?["schema"])
+    #expect(description.findings(.string("a\u{1}"), schema, at: "") == [])
 }
 
 @Test func describedLimitsFollowTheConfiguration() throws {

@@ -33,6 +33,8 @@ extension JSONValue {
             let path = "\(path)/\(child.key)"
             var parts = lists.contains(child.key) ? child.value.children : []
             if child.key == "requestBody" { parts = [Member("", child.value)] }
+            // A response's headers only refer to those in `components`.
+            if child.key == "headers" { parts.removeAll { $0.value["$ref"] != nil } }
             // An operation's own tags are only names.
             let bare = parts.filter { $0.value.text == nil && $0.value["description"] == nil }
             return bare.map { "\(path)/\($0.key)" } + child.value.undescribed(at: path)

@@ -7,6 +7,7 @@ file with HOLDFAST_REWRITE_GOLDEN=1, and with that release's program as HOLDFAST
 import base64
 import json
 import os
+import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -47,13 +48,19 @@ def shape(schema: Part) -> str:
     words += [kinds] if isinstance(kinds, str) else kinds
     words += [keyword for keyword in ("enum", "title") if keyword in schema]
     for keyword in ("items", "additionalProperties", "oneOf", "anyOf", "allOf"):
-        if (inner := schema.get(keyword)) is not None:
+        if (inner := schema.get(keyword)) not in (None, True):
             parts = inner if isinstance(inner, list) else [inner]
             words.append(f"{keyword}({', '.join(map(shape, parts))})")
     return " ".join(filter(None, words))
 
 
+def with_enums(document: Part) -> Part:
+    """The document in which an answer may have only today's words."""
+    return dict(json.loads(json.dumps(document).replace('"x-extensible-enum":', '"enum":')))
+
+
 def outline(document: Part) -> Iterator[str]:
+    document = with_enums(document)
     for call, operation in operations(document["paths"]):
         yield f"{operation['operationId']}: {call} {' '.join(operation['tags'])}"
     # openapi-generator makes one type for equal inline objects, and names it after the first.
@@ -79,8 +86,8 @@ def document(cluster: Cluster) -> Part:
 
 
 def check(value: Part, schema: Part, document: Part) -> None:
-    """Also fails for a field that the schema lacks."""
-    closed = json.loads(json.dumps(document["components"]))
+    """Also fails for a field or a word that the schema lacks."""
+    closed = with_enums(document["components"])
     for _, one in all_fields({"components": closed}):
         if "properties" in (inner := one.get("items", one)):
             inner["additionalProperties"] = False
@@ -91,6 +98,7 @@ def check(value: Part, schema: Part, document: Part) -> None:
 
 def test_the_served_document_describes_everything(document: Part) -> None:
     parts = dict(all_fields(document))
+    headers = document["components"]["headers"]
     tags = {tag["name"]: tag for tag in document.get("tags", [])}
     for call, operation in operations(document["paths"] | document.get("webhooks", {})):
         # The last paragraph of a call only names its roles.
@@ -100,8 +108,8 @@ def test_the_served_document_describes_everything(document: Part) -> None:
         parts |= {f"{call} {one['name']}": one for one in operation.get("parameters", [])}
         for status, response in operation["responses"].items():
             parts[f"{call} {status}"] = response
-            headers = response.get("headers", {})
-            parts |= {f"{call} {status} {name}": header for name, header in headers.items()}
+            parts |= {f"header {name}": headers[name] for name in response.get("headers", {})}
+    assert [name for name in headers if f"header {name}" not in parts] == []
     bare = [name for name, part in parts.items() if not part.get("description", "").endswith(".")]
     assert not bare, f"{len(bare)} of {len(parts)} parts aren't described"
 
@@ -115,8 +123,23 @@ def test_released_names_and_types_are_kept(document: Part) -> None:
     assert sorted(set(released) - set(outline(document))) == []
 
 
+def test_every_answer_and_webhook_has_room_for_new_words_and_fields(document: Part) -> None:
+    texts = [json.dumps(operation["responses"]) for _, operation in operations(document["paths"])]
+    texts.append(json.dumps(document["webhooks"]))
+    reached: dict[str, str] = {}
+    while texts:
+        for name in set(re.findall(r'"#/components/schemas/(\w+)"', texts.pop())) - set(reached):
+            reached[name] = json.dumps(document["components"]["schemas"][name])
+            texts.append(reached[name])
+    assert len(reached) > 100
+    assert [name for name, text in reached.items() if '"enum":' in text] == []
+    objects = {name: one.get("items", one) for name, one in all_fields(document)}
+    assert [name for name, one in objects.items()
+            if "properties" in one and one.get("additionalProperties") is not True] == []
+
+
 def test_every_type_of_change_is_a_webhook(document: Part) -> None:
-    types = document["components"]["schemas"]["Change"]["properties"]["type"]["enum"]
+    types = document["components"]["schemas"]["Change"]["properties"]["type"]["x-extensible-enum"]
     assert list(document["webhooks"]) == [*types, "cluster.restored", "webhooks.checked"]
 
 

@@ -28,8 +28,8 @@ struct DescribedBodies {
             for key in schema.required + alternatives(schema).prefix(1) {
                 object = object.setting(key, value(properties[key] ?? .null, edge, number: number))
             }
-            for index in 0..<(schema["additionalProperties"] == nil ? 0 : count(schema)) {
-                let element = value(schema["additionalProperties"] ?? .null, edge)
+            for index in 0..<(schema.mapValues == nil ? 0 : count(schema)) {
+                let element = value(schema.mapValues ?? .null, edge)
                 object = object.setting("\(index)", element)
             }
             return object
@@ -110,6 +110,14 @@ struct DescribedBodies {
             schema.types.first == "string"
         {
             values.append(.string("!"))
+        }
+        if let pattern = schema["pattern"]?.text, let text = value(schema, .low).text {
+            // A pattern must not reject what the node accepts.
+            let near = [
+                "\(text)\nx", "\(text)\tx", "\(text)ß", text.lowercased(), text.uppercased(),
+            ]
+            values += near.filter { (try? Regex(pattern).wholeMatch(in: $0)) == nil }
+                .map { .string($0) }
         }
         if let items = schema["items"] {
             if schema["minItems"]?.integer ?? 0 > 0 { values.append(.array([])) }

@@ -34,6 +34,11 @@ struct Description {
         return document["components"]?["schemas"]?[String(name)] ?? .null
     }
 
+    /// HTTP libraries and caches handle these, so the description leaves them out.
+    private static let generalHeaders = [
+        "Cache-Control", "Content-Length", "Content-Type", "Date", "Vary",
+    ]
+
     /// How an answer differs from the endpoint's description.
     func findings(_ answer: Received, of endpoint: Endpoint) -> [String] {
         guard let described = operation(endpoint)?["responses"]?["\(answer.status)"] else {
@@ -45,6 +50,15 @@ struct Description {
                 return ["\(code) is not described"]
             }
         }
+        let known = (Self.generalHeaders + (described["headers"]?.keys ?? [])).map {
+            $0.lowercased()
+        }
+        var unknown: [String] = []
+        answer.fields.forEachText(except: []) { name, _ in
+            let name = String(decoding: name, as: UTF8.self).lowercased()
+            if !known.contains(name) { unknown.append("\(name) is not described") }
+        }
+        guard unknown.isEmpty else { return unknown }
         guard let type = answer["content-type"] else {
             return described["content"] == nil ? [] : ["has no body"]
         }
@@ -65,8 +79,12 @@ struct Description {
         guard isNumber || schema.types.contains(value.type) || schema["type"] == nil else {
             return ["\(path) is \(value.type)"]
         }
-        if let words = schema["enum"]?.elements, !words.contains(value), value != .null {
+        let words = schema["enum"] ?? schema["x-extensible-enum"]
+        if words?.elements?.contains(value) == false, value != .null {
             return ["\(path) is none of the words"]
+        }
+        if let number = value.integer, let least = schema["minimum"]?.integer, number < least {
+            return ["\(path) is below \(least)"]
         }
         if let text = value.text, let pattern = schema["pattern"]?.text,
             (try? Regex(pattern).wholeMatch(in: text)) == nil
@@ -83,9 +101,7 @@ struct Description {
         return missing
             + members.flatMap { member in
                 let path = "\(path).\(member.key)"
-                guard
-                    let schema = schema["properties"]?[member.key]
-                        ?? schema["additionalProperties"]
+                guard let schema = schema["properties"]?[member.key] ?? schema.mapValues
                 else { return ["\(path) is not described"] }
                 return findings(member.value, schema, at: path)
             }
@@ -113,6 +129,8 @@ extension JSONValue {
 
     /// The types that a schema allows.
     var types: [String] { self["type"].map { $0.elements ?? [$0] }?.compactMap(\.text) ?? [] }
+    /// The schema of a map's values. Nil for an object that only has room for later fields.
+    var mapValues: JSONValue? { self["properties"] == nil ? self["additionalProperties"] : nil }
     var required: [String] { self["required"]?.elements?.compactMap(\.text) ?? [] }
 
     /// A copy of the object with this member replaced.

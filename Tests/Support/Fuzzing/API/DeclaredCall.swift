@@ -43,6 +43,8 @@ struct DeclaredCall: Sendable {
         for parameter in operation["parameters"]?.elements ?? [] {
             let part: [Step] = [.field("properties"), .field(parameter["in"]?.text ?? "")]
             let name = parameter["name"]?.text ?? ""
+            // A staged node gives its request handler no stamps, so it would reject every attempt.
+            if name == "Holdfast-Call" { continue }
             schema[part + [.field("properties"), .field(name)]] = parameter["schema"]
             guard parameter["required"] == .boolean(true) else { continue }
             let required = schema[part + [.field("required")]]?.elements ?? []

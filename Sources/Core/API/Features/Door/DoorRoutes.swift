@@ -62,7 +62,7 @@ extension RouteGroup {
                 "Find a guest's tickets by name", [.read, .largeResponse],
                 query: [
                     DescribedParameter(
-                        "q", .text(bytesMin: 0, bytesMax: QueryParameters.searchBytesMax)), .cursor,
+                        "q", .anyText(bytesMax: QueryParameters.searchBytesMax)), .cursor,
                 ], answers: [.json(.ok, .foundTicketPage)], refusals: [.forbidden, .eventArchived]
             ) { request, _ throws(Problem) in
                 // The response has tickets' codes, and a code is enough to get in. So a scanner's

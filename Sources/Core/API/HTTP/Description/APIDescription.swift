@@ -42,6 +42,9 @@ extension APIDescription {
         let tags = Route.tags.map {
             JSONValue.members([("name", .string($0))]).described(as: texts["tags.\($0)"])
         }
+        let headers = texts.members(of: "headers").map {
+            ($0, JSONValue.members([("schema", Schema.string.value)]).described(as: $1))
+        }
         return .members([
             ("openapi", .string("3.1.0")), ("info", info.described(as: texts["info"])),
             ("servers", .array([.members([("url", .string("/"))])])), ("tags", .array(tags)),
@@ -50,6 +53,7 @@ extension APIDescription {
                 "components",
                 .members([
                     ("securitySchemes", .members([("key", key)])), ("schemas", .object(schemas)),
+                    ("headers", .members(headers)),
                 ])
             ),
         ])
@@ -98,6 +102,9 @@ extension APIDescription {
                 ("summary", .string("Receive \(type)")), ("parameters", .array(headers)),
                 ("requestBody", body.described(as: texts["webhook-delivery.body"])),
                 ("responses", .members(responses)), ("security", .array([])),
+                // OpenAPI Generator skips such operations. Otherwise it makes methods that call a
+                // webhook, and tests for them that don't compile.
+                ("x-internal", .boolean(true)),
             ]).described(as: texts["webhooks.\(type)"])
             return (type, JSONValue.members([("post", operation)]))
         }

@@ -1,6 +1,6 @@
 import HTTPProtocol
 
-/// A successful response of a route, as `/openapi.json` describes it.
+/// A response of a route, as `/openapi.json` describes it.
 struct DescribedAnswer: Hashable, Sendable {
     /// One format of the body.
     struct Content: Hashable, Sendable {
@@ -21,7 +21,12 @@ struct DescribedAnswer: Hashable, Sendable {
         DescribedAnswer(status: .ok, contents: [Content(type: type, schema: schema)])
     }
 
-    static let empty = DescribedAnswer(status: .noContent, contents: [])
+    /// An answer without a body.
+    static func bare(_ status: HTTPStatus) -> DescribedAnswer {
+        DescribedAnswer(status: status, contents: [])
+    }
+
+    static let empty = bare(.noContent)
 
     /// The same answer, also available in another format.
     func or(_ type: String, _ schema: Schema = .string) -> DescribedAnswer {

@@ -40,6 +40,12 @@ package struct Descriptions: Sendable {
 
     subscript(key: String) -> String? { texts[key] }
 
+    /// The members of a section with their texts, sorted by name.
+    func members(of section: String) -> [(name: String, text: String)] {
+        texts.filter { $0.key.hasPrefix("\(section).") }.sorted { $0.key < $1.key }
+            .map { (String($0.key.dropFirst(section.count + 1)), $0.value) }
+    }
+
     /// Gives each field of a schema its own text, or else the shared text for fields of its name.
     /// The fields of an inline object have names such as `Availability.counts.held`.
     func describeFields(of schema: JSONValue, named name: String) -> JSONValue {

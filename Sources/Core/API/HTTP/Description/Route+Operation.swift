@@ -11,9 +11,8 @@ extension Route {
             ("summary", .string(summary)),
             ("description", .string(about.joined(separator: "\n\n"))),
         ]
-        if !parameters.isEmpty {
-            members.append(("parameters", .array(parameters.map { describe($0, texts) })))
-        }
+        let parameters = parameters + sharedParameters(configuration)
+        members.append(("parameters", .array(parameters.map { describe($0, texts) })))
         if let body = requestBody {
             let text = texts[request?.name ?? "\(endpoint).body"]
             members.append(("requestBody", body.described(as: text)))
@@ -80,6 +79,19 @@ extension Route {
             }
     }
 
+    /// The parameters that a route reads without declaring them. Add new ones at the end, because
+    /// generated clients take their arguments in this order.
+    private func sharedParameters(_ configuration: APIConfiguration) -> [JSONValue] {
+        var names = endpoint == .setDrawing ? ["If-None-Match"] : []
+        if method != .get { names.append("Holdfast-Call") }
+        let headers = (names + ["X-Request-Id"]).map {
+            JSONValue.parameter("header", $0, .string, isRequired: false)
+        }
+        guard configuration.groupCount > 1, !hasID else { return headers }
+        let isRequired = endpoint == .erasePersonalData
+        return headers + [.parameter("query", "group", .count, isRequired: isRequired)]
+    }
+
     /// Adds the parameter's description: the route's own text, or else a shared one. The shared
     /// text of a path variable is found under the path up to it, such as `/events/{id}`, because
     /// `id` alone has many meanings.
@@ -114,22 +126,21 @@ extension Route {
     private func responses(
         _ configuration: APIConfiguration, _ texts: Descriptions
     ) -> [JSONValue.Member] {
-        var responses = answers.map {
-            $0.response(texts["\(endpoint).\($0.status.rawValue)"], headers(of: $0), texts)
-        }
+        var responses = answers.map { response($0, texts["\(endpoint).\($0.status.rawValue)"]) }
         if supportsNotModified {
-            let answer = DescribedAnswer(status: .notModified, contents: [])
-            responses.append(answer.response(texts["responses.304"], ["ETag"], texts))
+            responses.append(response(.bare(.notModified), texts["responses.304"]))
         }
         if isForLeader {
-            let answer = DescribedAnswer(status: .temporaryRedirect, contents: [])
-            responses.append(answer.response(texts["responses.307"], ["Location"], texts))
+            responses.append(response(.bare(.temporaryRedirect), texts["responses.307"]))
         }
         let problems = problems(configuration)
         for status in HTTPStatus.allCases {
             let codes = problems.filter { $0.status == status }.map(\.code)
             guard !codes.isEmpty else { continue }
-            responses.append(Self.problem(status, codes, texts))
+            let list = codes.map { "- `\($0.rawValue)`: \(texts["problems.\($0.rawValue)"] ?? "")" }
+            let answer = DescribedAnswer.bare(status)
+                .or("application/problem+json", .named(.problem))
+            responses.append(response(answer, list.joined(separator: "\n")))
         }
         return responses
     }
@@ -163,22 +174,46 @@ extension Route {
         return problems
     }
 
-    private static func problem(
-        _ status: HTTPStatus, _ codes: [ProblemCode], _ texts: Descriptions
-    ) -> JSONValue.Member {
-        let list = codes.map { "- `\($0.rawValue)`: \(texts["problems.\($0.rawValue)"] ?? "")" }
-        var headers: [String] = []
-        if [.conflict, .tooManyRequests, .serviceUnavailable].contains(status) {
-            headers.append("Retry-After")
+    /// The "Response Object" under its status.
+    private func response(_ answer: DescribedAnswer, _ text: String?) -> JSONValue.Member {
+        let headers = (headers(of: answer) + sharedHeaders).map {
+            ($0, JSONValue.members([("$ref", .string("#/components/headers/\($0)"))]))
         }
-        if status == .tooManyRequests { headers += ["RateLimit", "RateLimit-Policy"] }
-        return DescribedAnswer(status: status, contents: [])
-            .or("application/problem+json", .named(.problem))
-            .response(list.joined(separator: "\n"), headers, texts)
+        var members: [(String, JSONValue)] = [("headers", .members(headers))]
+        let forms = answer.contents.map {
+            ($0.type, JSONValue.members([("schema", $0.schema.value)]))
+        }
+        if !forms.isEmpty { members.append(("content", .members(forms))) }
+        return JSONValue.Member("\(answer.status.rawValue)", .members(members).described(as: text))
+    }
+
+    /// The headers that an answer of any status may have.
+    private var sharedHeaders: [String] {
+        var names = ["Request-Id", "Holdfast-Warning"]
+        if isRead || endpoint == .backup { names.append("Holdfast-Staleness-Ms") }
+        if method != .get { names.append("Holdfast-Lost-Attempt") }
+        return names
     }
 
     private func headers(of answer: DescribedAnswer) -> [String] {
-        var names: [String] = []
+        switch answer.status {
+        case .temporaryRedirect: ["Location", "Holdfast-Leader"]
+        case .unauthorized: ["WWW-Authenticate"]
+        case .conflict, .serviceUnavailable: ["Retry-After"]
+        case .tooManyRequests: ["Retry-After", "RateLimit", "RateLimit-Policy"]
+        default: answer.status.rawValue < 400 ? headers(ofSuccess: answer) : []
+        }
+    }
+
+    private func headers(ofSuccess answer: DescribedAnswer) -> [String] {
+        var names: [String] =
+            switch endpoint {
+            case .readEvent, .readSeatMap, .readSeatHistory, .readHold, .readOrder:
+                ["Holdfast-Revision"]
+            case .backup: ["Content-Disposition", "Holdfast-Committed-Index"]
+            case .readLog: ["Holdfast-Clock-Ms"]
+            default: []
+            }
         // These two have no `Location`, because what they create can't be read again.
         let hasLocation = endpoint != .beginSession && endpoint != .resendTickets
         if [.created, .accepted, .seeOther].contains(answer.status), hasLocation {
@@ -186,28 +221,10 @@ extension Route {
         }
         if traits.contains(.hasETag) { names.append("ETag") }
         if answer.status == .accepted, endpoint == .purchase { names.append("Retry-After") }
-        if isRead { names.append("Holdfast-Staleness-Ms") }
         if method != .get, limit != nil, !answer.contents.isEmpty {
             names.append("Idempotent-Replayed")
         }
-        if request != nil { names.append("Holdfast-Warning") }
         return names
-    }
-}
-
-extension DescribedAnswer {
-    /// The "Response Object" under its status.
-    fileprivate func response(
-        _ text: String?, _ headerNames: [String], _ texts: Descriptions
-    ) -> JSONValue.Member {
-        let header = JSONValue.members([("schema", Schema.string.value)])
-        let headers = headerNames.map { ($0, header.described(as: texts["headers.\($0)"])) }
-        var members: [(String, JSONValue)] = [("headers", .members(headers))]
-        if !contents.isEmpty {
-            let forms = contents.map { ($0.type, JSONValue.members([("schema", $0.schema.value)])) }
-            members.append(("content", .members(forms)))
-        }
-        return JSONValue.Member("\(status.rawValue)", .members(members).described(as: text))
     }
 }
 

@@ -43,6 +43,25 @@ struct Schema: Hashable, Sendable {
     }
 }
 
+// MARK: room for later versions
+
+extension Schema {
+    /// The schema for an answer, in which a later version may have new codes, types and statuses.
+    /// Generated clients throw at a word that an `enum` lacks. So today's words become `examples`
+    /// for readers, and `x-extensible-enum` (from Zalando's API guidelines) for tools and tests.
+    fileprivate var allowingNewWords: Schema { Schema(keywords: Self.opened(keywords)) }
+
+    private static func opened(_ members: [JSONValue.Member]) -> [JSONValue.Member] {
+        members.flatMap { member in
+            if case .object(let inner) = member.value {
+                return [JSONValue.Member(member.key, .object(opened(inner)))]
+            }
+            let keys = member.key == "enum" ? ["x-extensible-enum", "examples"] : [member.key]
+            return keys.map { JSONValue.Member($0, member.value) }
+        }
+    }
+}
+
 // MARK: kinds of values
 
 extension Schema {
@@ -50,10 +69,22 @@ extension Schema {
     static let bytes = Schema("string").with("format", .string("binary"))
 
     /// A string that a client chooses: printable, with limits in bytes of UTF-8.
+    ///
+    /// Generated clients enforce the pattern, so it must reject nothing that a node accepts, in any
+    /// language's library:
+    /// - It has `\x`, because PCRE and RE2 lack `\u`.
+    /// - It allows tabs and line breaks, which some fields keep and others turn into spaces.
+    /// - It allows the control characters U+0080 to U+009F, because PHP's client matches bytes, and
+    ///   would take the second byte of "ß" for one of them.
     static func text(bytesMin: Int = 1, bytesMax: Int = FieldRule.idBytesMax) -> Schema {
+        anyText(bytesMin: bytesMin, bytesMax: bytesMax)
+            .with("pattern", .string(#"^[^\x00-\x08\x0E-\x1F\x7F]*$"#))
+    }
+
+    /// A string that may have any characters, such as the words of a search.
+    static func anyText(bytesMin: Int = 0, bytesMax: Int) -> Schema {
         Schema("string").with("minLength", .integer(Int64(bytesMin)))
             .with("maxLength", .integer(Int64(bytesMax)))
-            .with("pattern", .string(#"^[^\u0000-\u001F\u007F-\u009F]*$"#))
     }
 
     /// Any string, without limits.
@@ -121,10 +152,13 @@ extension Schema {
         Schema("object").with("additionalProperties", value.value)
     }
 
+    /// An object that may have other members too. JSON Schema assumes that anyway, but the clients
+    /// that OpenAPI Generator makes for Go and Java reject a new field unless the schema says so.
     static func object(_ fields: [Field]) -> Schema {
         let properties = fields.map { JSONValue.Member($0.name, $0.schema.value) }
         let required = fields.filter(\.isRequired).map { JSONValue.string($0.name) }
         let schema = Schema("object").with("properties", .object(properties))
+            .with("additionalProperties", .boolean(true))
         return required.isEmpty ? schema : schema.with("required", .array(required))
     }
 
@@ -194,7 +228,7 @@ class NamedSchema: @unchecked Sendable {
     }
 
     init(_ name: String, _ fields: [Schema.Field]) {
-        let schema = Schema.object(fields)
+        let schema = Schema.object(fields).allowingNewWords
         self.name = name
         examples = []
         answer = schema

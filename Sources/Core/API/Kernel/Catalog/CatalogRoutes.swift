@@ -50,7 +50,7 @@ extension RouteGroup {
                     DescribedParameter("from", .time),
                     DescribedParameter("to", .time),
                     DescribedParameter(
-                        "q", .text(bytesMin: 0, bytesMax: QueryParameters.searchBytesMax)),
+                        "q", .anyText(bytesMax: QueryParameters.searchBytesMax)),
                     DescribedParameter("listed", .oneOf(["any"])),
                     .limit(QueryParameters.eventCounts), .cursor,
                 ],

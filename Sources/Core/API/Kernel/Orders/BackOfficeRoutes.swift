@@ -12,7 +12,7 @@ extension RouteGroup {
                 [.read, .largeResponse],
                 query: [
                     DescribedParameter(
-                        "q", .text(bytesMin: 1, bytesMax: lookupBytesMax), isRequired: true),
+                        "q", .anyText(bytesMin: 1, bytesMax: lookupBytesMax), isRequired: true),
                     .limit(QueryParameters.pageSizes), .cursor,
                 ], answers: [.json(.ok, .orderPage)]
             ) { request, _ throws(Problem) in

@@ -96,7 +96,7 @@ extension RouteGroup {
 
     private static let eventOrderParameters = [
         DescribedParameter("status", .oneOf(OrderStatus.all.map(\.apiName))),
-        DescribedParameter("q", .text(bytesMin: 0, bytesMax: QueryParameters.searchBytesMax)),
+        DescribedParameter("q", .anyText(bytesMax: QueryParameters.searchBytesMax)),
         .orderFilter, DescribedParameter("seat_id", .string), .limit(QueryParameters.pageSizes),
         .cursor,
     ]
