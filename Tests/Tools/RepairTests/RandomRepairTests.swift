@@ -1,4 +1,3 @@
-import HTTPProtocol
 import Testing
 
 @testable import Organizer
@@ -14,47 +13,24 @@ struct RandomRepairTests {
             for round in try Round.play(seed: seed) {
                 count += 1
                 if round.isAsBefore, round.lines.isEmpty { asBefore += 1 }
-                let diary = round.theatre.diary
+                let diary = round.theatre.diary + round.lines.map(\.advice)
                 #expect(round.faults == [], "seed \(seed):\n\(diary.joined(separator: "\n"))")
             }
         }
         #expect(asBefore * 10 > count * 7, "a line for everything would pass the other check")
     }
 
-    @Test(arguments: PlantedBug.allCases)
-    func roundsFindAPlantedBug(_ bug: PlantedBug) throws {
-        let seed = try (0..<100).first { seed in
-            try Round.play(seed: seed) { comparison in
-                comparison.lines = comparison.lines.compactMap(bug.spoil)
-            }.contains { $0.faults.contains { $0.hasPrefix("no line says") } }
+    #if MUTANTS
+        @Test(arguments: RepairBug.allCases)
+        func roundsFindAPlantedBug(_ bug: RepairBug) throws {
+            let seed = try RepairBug.planted.withValue(bug) {
+                try (0..<200).first { seed in
+                    try Round.play(seed: seed).contains {
+                        $0.faults.contains { $0.hasPrefix("no line says") }
+                    }
+                }
+            }
+            #expect(seed != nil)
         }
-        #expect(seed != nil)
-    }
-}
-
-/// A mistake in the rules. Each must show as a difference that no line explains.
-enum PlantedBug: CaseIterable {
-    case lostOrderForgotten, soldInAnotherName, feeForgotten, goodwillForgotten, handoverForgotten
-    case payoutForgotten, disputeForgotten, priceForgotten, nobodyTold
-
-    /// Returns the line as the faulty rules would have it.
-    func spoil(_ line: Comparison.Line) -> Comparison.Line? {
-        var line = line
-        switch (self, line.step) {
-        case (.lostOrderForgotten, .honour), (.goodwillForgotten, .refund),
-            (.handoverForgotten, .give), (.payoutForgotten, .confirmRefund),
-            (.disputeForgotten, .recordSellersDispute), (.priceForgotten, .changeEvent),
-            (.nobodyTold, nil):
-            return nil
-        case (.soldInAnotherName, .honour(let booking, let isKept)):
-            let other = Booking(
-                order: booking.order, former: booking.former, reference: booking.reference,
-                seller: Seller(name: "other", organization: nil))
-            line.step = .honour(other, isKept: isKept)
-        case (.feeForgotten, .cancel(let order, let seats, _)):
-            line.step = .cancel(order, seats: seats, refund: nil)
-        default: break
-        }
-        return line
-    }
+    #endif
 }

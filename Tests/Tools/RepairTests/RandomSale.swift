@@ -31,6 +31,7 @@ struct RandomSale {
         let show = theatre.shows[0]
         let event = "/events/\(show)"
         if chance(15) {
+            theatre.hasPresale = true
             presale = Array(Theatre.seats[1...2])
             try theatre.ask("PUT \(event)/allotments/fans", #""code":"X""#)
             try theatre.ask("POST \(event)/blocks", #""seat_ids":\#(presale),"allotment":"fans""#)

@@ -8,8 +8,6 @@ import Primitives
 /// A theatre that has sold loses its last entries, and is repaired. It must then be as it was
 /// before the loss, except where a line tells a person about the difference.
 struct Round {
-    typealias Bug = @Sendable (inout Comparison) -> Void
-
     static let countPerSeed = 4
 
     let theatre: Theatre
@@ -24,7 +22,7 @@ struct Round {
 
     /// Plays a sale, and restores it to several of its entries. Now and then, the last round is a
     /// second restore, after an earlier round's theatre has gone on selling.
-    static func play(seed: UInt64, bug: Bug? = nil) throws -> [Round] {
+    static func play(seed: UInt64) throws -> [Round] {
         var sale = RandomSale(theatre: try Theatre(seed: seed), random: PRNG(seed: ~seed))
         try sale.setUp()
         var first = sale.theatre.node.lastIndex
@@ -50,40 +48,29 @@ struct Round {
             let link = RepairLink(round.theatre)
             if sale.chance(15) { link.latency = Milliseconds(30) }
             if sale.chance(20) { link.writesLeft = sale.random.next(in: 1...10) }
-            try round.repair(over: link, bug)
-            try round.judge()
+            try round.judge(try round.repair(over: link))
             rounds.append(round)
         }
         return rounds
     }
 
     /// Does what the runbook says. The first run may be killed.
-    private mutating func repair(over link: RepairLink, _ bug: Bug?) throws {
+    private func repair(over link: RepairLink) throws -> Comparison {
         var closed: Set<String> = []
         while true {
             do {
                 var repair = try theatre.beginRepair(charges: charges, over: link)
-                if let bug {
-                    repair.compare = {
-                        var comparison = Comparison($0, $1)
-                        bug(&comparison)
-                        return comparison
-                    }
-                }
                 let comparison = try repair.run()
-                lines = comparison.lines
-                if let show = lines.first(where: { $0.note.hasPrefix("this event was") }),
-                    closed.insert(show.id).inserted
+                if let (show, status) = comparison.lines.compactMap(\.closing).first,
+                    closed.insert(show).inserted
                 {
-                    let status = show.note.hasSuffix("cancel \(show.id)") ? "cancelled" : "ended"
                     try theatre.ask(
-                        "PATCH /events/\(show.id)", #""status":"\#(status)""#,
-                        as: theatre.repairKey)
+                        "PATCH /events/\(show)", #""status":"\#(status)""#, as: theatre.repairKey)
                     continue
                 }
                 link.writesLeft = .max
                 _ = try repair.finish(comparison, keepsPaused: [])
-                return
+                return comparison
             } catch {
                 guard link.writesLeft <= 0 else { throw error }
                 link.writesLeft = .max
@@ -91,34 +78,27 @@ struct Round {
         }
     }
 
-    private mutating func judge() throws {
-        let told = lines.flatMap(subjects)
+    private mutating func judge(_ comparison: Comparison) throws {
+        lines = comparison.lines
         let differences = before.differences(from: try Standing(theatre))
         isAsBefore = differences.isEmpty
-        var untold = differences.filter { !told.contains($0.fact.subject) }
+        let excuses = Excuses(comparison, purchases: before.purchases)
+        var untold = differences.filter { !excuses.cover($0) }
         if !untold.isEmpty {
-            let unknown = try chargesThatReconcileFinds()
-            untold.removeAll { unknown.contains($0.fact.charge ?? "") }
+            let unknown = try chargesThatReconcileFinds().map(Standing.Subject.net)
+            untold.removeAll { unknown.contains($0.subject) }
         }
         faults = untold.map { "no line says: \($0.text)" }
         for line in lines {
-            if line.isReady, !line.note.contains("can't be done now") {
+            if line.isReady, line.refusal == nil {
                 faults.append("a step has had no effect: \(line.advice)")
-            } else if line.advice.contains("paid twice") {
+            }
+            switch line.finding {
+            case .paidTwice, .refundedTooMuch, .surplusPayout(_, alsoPaidAs: .some):
                 faults.append("nobody has paid twice: \(line.advice)")
+            default: break
             }
         }
-    }
-
-    /// The subjects of the facts that may differ because of this line.
-    private func subjects(of line: Comparison.Line) -> [String] {
-        guard let order = line.order else { return [line.charge.flatMap(before.payer) ?? line.id] }
-        let seats = "the seats of \(order.event)"
-        // The seats of an order that is left for a person stay set aside.
-        if case .honour = line.step { return [customer(of: order.user), seats] }
-        // An open checkout isn't among the facts, but its seats can't be blocked again.
-        if order.awaitsSeller, !order.isPayLater { return [seats] }
-        return [customer(of: order.user), "the charge \(order.payment?.reference ?? "")"]
     }
 
     /// The charges of the cluster's provider that `holdfast reconcile` lists as unknown. The repair
@@ -130,6 +110,13 @@ struct Round {
             between: before.charges.filter { !$0.isOwn }, and: totals.payments,
             expecting: Reconciliation.Expectation())
         return Set(differences.filter { $0.kind == .unknown }.map(\.reference))
+    }
+}
+
+extension Comparison.Line {
+    /// The status that this line tells the operator to give to a show.
+    fileprivate var closing: (show: String, status: APIEventStatus)? {
+        if case .eventClosed(let status, _) = finding { (id, status) } else { nil }
     }
 }
 

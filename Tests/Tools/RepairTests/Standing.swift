@@ -8,12 +8,27 @@ import Primitives
 /// leaves out ids and ticket codes, because a repair can't bring them back. It reads the API
 /// without the repair's decoders.
 struct Standing {
-    struct Fact: Hashable {
-        /// A customer, a show, a show's seats, or a charge of the cluster's provider.
-        let subject: String
+    /// What a fact is about. A payment is named by its `key(ofPayment:by:)`.
+    enum Subject: Hashable {
+        case status(show: String), price(show: String)
+        case ticket(customer: String, show: String, String)
+        /// Whether a seat without an order is on sale, blocked or in the presale.
+        case freeSeat(show: String, String)
+        case wish(customer: String)
+        /// A payment's money in the ledger, its open refunds, and what the provider has refunded.
+        case net(String), debt(String), providersRefunds(String)
+        case payout(String), dispute(String)
+    }
+
+    struct Difference {
+        let subject: Subject
+        let size: Int64
         let text: String
-        /// Set if the fact is what the ledger has of this charge.
-        var charge: String?
+    }
+
+    private struct Fact: Hashable {
+        let subject: Subject
+        let text: String
     }
 
     /// Amounts, or 1 for a fact without an amount.
@@ -21,6 +36,8 @@ struct Standing {
     /// The rows of the shows' payments and refunds.
     private var ledger: [JSONValue] = []
     private let provider: CardProvider
+    /// The payment that has bought each ticket.
+    private(set) var purchases: [Subject: String] = [:]
 
     /// First lets the node and its provider finish their work.
     init(_ theatre: Theatre) throws {
@@ -32,11 +49,12 @@ struct Standing {
         }
         provider = theatre.node.provider
         for charge in provider.refundedPayments {
-            add("the charge \(charge)", "was refunded", provider.refunded(of: charge))
+            add(.providersRefunds(charge), "", provider.refunded(of: charge))
         }
         for show in theatre.shows {
             let event = try theatre.read("/events/\(show)")
-            add(show, "\(event.string("status")) at \(event["prices"]?.number("S") ?? 0)")
+            add(.status(show: show), event.string("status"))
+            add(.price(show: show), "", event["prices"]?.number("S") ?? 0)
             // Until a sale resumes, the repair's allotment keeps its seats, and no wish gets any.
             if event.eventStatus == .onSale { try addFreeSeats(of: show, theatre) }
             for order in try theatre.orders(of: show) { addSeats(of: order) }
@@ -48,19 +66,29 @@ struct Standing {
             let row = ledger.first { $0["refund_id"] == refund["refund_id"] }
             let creditor = row?.isRefundForSeats == false ? "the payer" : name(refund)
             let text = """
-                \(refund.string("seller")) owes \(creditor) from \
-                \(refund.string("payment_reference")), waiting for \(refund.string("waits_for"))
+                \(refund.string("seller")) owes \(creditor), waiting for \
+                \(refund.string("waits_for"))
                 """
-            add(customer(of: refund), text, refund.number("amount"))
+            let payment = Self.key(
+                ofPayment: refund.string("payment_reference"), by: refund.string("user_id"))
+            add(.debt(payment), text, refund.number("amount"))
         }
     }
 
+    /// A payment's reference, and also its customer if other payments have the same reference.
+    static func key(ofPayment reference: String, by user: String) -> String {
+        ["", "box office: cash"].contains(reference)
+            ? "\(reference) of \(customer(of: user))" : reference
+    }
+
     /// The facts whose amounts differ, in a fixed order.
-    func differences(from later: Standing) -> [(fact: Fact, text: String)] {
+    func differences(from later: Standing) -> [Difference] {
         if facts == later.facts { return [] }
         return Set(facts.keys).union(later.facts.keys).compactMap { fact in
             let (old, new) = (facts[fact] ?? 0, later.facts[fact] ?? 0)
-            return old == new ? nil : (fact, "\(fact.subject): \(fact.text): \(old), now \(new)")
+            let text = "\(fact.subject) \(fact.text): \(old), now \(new)"
+            return old == new
+                ? nil : Difference(subject: fact.subject, size: abs(old - new), text: text)
         }.sorted { $0.text < $1.text }
     }
 
@@ -93,15 +121,8 @@ struct Standing {
         return charges
     }
 
-    /// The customer who has paid this charge.
-    func payer(of charge: Charge) -> String? {
-        ledger.first { $0["reference"]?.text == charge.id }.map(customer)
-    }
-
-    private mutating func add(
-        _ subject: String, _ text: String, _ amount: Int64 = 1, charge: String? = nil
-    ) {
-        facts[Fact(subject: subject, text: text, charge: charge), default: 0] += amount
+    private mutating func add(_ subject: Subject, _ text: String, _ amount: Int64 = 1) {
+        facts[Fact(subject: subject, text: text), default: 0] += amount
     }
 
     private func name(_ document: JSONValue) -> String {
@@ -110,18 +131,20 @@ struct Standing {
 
     private mutating func addFreeSeats(of show: String, _ theatre: Theatre) throws {
         let event = "/events/\(show)"
-        let seats = try theatre.read("\(event)/seatmap?consistency=linearizable")
-        let counts = seats["availability"]?["counts"] ?? .null
-        add("the seats of \(show)", "blocked", counts.number("blocked"))
-        // Only the first show can have a presale and a waiting list.
-        guard show == theatre.shows[0] else { return }
-        for row in try theatre.read("\(event)/allotments").list("data")
-        where row.string("allotment") == "fans" {
-            add("the seats of \(show)", "in the presale", row.number("available"))
+        func letters(_ query: String) throws -> String {
+            let map = try theatre.read("\(event)/seatmap?consistency=linearizable\(query)")
+            return map["availability"]?["sections"]?["S"]?.string("A") ?? ""
         }
-        guard theatre.hasWaitingList else { return }
+        // Only the first show can have a presale and a waiting list.
+        let isFirst = show == theatre.shows[0]
+        let open = try letters("")
+        let presale = try isFirst && theatre.hasPresale ? letters("&allotment=fans&code=X") : open
+        for (seat, letters) in zip(Theatre.seats, zip(open, presale)) where letters.0 == "X" {
+            add(.freeSeat(show: show, seat), letters.1 == "A" ? "in the presale" : "blocked")
+        }
+        guard isFirst, theatre.hasWaitingList else { return }
         for wish in try theatre.read("\(event)/wishes/open").list("data") {
-            add(customer(of: wish), "is on the waiting list")
+            add(.wish(customer: customer(of: wish)), "")
         }
     }
 
@@ -130,12 +153,15 @@ struct Standing {
         guard order.orderStatus == .confirmed || order.isPayLater else { return }
         for seat in order.list("seats") {
             let text = """
-                \(name(order)) has \(seat.string("seat_id")) at \(order.string("event_id")), \
-                \(order.string("status")), \(seat.string("ticket_type")), \
+                \(name(order)), \(order.string("status")), \(seat.string("ticket_type")), \
                 worth \(seat.number("amount") - seat.number("refunded")), \
                 as "\(order.string("reference"))"
                 """
-            add(customer(of: order), text)
+            let ticket = Subject.ticket(
+                customer: customer(of: order), show: order.string("event_id"),
+                seat.string("seat_id"))
+            add(ticket, text)
+            purchases[ticket] = order["payment"]?["reference"]?.text
         }
     }
 
@@ -143,20 +169,20 @@ struct Standing {
         // Each refund's row comes after its payment's.
         var payment = JSONValue.null
         for row in ledger {
-            let subject = customer(of: row)
             if row["refund_id"] == nil { payment = row }
-            let charge = payment.string("reference")
+            let key = Self.key(
+                ofPayment: payment.string("reference"), by: payment.string("user_id"))
             for movement in row.list("movements") {
                 let amount = movement.number("amount")
-                add(subject, "the net of \(charge)", amount, charge: charge)
+                add(.net(key), customer(of: row), amount)
                 let reference = movement.string("reference")
                 // Money that has bought nothing, and has gone back, may be missing from the ledger.
                 if reference.hasPrefix("out_"), row.isRefundForSeats {
-                    add(subject, "paid out as \(reference)", amount)
+                    add(.payout(reference), customer(of: row), amount)
                 }
             }
             for dispute in row.list("disputes") {
-                add(subject, "\(dispute.string("reference")) is \(dispute.string("status"))")
+                add(.dispute(dispute.string("reference")), dispute.string("status"))
             }
         }
     }

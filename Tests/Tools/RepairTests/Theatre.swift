@@ -13,8 +13,8 @@ final class Theatre {
 
     private(set) var node: MemoryNode
     private(set) var shows: [String] = []
-    /// Whether the first show has a waiting list.
-    var hasWaitingList = false
+    /// What the first show has.
+    var (hasWaitingList, hasPresale) = (false, false)
     /// The shop's copy of `GET /changes`.
     var records: [JSONValue] = [] { didSet { decoded = nil } }
     private var decoded: ShopRecords?
@@ -43,7 +43,7 @@ final class Theatre {
     init(copying other: Theatre) {
         node = other.node
         shows = other.shows
-        hasWaitingList = other.hasWaitingList
+        (hasWaitingList, hasPresale) = (other.hasWaitingList, other.hasPresale)
         records = other.records
         decoded = other.decoded
         counter = other.counter

@@ -28,8 +28,6 @@ struct Repair {
     private var reader: BookReader
     private var books: ClusterBooks { reader.books }
     private(set) var keeper: SeatKeeper?
-    /// The rules. Tests replace them, to plant bugs.
-    var compare = Comparison.init
     /// Tells the operator about the progress.
     var report = writeToStandardError
     /// Each step is taken once, even if the next comparison asks for it again.
@@ -58,7 +56,7 @@ struct Repair {
         var hasProgressed = false
         var waitsLeft = Self.waitsMax
         while true {
-            var comparison = compare(input, books)
+            var comparison = Comparison(input, books)
             try keepSeats(&comparison)
             let steps = comparison.nextSteps(in: scope, except: taken.union(refusals.keys))
             if !steps.isEmpty {
@@ -80,8 +78,7 @@ struct Repair {
             } else {
                 // Nothing more can be done. Add the cluster's reason to each refused line.
                 for (index, line) in comparison.lines.enumerated() {
-                    guard let reason = refusal(of: line) else { continue }
-                    comparison.lines[index].note += ". That can't be done now: \(reason)"
+                    comparison.lines[index].refusal = refusal(of: line)
                 }
                 return comparison
             }
@@ -117,17 +114,16 @@ struct Repair {
     }
 
     /// Sets the seats of lost orders aside. If an order's event is archived, or somebody is buying
-    /// its seats, its line gets a note in place of its step.
+    /// its seats, its line gets a finding in place of its step.
     private mutating func keepSeats(_ comparison: inout Comparison) throws {
         for booking in comparison.bookings {
             do {
                 try keeper?.keep(booking, comparison)
             } catch let failure as CommandError {
-                let notes: [ProblemCode?: String] = [
-                    .eventArchived: "unclear: the event is archived",
-                    .seatsUnavailable: Booking.contestedNote,
+                let findings: [ProblemCode?: Finding] = [
+                    .eventArchived: .eventArchived, .seatsUnavailable: .seatsContested,
                 ]
-                guard let note = notes[failure.problem] else {
+                guard let finding = findings[failure.problem] else {
                     throw CommandError(
                         "\(failure)\n  This happened at \(booking.order.id). Run the command "
                             + "again. Until it succeeds, you can't know who gets seats. Seats that "
@@ -136,8 +132,7 @@ struct Repair {
                 for (index, line) in comparison.lines.enumerated() {
                     guard case .honour(let own, _)? = line.step, own.order.id == booking.order.id
                     else { continue }
-                    comparison.lines[index].step = nil
-                    comparison.lines[index].note = note
+                    comparison.lines[index].replaceStep(by: finding)
                 }
             }
         }

@@ -31,16 +31,13 @@ extension Comparison {
         let ordersWithSeats = ids.flatMap { families[$0] ?? [] }.filter {
             $0.isBooked && !$0.seats.isEmpty
         }
-        let sum = charge.money(excess)
         guard let order = ordersWithSeats.first else {
             guard payments[0].isExternal else { return }
-            let note = "paid twice: the provider has refunded \(sum) more than was due"
-            return lines.append(Line(id: charge.id, charge: charge, note: note))
+            let finding = Finding.refundedTooMuch(excess)
+            return lines.append(Line(id: charge.id, charge: charge, finding: finding))
         }
-        let note =
-            "unclear: \(sum) of \(order.id) was refunded. For which seats, if any? If Holdfast "
-            + "refunded them, cancel them with --refund \(charge.currency.text(excess))"
-        add(blocking: Line(id: charge.id, charge: charge, order: order, note: note))
+        let finding = Finding.refundedForUnknownSeats(excess)
+        add(blocking: Line(id: charge.id, charge: charge, order: order, finding: finding))
     }
 
     /// Handles the charges that the cluster has as a seller's money, or not at all.
@@ -125,17 +122,14 @@ extension Comparison {
             excess -= row.amount
         }
         if open.contains(where: { $0.amount <= excess }) {
-            let note =
-                "unclear: the provider has refunded \(charge.money(excess)) more than the ledger "
-                + "shows. Confirm the open refund that it was for, so that nobody pays it again"
+            let finding = Finding.refundedForUnknownRefund(excess)
             let order = books.orders[payments[0].order]
-            add(blocking: Line(id: charge.id, charge: charge, order: order, note: note))
+            add(blocking: Line(id: charge.id, charge: charge, order: order, finding: finding))
         }
         explain(excess, of: charge, payments)
         guard charge.isOwn, unbooked > charge.refunded else { return }
-        let sum = charge.money(unbooked - charge.refunded)
-        let note = "unclear: no order is known for \(sum) of this. Ask the buyer for the seats"
-        lines.append(Line(id: charge.id, charge: charge, note: note))
+        let finding = Finding.partWithoutOrder(unbooked - charge.refunded)
+        lines.append(Line(id: charge.id, charge: charge, finding: finding))
     }
 
     /// The open refunds that a row of the export stands for. Nil if it may as well be another
@@ -165,10 +159,7 @@ extension Comparison {
         guard charge.amount > charge.refunded else { return }
         var line = Line(id: charge.id, charge: charge, order: history?.last.order)
         guard let history, let order = line.order else {
-            line.note =
-                charge.isOurs
-                ? "unclear: no order is known. Ask the buyer for the seats"
-                : "unclear: is it for an order in this list, or another shop's?"
+            line.finding = .chargeWithoutOrder
             return lines.append(line)
         }
         let refunds = history.record.refunds.filter {
@@ -186,19 +177,13 @@ extension Comparison {
         // Money can have gone back in three ways: by chargeback, by hand, or through the provider.
         let owed = due &- chargedBack &- paidOut.sum(\.amount) &- charge.refunded
         if owed > 0 {
-            line.note =
-                disputes.contains { $0.status == .open }
-                ? "unclear: \(order.money(owed)) is due only if you win the dispute"
-                : "refund \(order.money(owed)): it was still due"
+            line.finding = .refundDue(owed, isDisputed: disputes.contains { $0.status == .open })
         } else if order.seats.isEmpty, history.successors.isEmpty, refunds.isEmpty,
             order.status == .failed || order.refunded != 0, chargedBack < charge.amount
         {
             // The order has ended, but no refund is recorded. An order with a `refunded` of 0 is
             // left out, because its seller has kept all of the money as a fee.
-            line.note =
-                order.amount == charge.amount
-                ? "refund: the order was cancelled"
-                : "unclear: the order was cancelled. Should all of the money be refunded?"
+            line.finding = .cancelledWithoutRefund
         } else {
             return
         }

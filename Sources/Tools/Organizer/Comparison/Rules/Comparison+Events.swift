@@ -46,32 +46,15 @@ extension Comparison {
         // Report the event if orders were lost with it, or if the records show it as not cancelled.
         let count = lines.count { $0.order?.event == id }
         guard count > 0 || lost != nil && lost?.status != .cancelled else { return }
-        var note = "create this event again, and sell its \(count) lost orders there"
-        if let lost {
-            let ids = lost.ticketTypes.joined(separator: " ")
-            note =
-                "create this event again as a draft, with the name \"\(lost.name)\" and the start "
-                + "\(lost.startsAt)\(ids.isEmpty ? "" : " and the ticket types \(ids)"), in "
-                + "\(lost.currency), at the venue \(lost.venue) or at a new one if that is lost, "
-                + "then compare again; \(count) orders were lost with it"
-        }
-        let organization = input.shop.organization(of: id)
-        note += organization.map { ". It belongs to \($0)" } ?? ". If an organization had it"
-        note += organization == nil ? ", " : ", so "
-        note +=
-            books.lock.isHeld
-            ? "send the headers \"Holdfast-Seller: \(RepairLock.keyName)\" and "
-                + "\"Holdfast-Organization: \(organization ?? "NAME")\""
-            : "use a key of that organization"
+        var event = LostEvent(
+            state: lost, organization: input.shop.organization(of: id), orderCount: count,
+            isLocked: books.lock.isHeld)
         if lost?.status == .cancelled {
             let orders = input.shop.orders(of: id)
             let owed = orders.flatMap(\.refunds).filter { $0.status != .succeeded }.sum(\.amount)
-            let sum = orders.first?.snapshots[0].order.money(owed) ?? "nothing"
-            note +=
-                ". It was cancelled, but the ledger needs its payments and refunds, of which "
-                + "\(sum) is still owed"
+            event.owed = orders.first?.snapshots[0].order.money(owed) ?? "nothing"
         }
-        lines.insert(Line(id: id, note: note), at: 0)
+        lines.insert(Line(id: id, finding: .lostEvent(event)), at: 0)
     }
 
     /// Advises a refund for lost orders of sales that have ended or were cancelled. A hold can be
@@ -82,14 +65,8 @@ extension Comparison {
         for (index, line) in lines.enumerated() {
             guard case .honour(let booking, _)? = line.step, let event = closed[booking.order.event]
             else { continue }
-            let order = booking.order
-            let paid = input.shop.orders[order.id]?.settledRefunds.sum(\.amount) ?? 0
-            let rest = paid > 0 ? " what is left after the \(order.money(paid)) paid back" : ""
-            let other = event.status == .ended ? ", or admit the buyer without a ticket" : ""
-            lines[index].step = nil
-            lines[index].note =
-                "\(order.isPayLater ? "tell the guest" : "refund\(rest)\(other)"): the sale is "
-                + "\(event.status), so the order can't be sold again"
+            let paid = input.shop.orders[booking.order.id]?.settledRefunds.sum(\.amount) ?? 0
+            lines[index].replaceStep(by: .saleClosed(event.status, paidBack: paid))
         }
     }
 
@@ -97,7 +74,8 @@ extension Comparison {
     /// restored event has another, the step is to change the price.
     private mutating func compareSettings(of event: EventState, _ log: [ClusterBooks.LogEntry]) {
         let id = event.id
-        let fields = lostRecord(of: id)?.state.settings.differing(from: event.settings) ?? []
+        var fields = lostRecord(of: id)?.state.settings.differing(from: event.settings) ?? []
+        plant(.priceForgotten) { fields.removeAll { $0.key == "prices" } }
         guard !fields.isEmpty else { return }
         let edit = log.last { entry in
             entry.at > feed.restoredAt && !entry.isCreation
@@ -112,22 +90,14 @@ extension Comparison {
     /// removed the schedule. Ending and cancelling can't be undone, so a person decides.
     private mutating func compareEnd(of event: EventState, _ recorded: APIEventStatus?) {
         let id = event.id
-        let start = "Unless that was a mistake, settle its other lines, then"
-        let verbs: [APIEventStatus: String] = [.cancelled: "cancel", .ended: "end"]
-        if let recorded, event.status != recorded, let verb = verbs[recorded] {
-            let paid = cancelledPayouts[id].map { ", and \($0) of its refunds were paid out" } ?? ""
-            let note =
-                "this event was \(recorded) after the backup\(paid). \(start) run: holdfast event "
-                + "\(verb) \(id)"
-            lines.append(Line(id: id, note: note))
+        if let recorded, event.status != recorded, [.cancelled, .ended].contains(recorded) {
+            let finding = Finding.eventClosed(recorded, payouts: cancelledPayouts[id] ?? 0)
+            lines.append(Line(id: id, finding: finding))
         }
         guard recorded != .cancelled, event.cancelAt == nil,
             let time = intendedSale(of: event).cancelAt
         else { return }
-        let note =
-            "this event was to be cancelled at \(time). \(start) send: PATCH /events/\(id) "
-            + "{\"cancel_at\":\"\(time)\"}, or after that time run: holdfast event cancel \(id)"
-        lines.append(Line(id: id, note: note))
+        lines.append(Line(id: id, finding: .cancellationWasScheduled(time)))
     }
 
     /// Repeats a venue's address and time zone, as the newest record of its events shows them. No
@@ -144,13 +114,10 @@ extension Comparison {
             }
             if !fields.isEmpty {
                 var doubt = doubt(about: venue, editedAt: feed.venueEdits[venue])
-                if last.state.venue != venue {
-                    doubt = "unclear: does this venue replace \(last.state.venue)? If so, "
-                }
+                if last.state.venue != venue { doubt = .replacesVenue(last.state.venue) }
                 lines.append(Line(id: venue, step: .changeVenue(venue, fields), doubt: doubt))
             } else if isChanged, last.state.venue == venue, feed.venueEdits[venue] == nil {
-                let note = "set the name of this venue again, if it has changed since the backup"
-                lines.append(Line(id: venue, note: note))
+                lines.append(Line(id: venue, finding: .venueRenamed))
             }
         }
     }
@@ -176,6 +143,7 @@ extension Comparison {
                 seats[use, default: []].append(seat)
             }
         }
+        plant(.blockForgotten) { seats[.blocked] = nil }
         for (use, seats) in seats.sorted(by: { $0.key < $1.key }) {
             let seats = seats.sorted()
             for start in stride(from: 0, to: seats.count, by: Step.blockedSeatsMax) {
@@ -185,17 +153,12 @@ extension Comparison {
         }
         for (setting, at) in edits.settings.sorted(by: { $0.key < $1.key })
         where known.settings[setting, default: .unknown] < at {
-            let advice: String
-            switch setting {
-            case .waitingRoom: advice = "set the waiting room again"
-            case .allotment(let name) where own.contains(name) || name == ImportFence.pauseRecord:
+            if case .allotment(let name) = setting,
+                own.contains(name) || name == ImportFence.pauseRecord
+            {
                 continue
-            case .allotment(let name) where ImportFence.Allotment(rawValue: name) != nil:
-                advice =
-                    "run `holdfast order import \(id) FILE` again, which sets the allotment \(name)"
-            case .allotment(let name): advice = "set the allotment \(name) again"
             }
-            lines.append(Line(id: id, note: "\(advice). It was changed at \(at)"))
+            lines.append(Line(id: id, finding: .settingChanged(setting, at: at)))
         }
     }
 

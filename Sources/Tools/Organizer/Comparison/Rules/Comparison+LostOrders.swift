@@ -17,7 +17,7 @@ extension Comparison {
             if let new = history.current, new.id != history.id, !new.seats.isEmpty {
                 line.order = history.last.order
                 line.newOrder = new.id
-                line.note = "tell the buyer: only /#order/\(new.id) and its ticket codes work"
+                line.finding = .soldAgain
                 if isRepairsOrder(new) { honoured.append(line) }
             }
             compareSeller(of: history)
@@ -31,9 +31,7 @@ extension Comparison {
                 history.record.refunds.isEmpty, history.successors.isEmpty,
                 !history.last.order.seats.isEmpty
             {
-                line.note =
-                    "unclear: the provider has refunded this order. If it wasn't cancelled, give "
-                    + "the buyer the seats"
+                line.finding = .refundedByProvider
                 lines.append(line)
                 continue
             }
@@ -43,7 +41,7 @@ extension Comparison {
                 // money that is still due.
                 let isAlone = history.successors.isEmpty && booking.order.exchange == nil
                 if isAlone, history.last.order.seats.isEmpty { continue }
-                line.note = conflict
+                line.finding = conflict
                 add(blocking: line)
                 continue
             }
@@ -65,10 +63,7 @@ extension Comparison {
             let payment = books.payment(order.payment?.id ?? ""),
             payment.seller == RepairLock.keyName, payment.method != .cash
         else { return }
-        let note =
-            "note that \(order.id) was booked without the header Holdfast-Seller. The key "
-            + "\(seller) won't see its refunds, so an organizer must pay them out"
-        lines.append(Line(id: order.id, order: order, note: note))
+        lines.append(Line(id: order.id, order: order, finding: .bookedWithoutSeller(seller)))
     }
 
     /// Whether the current repair has made this order, so that its buyer must be told. The buyer
@@ -87,9 +82,10 @@ extension Comparison {
             // An unpaid order is reserved again only if it is a pay-later order that hasn't ended.
             // Before feature level 12 it could end without a change in the feed, so also check that
             // no later order has taken its seats.
-            let hasEnded = history.failed.map {
+            var hasEnded = history.failed.map {
                 Set(order.seats).isSubset(of: $0.listedSeats) && !hasGrown(history, $0.id)
             }
+            plant(.reservationForgotten) { hasEnded = true }
             return order.isPayLater && hasEnded != true
                 && order.seats.allSatisfy { input.shop.takers[[order.event, $0]] == order.id }
         }
@@ -112,9 +108,11 @@ extension Comparison {
         order.metadata = history.last.order.metadata
         let former = order.exchange.flatMap { current(of: $0.order) }
         let reference = order.payment?.reference ?? charge(of: order)?.id ?? history.id
+        var seller = history.record.seller
+        plant(.soldInAnotherName) { seller = Seller(name: "other", organization: nil) }
         return Booking(
             order: order, former: former?.status == .failed ? nil : former, reference: reference,
-            seller: history.record.seller)
+            seller: seller)
     }
 
     /// Releases the older orders that still wait for a seller's payment, and have the booking's
@@ -134,7 +132,7 @@ extension Comparison {
     ///
     /// Eve's lost order has A-1. If Bob has bought that seat by card since the restore, Eve gets
     /// her money back. If a till has sold it, a person must check whether that was for Eve.
-    private func conflict(with booking: Booking, of history: OrderHistory) -> String? {
+    private func conflict(with booking: Booking, of history: OrderHistory) -> Finding? {
         let order = booking.order
         for seat in booking.seatsToKeep {
             // Skip a free seat, and a seat whose order has earlier lines that may free it.
@@ -142,23 +140,19 @@ extension Comparison {
                 !unsettled.contains(origin(of: owner.id))
             else { continue }
             let isOlder = owner.createdAt < history.booking.stamp.at
-            let seats = owner.seats.filter(order.listedSeats.contains).joined(separator: " ")
-            let fact = "unclear: \(owner.user) has \(seats) from \(owner.id)"
-            if !owner.isBooked, !owner.isPayLater { return Booking.contestedNote }
-            if isOlder || origin(of: owner.id) != owner.id {
-                return "\(fact), and the change that has freed them is missing"
-            }
+            if !owner.isBooked, !owner.isPayLater { return .seatsContested }
+            if isOlder || origin(of: owner.id) != owner.id { return .seatsNotFreed(owner: owner) }
             if owner.isBooked, !order.isPayLater,
                 owner.payment?.isExternal == true || owner.user == order.user
             {
-                return "\(fact). Does that honour this order?"
+                return .perhapsHonoured(by: owner)
             }
-            return "\(order.isPayLater ? "tell the guest" : "refund"): somebody else has the seats"
+            return .seatsTaken
         }
         return nil
     }
 
-    /// Gives the line the step that sells the order again, or a note if there is no such step.
+    /// Gives the line the step that sells the order again, or a finding if there is no such step.
     /// - Parameter first: an order that must give up some of the seats first.
     private func advise(
         _ line: inout Line, _ booking: Booking, of history: OrderHistory, after first: String?
@@ -171,8 +165,7 @@ extension Comparison {
             if let old, isLost(old) || old.current != nil && !dueExchanges.contains(history.id) {
                 first = old.current?.id ?? old.id
             } else if let former = booking.former, !Set(exchange.seats).isSubset(of: former.seats) {
-                let seats = exchange.seats.joined(separator: " ")
-                line.note = "unclear: these seats replace \(seats) of \(former.id), which are gone"
+                line.finding = .exchangedSeatsGone(exchange.seats, of: former.id)
                 return
             }
         }
@@ -180,12 +173,11 @@ extension Comparison {
             line.step = .reissue(former, to: order.holder, booking.seller)
             line.doubt = doubt(about: former)
         } else if books.events[order.event] == nil {
-            line.note = "honour once the event exists"
+            line.finding = .eventMissing
         } else {
             line.step = .honour(booking, isKept: input.allotment != nil)
         }
-        guard let first else { return }
-        line.waits = true
-        line.note += ", after the lines of \(first)"
+        line.waits = first != nil
+        line.after = first
     }
 }

@@ -23,12 +23,8 @@ extension Comparison {
             guard let payment = payment(id, of: history) else {
                 // The payment is lost too, so the dispute can't be recorded. Warn about it instead.
                 guard dispute.status != .won else { continue }
-                let note =
-                    "note that the buyer's bank "
-                    + "\(dispute.status == .lost ? "has returned" : "may return") "
-                    + "\(order.money(dispute.amount)). Don't refund that, even if you honour the "
-                    + "order and cancel it later"
-                lines.append(Line(id: dispute.id, order: order, note: note))
+                let finding = Finding.disputeOfLostPayment(dispute)
+                lines.append(Line(id: dispute.id, order: order, finding: finding))
                 continue
             }
             // Add only one line for a dispute. It can come up twice, because a reissued order also
@@ -40,11 +36,7 @@ extension Comparison {
             else { continue }
             if payment.method == .cash, known == nil {
                 // Earlier versions have accepted such a dispute, but a new one is refused now.
-                let note =
-                    "note that a dispute of \(order.money(dispute.amount)) was recorded as "
-                    + "\(dispute.status.rawValue), although the payment was cash. It can't be "
-                    + "repeated, so ask the box office before you pay a refund of this order"
-                lines.append(Line(id: dispute.id, order: paid, note: note))
+                lines.append(Line(id: dispute.id, order: paid, finding: .disputeOfCash(dispute)))
                 continue
             }
             let step: Step =
@@ -78,6 +70,7 @@ extension Comparison {
                 }
             }
         }
+        plant(.disputeForgotten) { latest = [:] }
         return latest.sorted { $0.key < $1.key }.map(\.value)
     }
 
@@ -100,6 +93,7 @@ extension Comparison {
                 self.payouts(of: history).map { ($0, history) }
             }
             var lost = lostPayouts(among: payouts, known)
+            plant(.payoutForgotten) { lost = [] }
             // A refund's id is derived from what is refunded, so a repeated refund often has the
             // same id. Those are matched first.
             lost.removeAll { payout, history in
@@ -273,7 +267,7 @@ extension Comparison {
             let event = histories[origin(of: payout.beneficiary)]?.last.order.event ?? order.event
             cancelledPayouts[event, default: 0] += 1
         } else if parts.isEmpty, history.current != nil {
-            lines.append(Line(id: payout.id, order: order, note: paid.text(isDue: false)))
+            lines.append(Line(id: payout.id, order: order, finding: .payoutNotDueYet(paid)))
         }
         for part in parts {
             paid.isPending = part.pendingAs != nil
@@ -290,14 +284,9 @@ extension Comparison {
             $0.settledAt != nil && $0.reference != payout.reference
                 && ($0.id == payout.id || $0.amount == payout.amount)
         }
-        let first =
-            "\(order.money(payout.amount)) for \(order.id) was paid out\(payout.toWhom) as "
-            + "\"\(payout.reference)\""
-        let note = (others.first { $0.id == payout.id } ?? others.last).map {
-            "paid twice: \(first), and also as \"\($0.reference)\". Ask for one of them back"
-        }
-        let other = "unclear: \(first), but the cluster owes no such refund. Was it paid twice?"
-        add(blocking: Line(id: payout.id, order: order, note: note ?? other))
+        let other = others.first { $0.id == payout.id } ?? others.last
+        let finding = Finding.surplusPayout(payout, alsoPaidAs: other?.reference)
+        add(blocking: Line(id: payout.id, order: order, finding: finding))
     }
 
     /// Reports refunds that were still unpaid in the shop's records, and that the cluster won't pay
@@ -308,14 +297,13 @@ extension Comparison {
         guard !unsettled.contains(history.id) else { return }
         for refund in history.record.refunds where refund.status != .succeeded {
             if history.pendingPayouts.contains(where: { $0.id == refund.id }) { continue }
-            let sum = order.money(refund.amount)
             let payment = payment(refund.payment, of: history)
             let isRepeated = history.current != nil && refund.isForSeats
-            var note: String?
+            var finding: Finding?
             if let creditor = refund.creditor, let open = openRefund(refund.id, of: history),
                 open.creditor.user != creditor.user
             {
-                note = "unclear: is \(sum) owed to \(creditor.text), or to \(open.creditor.text)?"
+                finding = .otherCreditor(refund, recorded: creditor, current: open.creditor)
             } else if let known = payment?.refunds.first(where: { $0.id == refund.id }) {
                 // Report a refund that the cluster has as paid, if the restore has lost its
                 // failure.
@@ -324,7 +312,7 @@ extension Comparison {
                     !feed.recent.contains(refund.id)
                         || known.reference == refund.reference
                 else { continue }
-                note = "unclear: this refund of \(sum) failed. Was it paid out?"
+                finding = .refundFailed(refund)
             } else if payment != nil
                 || history.record.settledRefunds.contains(where: {
                     $0.id == refund.id
@@ -334,17 +322,16 @@ extension Comparison {
                 continue
             } else if let unused = history.unusedPayments.first(where: { $0.id == refund.payment })
             {
-                note =
-                    "refund \(sum) of \"\(unused.reference ?? "")\", unless the provider already "
-                    + "has: it bought nothing"
+                finding = .unusedMoneyDue(refund, charge: unused.reference ?? "")
             } else if refund.isExternal, !isRepeated {
-                note = "pay out \(sum)\(refund.toWhom): it was still due"
+                finding = .payoutDue(refund)
             } else if !refund.isByHand, charge(of: history.booking.order) == nil,
                 !isRepeated || hasOpen
             {
-                note = "unclear: has the provider refunded \(sum)? Compare with its export"
+                finding = .providersRefundUnknown(refund)
             }
-            if let note { lines.append(Line(id: refund.id, order: order, note: note)) }
+            plant(.dueRefundUntold) { finding = nil }
+            if let finding { lines.append(Line(id: refund.id, order: order, finding: finding)) }
         }
     }
 }

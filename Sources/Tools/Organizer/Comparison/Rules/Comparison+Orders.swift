@@ -20,8 +20,7 @@ extension Comparison {
         if order.awaitsSeller {
             compareUnpaidOrder(history, with: order)
         } else if history.booking.order.isBooked {
-            let note = "unclear: the cluster is still asking its provider. Compare again later"
-            add(blocking: Line(id: order.id, order: order, note: note))
+            add(blocking: Line(id: order.id, order: order, finding: .providerIsBeingAsked))
         }
     }
 
@@ -72,7 +71,8 @@ extension Comparison {
             if !lost.isEmpty {
                 replay.give(to: holderThen)
                 replay.cancel(lost, leaving: state.seats.isEmpty ? 0 : state.amount, refund: refund)
-            } else if isGoodwill, let refund {
+            } else if isGoodwill, var refund {
+                plant(.goodwillTooHigh) { refund += 1 }
                 replay.give(to: creditor)
                 replay.giveBack(refund)
             }
@@ -116,10 +116,8 @@ extension Comparison {
             if replay.steps.isEmpty, !isDisputed { dueExchanges.insert(next.id) }
             return
         }
-        let note =
-            "unclear: \(seats.joined(separator: " ")) of \(order.id) were exchanged, but "
-            + (next == nil ? "the changes lack the new order" : "this order still has them")
-        lines.append(Line(id: order.id, order: order, note: note))
+        let finding = Finding.unclearExchange(seats: seats, lacksNewOrder: next == nil)
+        lines.append(Line(id: order.id, order: order, finding: finding))
     }
 
     private mutating func add(_ replay: Replay) {
@@ -127,7 +125,7 @@ extension Comparison {
         // The lines after a handover depend on it, because they make refunds due to the holder.
         var doubt = replay.overwrites ? doubt(about: order) : nil
         if doubt == nil, replay.namesUnnamedOrder, !books.lock.covers(order.id) {
-            doubt = "unclear: was the name on \(order.id) erased since the restore? If not, "
+            doubt = .nameErased(order: order.id)
         }
         for (index, step) in replay.steps.enumerated() {
             var line = Line(id: order.id, order: order, step: step, doubt: doubt)
@@ -150,36 +148,31 @@ extension Comparison {
     /// has taken R-2 for it since, the guest has paid twice.
     private mutating func comparePayment(of history: OrderHistory, with order: OrderState) {
         let (booked, paid) = (history.booking.order, history.booking.order.payment)
-        var note: String?
+        var finding: Finding?
         if booked.isBooked, let first = paid?.reference, let second = order.payment?.reference,
             order.payment?.isExternal == true, paid?.isExternal == true, first != second,
             ![history.id, charge(of: booked)?.id].contains(second)
         {
-            note =
-                "paid twice: \(order.money(paid?.amount ?? booked.amount)) was taken for "
-                + "\(order.id) as \"\(first)\", and again as \"\(second)\". Return the first"
+            finding = .paidTwice(paid?.amount ?? booked.amount, first: first, second: second)
         } else if unsettled.contains(history.id) || !booked.isBooked {
             return
         } else if isPartial(order, of: history) {
             // It is the same payment only if the references agree.
             guard order.payment?.reference == paid?.reference else { return }
-            note =
-                "unclear: \(order.money(paid?.amount ?? 0)) was paid, but changes are missing, "
-                + "so \(order.id) was booked for \(order.money(order.payment?.amount ?? 0))"
+            finding = .bookedForOtherAmount(
+                paid: paid?.amount ?? 0, booked: order.payment?.amount ?? 0)
         } else if let latest = history.record.snapshots.last?.order, let total = latest.refunded,
             Set(latest.seats) == Set(order.seats), total > order.refunded ?? total
         {
-            note =
-                "unclear: \(order.money(total - (order.refunded ?? 0))) more of \(order.id) was "
-                + "refunded, but the change that says what for is missing"
+            finding = .unexplainedRefund(total - (order.refunded ?? 0))
         } else if history.last.order.seats.isEmpty, history.last.isFinal, books.lock.isHeld,
             let total = history.last.order.refunded, let now = order.refunded, total < now,
             feed.hasLost(history.last.stamp, of: order.id)
         {
             // A cancelled event refunds its orders in full, even if a lost change has kept a fee.
-            note = "unclear: \(order.id) refunds \(order.money(now)), not \(order.money(total))"
+            finding = .feeRefunded(refunds: now, recorded: total)
         }
-        if let note { lines.append(Line(id: order.id, order: order, note: note)) }
+        if let finding { lines.append(Line(id: order.id, order: order, finding: finding)) }
     }
 
     // MARK: pay-later orders
@@ -283,7 +276,8 @@ private struct Replay {
     mutating func cancel(_ lost: [String], leaving rest: Int64, refund: Int64?) {
         let price = amount - rest
         // Nil if the full price was refunded, which is a cancellation's default.
-        let reducedRefund = refund.flatMap { $0 < price ? $0 : nil }
+        var reducedRefund = refund.flatMap { $0 < price ? $0 : nil }
+        plant(.feeForgotten) { reducedRefund = nil }
         steps.append(.cancel(order, seats: lost, refund: reducedRefund))
         seats.removeAll(where: lost.contains)
         amount = rest
@@ -298,7 +292,9 @@ private struct Replay {
 
     /// Repeats the last handover, and the last change of the shop's own fields.
     mutating func annotate(as last: ShopRecords.Snapshot) {
-        give(to: last.order.holder)
+        var lastHolder = last.order.holder
+        plant(.handoverForgotten) { lastHolder = holder }
+        give(to: lastHolder)
         let fields = [
             ("reference", last.order.reference, order.reference),
             ("metadata", last.order.metadata, order.metadata),

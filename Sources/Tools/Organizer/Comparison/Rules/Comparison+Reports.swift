@@ -105,9 +105,7 @@ extension Comparison {
                 pending.id, .pending, reference: reference, seller(of: payment))
         } else {
             // The shop wouldn't follow this payout up, because its refund has another id now.
-            line.note =
-                "unclear: \(order.money(pending.amount)) was being paid out as \"\(reference)\". "
-                + "Ask the provider before anybody pays it, and report the result"
+            line.finding = .payoutWasPending(pending.amount, reference: reference)
         }
         add(blocking: line)
     }

@@ -37,18 +37,24 @@ struct Comparison {
         /// Nil if a person has to decide.
         var step: Step?
         /// What to do without a step, or what to know besides it.
-        var note = ""
-        /// A question that a person must answer before the step is taken.
-        var doubt: String?
+        var finding: Finding?
+        var doubt: Doubt?
         /// Whether other steps have to come first.
         var waits = false
+        /// The order whose lines have to come first, if the line names it.
+        var after: String?
+        /// Why the cluster has refused the step.
+        var refusal: String?
         /// The order that honours a lost one.
         var newOrder: String?
         /// The API key that a person must name, to act by hand with the repair's key.
         var seller: Seller?
 
-        var advice: String { [doubt, step?.text, note, seller?.hint].compactMap(\.self).joined() }
         var isReady: Bool { step != nil && doubt == nil && !waits }
+
+        mutating func replaceStep(by finding: Finding) {
+            (step, after, self.finding) = (nil, nil, finding)
+        }
     }
 
     let input: Input
@@ -116,10 +122,8 @@ struct Comparison {
         reportOpenPayments()
         compareWishes()
         compareEvents()
-        let note =
-            "unclear: no change in this file has a known type. Are they as Holdfast sent them?"
-        lines += input.unreadFiles.map { Line(id: $0, note: note) }
-        lines += input.unknownStatuses.map { Line(id: $0.row, note: "unclear: \($0.advice)") }
+        lines += input.unreadFiles.map { Line(id: $0, finding: .unreadFile) }
+        lines += input.unknownStatuses.map { Line(id: $0.row, finding: .unknownStatus($0)) }
         for index in lines.indices where books.lock.isHeld {
             lines[index].seller = seller(toName: lines[index])
         }
@@ -166,13 +170,12 @@ struct Comparison {
     /// Returns the question to ask before a step overwrites what somebody has done since the
     /// restore. Nil if nobody has done anything, which the repair's lock guarantees.
     /// - Parameter editedAt: nil if the order or event hasn't changed since the restore.
-    func doubt(about id: String, editedAt: RecordedTime?) -> String? {
+    func doubt(about id: String, editedAt: RecordedTime?) -> Doubt? {
         guard let editedAt, !books.lock.covers(id) else { return nil }
-        return "unclear: has somebody else changed \(id) since the restore? Its last change was at "
-            + "\(editedAt). If not, "
+        return .changedSinceRestore(id, at: editedAt)
     }
 
-    func doubt(about order: OrderState) -> String? {
+    func doubt(about order: OrderState) -> Doubt? {
         doubt(about: order.id, editedAt: feed.edits[order.id])
     }
 
@@ -184,11 +187,8 @@ struct Comparison {
         where order.awaitsSeller && !order.isPayLater && books.lock.covers(order.id)
             && !unsettled.contains(origin(of: order.id))
         {
-            let note =
-                "unclear: a seller had begun this payment. If it was made, or the shop is still at "
-                + "it, leave it to the shop. If it has failed, run: "
-                + "holdfast order release \(order.id)"
-            lines.append(Line(id: order.id, charge: charge(of: order), order: order, note: note))
+            lines.append(
+                Line(id: order.id, charge: charge(of: order), order: order, finding: .openPayment))
         }
     }
 
@@ -230,7 +230,7 @@ struct Comparison {
                 // This erasure covers one organization's orders, so it needs that organization's
                 // key.
                 guard isNameVisible else { continue }
-                line.doubt = "with a key of the organization \(organization), "
+                line.doubt = .needsKey(organization: organization)
             }
             lines.append(line)
         }

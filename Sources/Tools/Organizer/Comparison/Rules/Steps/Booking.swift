@@ -9,8 +9,6 @@ struct Booking {
     let reference: String
     let seller: Seller?
 
-    static let contestedNote = "unclear: somebody is buying the seats. Compare again later"
-
     /// The seats to set aside. A seat that is in both orders of an exchange is left out, because it
     /// stays with the old order until the exchange is made.
     var seatsToKeep: [String] {

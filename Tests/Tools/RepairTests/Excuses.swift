@@ -1,0 +1,171 @@
+import CommandSupport
+import HTTPProtocol
+
+@testable import Organizer
+
+/// The differences that a repair's lines tell a person about. A line excuses only what it names:
+/// a line about a refund of 5 EUR lets its payment's debts differ by 5 EUR, and nothing else.
+struct Excuses {
+    /// How far each subject's facts may differ.
+    private var limits: [Standing.Subject: Int64] = [:]
+    private let comparison: Comparison
+    /// The payment that had bought each ticket, for a line that knows only the payment.
+    private let purchases: [Standing.Subject: String]
+
+    init(_ comparison: Comparison, purchases: [Standing.Subject: String]) {
+        self.purchases = purchases
+        self.comparison = comparison
+        for line in comparison.lines {
+            if let step = line.step { add(step, of: line) }
+            if let finding = line.finding { add(finding, of: line) }
+        }
+    }
+
+    func cover(_ difference: Standing.Difference) -> Bool {
+        difference.size <= limits[difference.subject] ?? 0
+    }
+
+    private mutating func allow(_ subjects: Standing.Subject..., by amount: Int64 = 1_000_000) {
+        for subject in subjects { limits[subject, default: 0] += amount }
+    }
+
+    private mutating func add(_ step: Step, of line: Comparison.Line) {
+        switch step {
+        case .honour(let booking, _): allowLoss(of: booking.order)
+        case .reissue: line.order.map { allowLoss(of: $0) }
+        case .cancel(let order, let seats, _):
+            allow(seats, of: order)
+            allowRefunds(of: order)
+        case .refund(let order, let amount, _):
+            allow(order.seats, of: order)
+            allowRefunds(of: order, by: amount)
+        case .give(let order, _), .annotate(let order, _), .eraseHolder(let order),
+            .changeReservation(let order, _), .release(let order):
+            allow(order.seats, of: order)
+        case .recordPayment(_, let paid, _): allowLoss(of: paid)
+        case .confirmRefund(_, let payout): allow(payout, of: line)
+        case .recordDispute(_, let payment, let dispute),
+            .recordSellersDispute(let payment, let dispute):
+            allow(dispute, of: key(ofPayment: payment))
+        case .recordUnusedMoney(_, let unused, _):
+            let payment = key(ofPayment: unused.id)
+            allow(.net(payment), .debt(payment), by: unused.amount ?? 0)
+        case .reportPayout(_, _, let reference, _):
+            allow(.payout(reference))
+            line.order.map { allowRefunds(of: $0) }
+        case .changeEvent(let show, let fields):
+            if fields.contains(where: { $0.key == "prices" }) { allow(.price(show: show)) }
+        case .block(let show, let seats, _):
+            for seat in seats { allow(.freeSeat(show: show, seat)) }
+        case .changeVenue, .eraseUser, .withdrawWish, .revokeKey: break
+        }
+    }
+
+    private mutating func add(_ finding: Finding, of line: Comparison.Line) {
+        let charge = line.charge?.id ?? ""
+        switch finding {
+        case .refundedByProvider, .seatsContested, .seatsTaken, .eventMissing, .eventArchived,
+            .seatsNotFreed, .perhapsHonoured, .exchangedSeatsGone, .saleClosed:
+            line.order.map { allowLoss(of: $0) }
+        case .openPayment, .providerIsBeingAsked:
+            // An open checkout isn't among the facts, but its seats can't be blocked again.
+            guard let order = line.order else { return }
+            for seat in order.seats { allow(.freeSeat(show: order.event, seat)) }
+        case .unclearExchange(let seats, _): line.order.map { allow(seats, of: $0) }
+        case .unexplainedRefund(let amount), .refundedForUnknownSeats(let amount):
+            guard let order = line.order else { return }
+            allow(order.seats, of: order)
+            allowRefunds(of: order, by: amount)
+        case .feeRefunded(let refunds, let recorded):
+            line.order.map { allowRefunds(of: $0, by: refunds - recorded) }
+        case .refundedForUnknownRefund(let amount):
+            allow(.net(charge), .debt(charge), by: amount)
+            for row in line.charge?.refunds ?? [] { allow(.payout(row.reference), by: amount) }
+        case .disputeOfLostPayment(let dispute), .disputeOfCash(let dispute):
+            allow(.dispute(dispute.id))
+        case .payoutNotDueYet(let payout): allow(payout, of: line)
+        case .payoutWasPending(let amount, _): line.order.map { allowRefunds(of: $0, by: amount) }
+        case .surplusPayout(let refund, _):
+            allow(.payout(refund.reference), .net(key(ofPayment: refund.payment)), by: refund.amount)
+        case .otherCreditor(let refund, _, _), .payoutDue(let refund):
+            allow(.debt(key(ofPayment: refund.payment)), by: refund.amount)
+        case .refundFailed(let refund), .unusedMoneyDue(let refund, _),
+            .providersRefundUnknown(let refund):
+            let payment = key(ofPayment: refund.payment)
+            allow(.net(payment), .debt(payment), by: refund.amount)
+        case .refundDue(let amount, _): allow(.debt(charge), by: amount)
+        case .chargeWithoutOrder:
+            allow(.net(charge))
+            for (ticket, payment) in purchases where payment == charge { allow(ticket) }
+        case .partWithoutOrder(let amount), .refundedTooMuch(let amount):
+            allow(.net(charge), by: amount)
+        case .cancelledWithoutRefund: allow(.net(charge), .debt(charge))
+        case .eventClosed: allow(.status(show: line.id))
+        case .unreadFile, .unknownStatus, .soldAgain, .paidTwice, .bookedForOtherAmount,
+            .bookedWithoutSeller, .lostEvent, .cancellationWasScheduled, .venueRenamed,
+            .settingChanged:
+            break
+        }
+    }
+
+    private mutating func allow(_ seats: [String], of order: OrderState) {
+        for seat in seats {
+            allow(.ticket(customer: customer(of: order.user), show: order.event, seat))
+            allow(.freeSeat(show: order.event, seat))
+        }
+    }
+
+    private mutating func allow(_ payout: Payout, of line: Comparison.Line) {
+        allow(.payout(payout.reference))
+        line.order.map { allowRefunds(of: $0) }
+    }
+
+    private mutating func allow(_ dispute: Dispute, of payment: String) {
+        allow(.dispute(dispute.id))
+        allow(.net(payment), .debt(payment), by: dispute.amount)
+    }
+
+    /// A refund may come from any payment of the orders that exchanges link.
+    private mutating func allowRefunds(of order: OrderState, by amount: Int64 = 1_000_000) {
+        for payment in Set(family(of: order).flatMap(keys)) {
+            allow(.net(payment), .debt(payment), by: amount)
+        }
+    }
+
+    /// An order that isn't sold again lacks its seats, its payments and what has happened to them.
+    /// If it was an exchange, the old order keeps the seats that it has replaced.
+    private mutating func allowLoss(of order: OrderState) {
+        allow(order.listedSeats, of: order)
+        if let exchange = order.exchange, let former = comparison.current(of: exchange.order) {
+            allow(exchange.seats, of: former)
+            allowRefunds(of: former)
+        }
+        guard let history = comparison.histories[comparison.origin(of: order.id)] else { return }
+        for payment in Set(history.record.snapshots.map(\.order).flatMap(keys)) {
+            allow(.net(payment), .debt(payment))
+        }
+        for refund in history.record.refunds { allow(.payout(refund.reference)) }
+        for (_, dispute) in comparison.disputes(of: history) { allow(.dispute(dispute.id)) }
+    }
+
+    private var allOrders: [OrderState] {
+        comparison.books.ordersByAge
+            + comparison.histories.values.flatMap { $0.record.snapshots.map(\.order) }
+    }
+
+    private func family(of order: OrderState) -> [OrderState] {
+        allOrders.filter { comparison.family(of: $0.id) == comparison.family(of: order.id) }
+    }
+
+    private func keys(ofPaymentsOf order: OrderState) -> [String] {
+        order.payments.map { Standing.key(ofPayment: $0.reference ?? "", by: order.user) }
+    }
+
+    private func key(ofPayment id: String) -> String {
+        let keys = allOrders.flatMap { order in
+            zip(order.payments, self.keys(ofPaymentsOf: order))
+                .filter { $0.0.id == id && $0.0.reference != nil }.map(\.1)
+        }
+        return keys.last ?? ""
+    }
+}
